@@ -1,6 +1,10 @@
 //! The tests of the whole program: the command line, the editor, the web API and the documents.
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
+#![cfg_attr(
+    not(feature = "thorough"),
+    allow(dead_code, unused_imports, reason = "the tiers share their helpers")
+)]
 
 // `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
 #[cfg(test)]
@@ -8,11 +12,14 @@ mod suite {
     mod book;
     mod cli;
     mod conformance;
+    #[cfg(feature = "thorough")]
     mod cubicle;
     mod examples;
     mod lsp;
     mod page;
+    #[cfg(feature = "thorough")]
     mod record;
+    #[cfg(feature = "thorough")]
     mod replication;
     mod support;
     mod tidy;

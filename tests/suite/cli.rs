@@ -3,56 +3,77 @@
 //! Every test starts the built binary. Times are redacted. No test depends on the duration of a run, apart
 //! from generous timeouts for child processes.
 
+#[cfg(feature = "thorough")]
 mod advice;
-#[cfg(unix)]
+#[cfg(all(feature = "thorough", unix))]
 mod backends;
 mod caveats;
+#[cfg(feature = "thorough")]
 mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;
 mod commands;
-#[cfg(unix)]
+#[cfg(all(feature = "thorough", unix))]
 mod crosscheck;
 mod draw;
+#[cfg(feature = "thorough")]
 mod engines;
+#[cfg(feature = "thorough")]
 mod figures;
+#[cfg(feature = "thorough")]
 mod instances;
 mod json;
+#[cfg(feature = "thorough")]
 mod labs;
+#[cfg(feature = "thorough")]
 mod labs_large;
+#[cfg(feature = "thorough")]
 mod labs_ltl;
+#[cfg(feature = "thorough")]
 mod limits;
+#[cfg(feature = "thorough")]
 mod live;
+#[cfg(feature = "thorough")]
 mod long_names;
 mod mistakes;
+#[cfg(feature = "thorough")]
 mod mona_program;
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 mod outputs;
 mod persistence;
+#[cfg(feature = "thorough")]
 mod precedence;
 mod premises;
+#[cfg(feature = "thorough")]
 mod processes;
 mod program;
+#[cfg(feature = "thorough")]
 mod protocol_limits;
+#[cfg(feature = "thorough")]
 mod rcheck;
+#[cfg(feature = "thorough")]
 mod rcheck_dialect;
+#[cfg(feature = "thorough")]
 mod readability;
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 mod report;
 mod results;
 mod serve;
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 mod signals;
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 mod supervisor;
+#[cfg(feature = "thorough")]
 mod symbolic;
-#[cfg(unix)]
+#[cfg(all(feature = "thorough", unix))]
 mod terminal;
+#[cfg(feature = "thorough")]
 mod text;
 #[cfg(unix)]
 mod transcripts;
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 mod watch;
+#[cfg(feature = "thorough")]
 mod why;
 mod wording;
 

@@ -1,12 +1,14 @@
 //! The conformance suite: what every language must do, tested on the whole corpus through the interface alone.
 //!
 //! [`commands`] does the same through the program, on one model per language, including a toy language. The long run
-//! adds the slow entries, and tries every format and picture on every model.
+//! adds the nightly entries, and tries every format and picture on every model.
 
 mod commands;
 mod outputs;
+#[cfg(feature = "thorough")]
 mod pictures;
 mod quotes;
+#[cfg(feature = "thorough")]
 mod symbolic;
 
 use std::collections::BTreeSet;
@@ -19,8 +21,11 @@ use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
 use paramcheck_expected::{Expectation, Outcome};
 use paramcheck_test_support::corpus::Entry;
+use paramcheck_test_support::scale::Tier;
 use paramcheck_test_support::{corpus, scale, traces};
 use serde_json::Value;
+
+use super::support::tier;
 
 /// The valid entries at or below the folder `top` that are in one language.
 fn entries_in(top: &str, language: &str) -> Vec<Entry> {
@@ -93,17 +98,23 @@ fn conforms(entry: &Entry) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
-    if scale::is_long() && case.position == 0 && !entry.is_slow() {
+    if scale::is_long() && case.position == 0 && entry.tier() < Tier::Nightly {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
         one_per_verdict.for_each(|result| outputs::try_all(entry, result));
     }
 }
 
 fn folders_conform(folders: &[&str]) {
-    let entries = folders.iter().flat_map(|folder| corpus::entries(folder));
-    let entries = entries.filter(Entry::is_included).collect_vec();
-    assert!(entries.len() >= 3);
-    entries.iter().for_each(conforms);
+    let mut checked = 0;
+    for folder in folders {
+        let mut entries = corpus::entries(folder);
+        entries.retain(|entry| entry.tier() <= tier());
+        assert!(!entries.is_empty(), "{folder} has no case in the tier {:?}", tier());
+
+        entries.iter().for_each(conforms);
+        checked += entries.len();
+    }
+    assert!(checked >= 3);
 }
 
 /// Defines one test for each group of folders, and `FOLDERS` as all of them.
@@ -197,6 +208,7 @@ macro_rules! languages {
             }
 
             #[test]
+            #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
             fn outputs() {
                 super::outputs::each_is_produced(stringify!($language));
             }

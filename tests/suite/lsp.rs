@@ -1,13 +1,20 @@
 //! Tests of the language server, with a client that talks to the built program over pipes.
 
 pub(super) mod client;
+#[cfg(feature = "thorough")]
 mod data;
+#[cfg(feature = "thorough")]
 mod edits;
 mod features;
+#[cfg(feature = "thorough")]
 mod hostile;
+#[cfg(feature = "thorough")]
 mod labs;
+#[cfg(feature = "thorough")]
 mod protocol;
+#[cfg(feature = "thorough")]
 mod rcheck;
+#[cfg(feature = "thorough")]
 mod verdicts;
 
 use std::fs;
@@ -93,6 +100,7 @@ fn shown(diagnostic: &Value) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn diagnostics_are_those_of_the_command_line() {
     let folders = [
         "examples/labs",

@@ -1,9 +1,14 @@
 //! Tests of the web API, called through the library.
 
 mod calls;
+#[cfg(feature = "thorough")]
 mod check;
+#[cfg(feature = "thorough")]
 mod grow;
+#[cfg(feature = "thorough")]
 mod hostile;
+#[cfg(feature = "thorough")]
 mod proofs;
+#[cfg(feature = "thorough")]
 mod runs;
 mod schema;

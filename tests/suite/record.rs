@@ -4,7 +4,7 @@
 //! property. An argument with spaces is in double quotes. The first records were written by the program as it was
 //! before all languages shared one set of searches.
 //!
-//! `PARAMCHECK_UPDATE=tests/cases/record.txt cargo test record::` rewrites the results in that file.
+//! `PARAMCHECK_UPDATE=tests/cases/record.txt cargo thorough record::` rewrites the results in that file.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -18,7 +18,19 @@ pub(super) mod random_labs;
 #[path = "../../crates/rcheck/check/tests/suite/support/random.rs"]
 pub(super) mod random_rcheck;
 
+use paramcheck_test_support::scale::{Tier, is_long};
 pub(super) use rewriting::plain;
 #[cfg(feature = "distributed")]
 pub(super) use rewriting::random;
 pub(super) use rewriting::systems::*;
+
+/// The tier of this run.
+pub(super) fn tier() -> Tier {
+    if is_long() {
+        Tier::Nightly
+    } else if cfg!(feature = "thorough") {
+        Tier::Thorough
+    } else {
+        Tier::Quick
+    }
+}

@@ -223,7 +223,18 @@ fn mistakes_are_reported_with_the_usage_of_their_command() {
     }
 }
 
-#[cfg(target_os = "linux")]
+/// This belongs to the quick tier, because an unoptimized build has the largest stack frames.
+#[test]
+fn the_deepest_recursion_fits_on_the_stack() {
+    let calls = itertools::join((0..13_000).map(|at| format!("P{at} = x = 0 -> P{}", at + 1)), "\n");
+    let text = format!(
+        "system {{ spawn = A: 1 }} agent A {{ interface = x: 0 Behavior = P0 {calls} P13000 = Skip }}
+         check {{ Zero = always forall A a, x of a = 0 }}"
+    );
+    super::run_with(&["-", "--language", "labs"], text).output_of(3);
+}
+
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 #[test]
 fn ctrl_c_ends_every_command_with_its_exit_code() {
     use std::io::Read;

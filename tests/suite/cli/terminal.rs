@@ -54,8 +54,7 @@ fn results_fit_the_terminal_unless_they_are_quiet() {
 }
 
 #[test]
-#[ignore = "waits for several seconds"]
-fn slow_a_long_run_of_a_debug_build_names_the_fast_program_once() {
+fn a_long_run_of_a_debug_build_names_the_fast_program_once() {
     let Pseudoterminal { controller, terminal } = pseudoterminal(80);
     // The verifier runs for as long as the program does.
     let tools = super::backends::fake("NuSMV", "while kill -0 $PPID; do sleep 1; done");

@@ -20,27 +20,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use paramcheck_test_support::process::Watched;
-use paramcheck_test_support::scale;
 
 use super::folder;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
-
-/// Parts of the commands that take half a second or more. They run only in the long mode, or if their file is named.
-const SLOW: &[&str] = &[
-    "odometer.rws --error 'far",
-    "ghost.rws --why",
-    "abp-chain.rws --why",
-    "premises/overflow.rws -p few -q --max-states 3000",
-    "test examples/rings",
-    "overflowing.rws",
-    "noc-ring.rws --why",
-    "vote-tree.rws --why",
-    "paramcheck quorum-register.rws",
-    "raymond.rws --why -p not_one_token",
-    "dijkstra3.rws --what limit",
-    "system (a.0) ^ 2000",
-];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -211,7 +194,7 @@ fn apply_edits(lines: &[String], place: &Path) {
 }
 
 /// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
-fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
+fn differences(page: &str) -> Vec<(Call, Vec<String>)> {
     let place = scratch_folder(&page.replace('/', "-"));
     let is_test = page.starts_with(TRANSCRIPTS);
     let lines = lines_of(page);
@@ -220,8 +203,7 @@ fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
     for call in calls(&lines) {
         apply_edits(&lines[next_line..call.output.start], &place);
         next_line = call.output.end;
-        let is_slow = SLOW.iter().any(|part| call.command.contains(part));
-        if (is_test || is_ours(&call.command)) && (with_slow || !is_slow) {
+        if is_test || is_ours(&call.command) {
             let printed = execute(&call.command, &place, is_test);
             if !agrees(&lines[call.output.clone()], &printed) {
                 found.push((call, printed));
@@ -233,7 +215,7 @@ fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
 
 fn rewrite(page: &str) {
     let mut lines = lines_of(page);
-    for (call, printed) in differences(page, true).into_iter().rev() {
+    for (call, printed) in differences(page).into_iter().rev() {
         lines.splice(call.output, printed);
     }
     fs::write(root().join(page), lines.join("\n") + "\n").unwrap();
@@ -255,20 +237,43 @@ fn check_group(group: &[&str]) {
     }
     let mut wrong = Vec::new();
     for page in pages {
-        for (call, printed) in differences(&page, scale::is_long() || only.is_some()) {
+        for (call, printed) in differences(&page) {
             wrong.push(format!("{page}:{}\n$ {}\n{}\n", call.output.start, call.command, printed.join("\n")));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// Parts of the paths of the pages in the quick tier.
+const QUICK: &[&str] = &[
+    "guides/workflow",
+    "docs/tutorial.md",
+    "transcripts/calls",
+    "transcripts/explain",
+    "transcripts/fmt",
+    "transcripts/new",
+    "transcripts/evidence",
+    "transcripts/report",
+    "transcripts/processes",
+    "transcripts/rcheck",
+    "transcripts/labs-emit",
+    "transcripts/translations",
+    "transcripts/warnings",
+];
+
 macro_rules! console_blocks {
     ($($name:ident: $parts:expr,)*) => {
         /// Parts of paths, one list per test. A page belongs to the first list that has a part of its path.
-        const GROUPS: &[&[&str]] = &[$(&$parts),*];
+        const GROUPS: &[&[&str]] = &[QUICK, $(&$parts),*];
 
         mod console_blocks {
+            #[test]
+            fn quick() {
+                super::check_group(super::QUICK);
+            }
+
             $(#[test]
+            #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
             fn $name() {
                 super::check_group(&$parts);
             })*
@@ -279,8 +284,8 @@ macro_rules! console_blocks {
 console_blocks! {
     explanations: ["transcripts/why"],
     rewriting_systems: ["transcripts/all-sizes", "transcripts/instances"],
-    agents_and_processes: ["transcripts/labs", "transcripts/rcheck", "transcripts/processes"],
-    evidence: ["transcripts/draw", "transcripts/evidence", "transcripts/liveness", "transcripts/report"],
+    agents_and_processes: ["transcripts/labs", "transcripts/equivalences"],
+    evidence: ["transcripts/draw", "transcripts/liveness"],
     other_transcripts: ["transcripts/"],
     modeling_guides: ["guides/modeling", "guides/unknown"],
     other_documents: [".md"],
@@ -300,13 +305,10 @@ fn the_workflow_guide_shows_the_output_of_other_programs() {
 }
 
 #[test]
-fn commands_are_found_and_each_slow_one_exists() {
+fn commands_are_found() {
     let commands_of = |page: String| calls(&lines_of(&page)).into_iter().map(|call| call.command);
     let commands: Vec<String> = pages().into_iter().flat_map(commands_of).collect();
     assert!(commands.iter().filter(|command| is_ours(command)).count() > 300);
-    for part in SLOW {
-        assert!(commands.iter().any(|command| command.contains(part)), "no command has `{part}`");
-    }
 }
 
 #[test]

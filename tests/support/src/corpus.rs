@@ -9,14 +9,11 @@ use paramcheck_expected::{Case, DIAGNOSTICS, Expectations};
 use paramcheck_interface::Language;
 use paramcheck_text::source::SourceFile;
 
-use super::scale;
 use crate::root;
+use crate::scale::Tier;
 
 /// The extensions of the models of all languages.
 pub const EXTENSIONS: [&str; 9] = ["rws", "rs", "ccs", "cwb", "chor", "labs", "rcp", "cub", "aut"];
-
-/// Cases with more recorded states or stores are left to the long run.
-const MAX_SHORT_STATES: u64 = 3_000;
 
 /// A model with its expected results under one configuration.
 pub struct Entry {
@@ -100,15 +97,14 @@ impl Entry {
         self.case.configuration.facts.get(DIAGNOSTICS).is_some_and(|codes| codes.contains('E'))
     }
 
-    /// Whether the entry is marked as slow, or has many states.
-    pub fn is_slow(&self) -> bool {
-        let size = count(&self.case, "stores").or(count(&self.case, "states"));
-        self.case.configuration.notes["slow"] == true || size > Some(MAX_SHORT_STATES)
-    }
-
-    /// Whether this run of the tests includes the entry.
-    pub fn is_included(&self) -> bool {
-        scale::is_long() || !self.is_slow()
+    /// The first tier of tests that checks the entry, by the note `tier`.
+    pub fn tier(&self) -> Tier {
+        match self.case.configuration.notes["tier"].as_str() {
+            None => Tier::Quick,
+            Some("thorough") => Tier::Thorough,
+            Some("nightly") => Tier::Nightly,
+            Some(other) => panic!("{}: there is no tier `{other}`", self.name()),
+        }
     }
 }
 

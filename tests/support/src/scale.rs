@@ -5,6 +5,17 @@
 
 use paramcheck_text::random::Random;
 
+/// A tier of tests, which includes the tiers before it. `CONTRIBUTING.md` says what belongs in each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Tier {
+    /// Plain `cargo test`.
+    Quick,
+    /// The tests with the feature `thorough`, which every change must pass.
+    Thorough,
+    /// The long mode.
+    Nightly,
+}
+
 /// Whether `PARAMCHECK_LONG` is set, as in `.ci/nightly`.
 pub fn is_long() -> bool {
     std::env::var_os("PARAMCHECK_LONG").is_some()

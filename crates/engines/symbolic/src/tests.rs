@@ -130,6 +130,7 @@ fn reachable(
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn the_engines_agree_with_an_enumeration() {
     let budget = &Budget::unlimited();
     let mut verdicts = Vec::new();

@@ -313,6 +313,7 @@ fn large_constructs_are_imported_or_rejected() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn quadratic_growth_is_limited() {
     let property = format!("unsafe ({}) {{ X = P }}", (0..32).map(|at| format!("x{at}")).join(" "));
     let errors = import(&format!("{DECLARATIONS} init {{ X = P }} {}", property.repeat(2_100))).unwrap_err();
@@ -320,6 +321,7 @@ fn quadratic_growth_is_limited() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn damaged_files_are_imported_or_rejected() {
     let mut random = Random::new(39);
     let mut accepted = 0;

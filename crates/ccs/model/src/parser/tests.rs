@@ -137,6 +137,7 @@ fn constructs_of_the_other_language_are_named() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn depth_is_limited_and_length_is_not() {
     let nested = |depth: usize| format!("system {}a.0{};", "(".repeat(depth), ")".repeat(depth));
     assert_eq!(codes(&nested(MAX_DEPTH), Ccs), [""; 0]);

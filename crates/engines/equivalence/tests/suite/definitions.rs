@@ -101,6 +101,7 @@ impl Naive<'_> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn every_relation_agrees_with_its_definition() {
     let mut outcomes = Vec::new();
     for seed in seeds(400, 500) {
@@ -155,6 +156,7 @@ fn the_checker_rejects_a_simulation_without_one_of_its_pairs() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn a_long_chain_is_minimized_in_linear_time_and_can_be_interrupted() {
     let count = 200_000;
     let budget = Budget::unlimited();

@@ -62,6 +62,7 @@ fn oversized_automata_are_rejected() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn deep_equivalences_end() {
     // Each doubles the formula, if nothing is shared.
     let iff = |left, right| Formula::Iff(Box::new(left), Box::new(right));
@@ -136,6 +137,7 @@ fn spread(atom: Atom) -> Atom {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
     let atoms = 6 * 40;
     let mut read = 0;

@@ -188,6 +188,7 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn exploration_matches_the_textbook_search() {
     for side in [1, 2, 20, 120, 260] {
         let grid = Grid { side, reports_predecessors: side == 120, weight: 1 };
@@ -196,6 +197,7 @@ fn exploration_matches_the_textbook_search() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn threads_change_nothing() {
     let grid = Grid { side: 560, reports_predecessors: false, weight: 1 };
     let run = |threads, max_states| {
@@ -221,6 +223,7 @@ fn threads_change_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn direct_insertion_matches_batches() {
     for (side, max_states) in
         [(40, usize::MAX), (40, 700), (150, usize::MAX), (150, 20_000), (560, usize::MAX)]

@@ -139,6 +139,7 @@ fn assumptions_do_not_grow_the_automaton() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn deep_systems_need_no_stack() {
     let deep = Counter { size: 50_001, units: 1, strength: Strength::Strong, ..LINE };
     let check = move || {
@@ -151,6 +152,7 @@ fn deep_systems_need_no_stack() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn limits_give_no_verdict() {
     let large = Counter { size: 200_000, units: 1, ..LINE };
     let budget = Budget::unlimited();

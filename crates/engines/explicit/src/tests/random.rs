@@ -84,28 +84,33 @@ fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn ltl_without_fairness() {
     agree(&[Unfair], |random| formula(random, 4));
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn ltl_under_weak_fairness() {
     agree(&[Weak], |random| formula(random, 3));
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn ltl_under_strong_fairness() {
     agree(&[Strong], |random| formula(random, 3));
     agree(&[Strong], |random| formula(random, 0).finally().globally());
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn ltl_under_mixed_fairness_and_assumptions() {
     agree(&[Unfair, Weak, Strong], |random| formula(random, 1).finally().globally());
     agree(&[Unfair, Weak, Strong], with_assumptions);
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn faults_and_limits_give_no_false_verdict() {
     let budget = Budget::unlimited();
     let mut counts = [0; 3];

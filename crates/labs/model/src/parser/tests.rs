@@ -303,6 +303,7 @@ fn each_mistake_is_reported_once() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn depth_is_limited_and_length_is_not() {
     let nested = |open: &str, inside: &str, close: &str, depth: usize| {
         codes(&agent(&format!("{}{inside}{}", open.repeat(depth), close.repeat(depth))))

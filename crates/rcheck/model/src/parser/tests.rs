@@ -132,6 +132,7 @@ fn constructs_of_the_other_syntax_show_their_translation() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn the_nesting_limit_is_exact() {
     let nested = |open: &str, inner: &str, close: &str, depth: usize| {
         format!("{}{inner}{}", open.repeat(depth), close.repeat(depth))
@@ -159,6 +160,7 @@ fn the_nesting_limit_is_exact() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn long_texts_are_parsed() {
     let long = |part: &str, count: usize| vec![part; count].join("");
     assert_eq!(codes(&format!("SPEC a{}", long(" & a", 50_000))), [""; 0]);

@@ -206,6 +206,7 @@ fn long_rules_get_narrow_interfaces() {
 
 /// Splitting a rule with thousands of variables does not scan all variables for each join.
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn wide_rules_are_split_efficiently() {
     let wide = |count: usize, interactions: &dyn Fn(&[String]) -> String| {
         let variables: Vec<String> = (0..count).map(|i| format!("x{i}")).collect();

@@ -104,6 +104,7 @@ fn wrong_terms_are_reported_with_what_was_expected() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn deep_and_large_terms_need_no_deep_stack() {
     let system = model();
     let depth = 25_000;

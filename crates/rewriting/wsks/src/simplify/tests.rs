@@ -217,11 +217,13 @@ fn narrow_is_sound() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn join_is_sound() {
     check(Rule::Join, 20_000, 100);
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn simplification_keeps_the_meaning() {
     let mut changed = 0;
     let mut values = [0, 0];
@@ -289,6 +291,7 @@ fn large(store: &mut Store, shape: usize, size: usize) -> FormulaId {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn large_formulas_are_simplified_alike_each_time_and_stay_shared() {
     for (shape, size) in [(0, 1_500), (1, 400), (2, 500), (3, 400)] {
         let mut store = Store::new();

@@ -84,6 +84,7 @@ fn agents_are_the_outermost_operands() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn deep_systems_need_no_stack() {
     const DEEP: usize = 10_000;
     let unlimited = Budget::unlimited();

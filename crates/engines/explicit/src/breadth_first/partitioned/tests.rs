@@ -253,6 +253,7 @@ fn a_search_ends_at_its_goals_with_the_same_counts_and_traces() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn large_levels_take_several_rounds_and_shards_and_keep_the_sleep_set_rule() {
     let graph = Graph::<[u64; 1]>::new(0, 1, 20, 1);
     let stores = Default::default();
@@ -320,6 +321,7 @@ fn levels_that_were_kept_change_no_result_within_a_lower_limit() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
     let mut in_the_last_level = 0;
     for (seed, stops_at_goals) in iproduct!(0..6, [false, true]) {

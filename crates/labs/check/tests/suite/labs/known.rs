@@ -10,7 +10,7 @@ use paramcheck_labs_model::load;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_test_support::corpus::Entry;
-use paramcheck_test_support::{corpus, root};
+use paramcheck_test_support::{corpus, root, scale};
 
 /// The path of the folder `examples` or `points`.
 pub(crate) fn folder(name: &str) -> PathBuf {
@@ -36,6 +36,9 @@ pub(crate) fn rules(case: &Case) -> Vec<Rules> {
         })
         .collect()
 }
+
+/// The maximum number of stores of a case that [`each_run`] includes outside the long mode.
+const MAX_SHORT_STORES: u64 = 3_000;
 
 /// The number of stores of a case.
 pub(crate) fn stores(case: &Case) -> u64 {
@@ -65,7 +68,7 @@ pub(crate) fn system(entry: &Entry) -> System {
 /// Passes the cases of the folder `name` to `compare`, each with a label and its system. Returns their number.
 pub(crate) fn each_run(name: &str, mut compare: impl FnMut(&str, &System, &Case)) -> usize {
     let mut entries = corpus::entries(&format!("tests/cases/labs/{name}"));
-    entries.retain(Entry::is_included);
+    entries.retain(|entry| scale::is_long() || stores(&entry.case) <= MAX_SHORT_STORES);
     for entry in &entries {
         let label = format!("{} (case {})", entry.case.file, entry.case.position + 1);
         compare(&label, &system(entry), &entry.case);

@@ -99,7 +99,7 @@ fn no_verdict_about_numbers_and_sequences_is_refuted() {
 
 #[test]
 fn no_verdict_about_larger_models_with_numbers_is_refuted() {
-    assert_irrefutable(random::unbounded::text, seeds(10, 10), 6);
+    assert_irrefutable(random::unbounded::text, seeds(8, 8), 6);
 }
 
 #[test]

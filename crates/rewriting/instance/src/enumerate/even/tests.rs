@@ -206,6 +206,7 @@ fn siblings_differ_in_size_as_little_as_possible() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn large_sizes_take_no_longer_than_they_may() {
     for rules in [RING_OF_STARS, RAYMOND, ROUNDS, THREE, MUTUAL] {
         let system = system(rules);
