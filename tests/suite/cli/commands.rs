@@ -59,7 +59,7 @@ fn the_help_lists_only_values_that_the_command_accepts() {
     }
 
     let reductions = help("crosscheck", "reduction");
-    assert_eq!(reductions.lines().count(), 5);
+    assert_eq!(reductions.lines().count(), 4);
     for line in reductions.lines().skip(1) {
         let name = line.split_whitespace().next().unwrap();
         run(&["crosscheck", "examples/ring.rs", "--max-size", "2", "--reduction", name]).output_of(0);

@@ -1,7 +1,7 @@
 //! Safety properties of one instance of a system without variables, decided on its Petri net.
 //!
 //! The net is an encoding of the same transition system as in [`protocol`](super::protocol). It is searched several
-//! times as fast, and it allows stubborn sets. Every firing sequence is rechecked.
+//! times as fast. Every firing sequence is rechecked.
 
 use itertools::Itertools;
 use paramcheck_dispatch::verifiers::Verifier;
@@ -67,7 +67,6 @@ pub fn search(
         incomplete,
         families: explored.families,
         is_partially_reduced: false,
-        is_stubborn: explored.reduction.stubborn,
         bits: explored.bits,
         peak_bytes: Some(explored.peak_bytes),
     }

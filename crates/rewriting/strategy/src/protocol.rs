@@ -82,8 +82,6 @@ pub struct Searched<C = Counterexample> {
     pub families: Vec<Family>,
     /// Whether some symmetric states may have been counted separately, although symmetry was used.
     pub is_partially_reduced: bool,
-    /// Whether stubborn sets were used. Then all deadlocks were visited, but not all states.
-    pub is_stubborn: bool,
     /// The number of bits of a packed state.
     pub bits: u32,
     /// The peak memory for states in bytes, if the search has measured it.
@@ -95,7 +93,7 @@ impl<C> Searched<C> {
     pub fn is_exhaustive(&self) -> bool {
         let went_on =
             self.found.is_empty() || self.found.iter().any(|found| matches!(found, Ok(Status::Proved(()))));
-        went_on && self.incomplete.is_none() && self.families.is_empty() && !self.is_stubborn
+        went_on && self.incomplete.is_none() && self.families.is_empty()
     }
 
     /// Converts each counterexample, given the position of its property.
@@ -112,7 +110,6 @@ impl<C> Searched<C> {
             incomplete: self.incomplete,
             families: self.families,
             is_partially_reduced: self.is_partially_reduced,
-            is_stubborn: self.is_stubborn,
             bits: self.bits,
             peak_bytes: self.peak_bytes,
         }
@@ -185,7 +182,8 @@ fn search_within_bounds(
     let goals = [terminated].into_iter().chain(goals).collect_vec();
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
     // If the budget is exhausted here, the unreduced search reports it.
-    let quotient = reduction.symmetry.then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
+    let quotient =
+        (reduction == Reduction::Symmetry).then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
     let reached = match &quotient {
         Some(quotient) => breadth_first(
             quotient,
@@ -226,7 +224,6 @@ fn search_within_bounds(
         faulty: reached.faulty,
         depth: reached.depth,
         incomplete: limit,
-        is_stubborn: false,
         bits: system.layout.bits(),
         peak_bytes: None,
         is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),

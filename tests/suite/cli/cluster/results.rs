@@ -140,9 +140,8 @@ fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resum
 #[test]
 fn one_instance_with_reductions_and_markings() {
     let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rws", "5")];
-    let options: [&[&str]; 4] = [
+    let options: [&[&str]; 3] = [
         &["--error", "deadlock", "--reduction", "all"],
-        &["--error", "deadlock", "--reduction", "stubborn"],
         &["--error", "deadlock", "--reduction", "symmetry"],
         &["--max-states", "50_000_000_000"],
     ];

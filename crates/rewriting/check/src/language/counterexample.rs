@@ -52,7 +52,6 @@ pub(super) fn result(
     let remark = match finder {
         Finder::BreadthFirst => None,
         Finder::SingleInstance => Some("a smaller instance may violate the property too"),
-        Finder::StubbornSets => Some("with stubborn sets, the counterexample may not be a shortest one"),
         Finder::Heuristic => Some("a shorter counterexample may exist"),
         Finder::RandomWalk => Some("a random walk found this counterexample, so there may be a smaller one"),
     };

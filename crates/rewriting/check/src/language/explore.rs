@@ -116,11 +116,6 @@ fn state_space(
     let counts = counts.into_iter().filter(|(_, count)| *count > 0);
     let mut details: Vec<_> =
         counts.map(|(key, count)| Detail::new(key, count.to_string()).with_value(count)).collect();
-    if found.is_stubborn {
-        details.push(
-            Detail::new("stubborn-sets", "all deadlocks are counted, but not all states").with_value(true),
-        );
-    }
     if let Some(mut detail) = symmetry_detail(encoded.net, &found.families) {
         if found.is_partially_reduced {
             detail.key = "partial-symmetry";

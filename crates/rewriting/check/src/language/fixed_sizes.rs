@@ -1,13 +1,14 @@
 //! The engine `explicit`: one exhaustive pass over the selected instances decides all properties.
 
 use itertools::Itertools;
-use paramcheck_interface::{Bug, Detail, Failure, Options, Property, PropertyId};
+use paramcheck_interface::{Bug, Detail, Failure, Options, PropertyId};
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::system::symmetry::preserved_relations;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::encoded::reduction;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep, Totals};
-use paramcheck_rewriting_strategy::subject::{Subject, net_error};
+use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_strategy::task::Exhaustive;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
@@ -132,28 +133,19 @@ impl FixedSizes<'_> {
             result.warnings.extend(warnings::vacuous_instance(model, starts));
         }
         result.warnings.extend_from_slice(warnings);
-        result.remarks.extend(self.unused_reductions(property, goal));
+        result.remarks.extend(self.unused_symmetry(goal));
         if self.options.cluster.is_some() && matches!(goal, Goal::Temporal(_)) {
             result.details.push(Detail::not_distributed());
         }
         Ok(Provisional::new(result, support))
     }
 
-    /// Returns a remark for each requested reduction that does not apply to the search for a property.
-    fn unused_reductions(&self, property: &Property, goal: &Goal) -> Vec<String> {
-        let Goal::Safety(violation) = goal else { return Vec::new() };
-        let wanted = reduction(&self.options);
-
-        let mut remarks = Vec::new();
-        if wanted.stubborn && self.model.plain.is_none() {
-            remarks.push("stubborn sets were not used: the model has variables or actions");
-        } else if wanted.stubborn && !wanted.sound_for(&[&net_error(property, violation).formula]).stubborn {
-            remarks.push("stubborn sets were not used: they preserve only deadlocks");
-        }
-        if wanted.symmetry && preserved_relations(&self.model.protocol, &goal.conditions()).has_order() {
-            remarks
-                .push("symmetry was not used: the model or the property depends on the order of components");
-        }
-        remarks.into_iter().map(str::to_owned).collect()
+    /// Returns a remark if the user has asked for symmetry reduction, and it does not apply to a safety property.
+    fn unused_symmetry(&self, goal: &Goal) -> Option<String> {
+        let is_wanted = matches!(goal, Goal::Safety(_)) && reduction(&self.options) == Reduction::Symmetry;
+        let is_unused =
+            is_wanted && preserved_relations(&self.model.protocol, &goal.conditions()).has_order();
+        let remark = "symmetry was not used: the model or the property depends on the order of components";
+        is_unused.then(|| remark.to_owned())
     }
 }

@@ -185,24 +185,19 @@ fn choices_beyond_counting_end_at_the_limit() {
     assert_eq!(net.step_count(&net.initial()), usize::MAX);
     assert!(net.has(&net.step(&net.initial(), usize::MAX - 1).unwrap()));
     assert_eq!(encode(&coins, &net).unwrap().triples.len(), 2);
-    for symmetry in [false, true] {
-        assert_eq!(explored(&coins, 30, Reduction { stubborn: false, symmetry }).end, End::StateLimit);
+    for reduction in [Reduction::None, Reduction::Symmetry] {
+        assert_eq!(explored(&coins, 30, reduction).end, End::StateLimit);
     }
     let mesi = case("quantified/mesi.rws");
     assert!(unfold_within(&mesi, &trees(&mesi, 100).next().unwrap(), 10_000).is_none());
 }
 
 #[test]
-fn reductions_reduce() {
-    let symmetry = Reduction { stubborn: false, symmetry: true };
+fn symmetry_reduces() {
+    let symmetry = Reduction::Symmetry;
     // Any number of sharers, or one owner in one of two states.
     assert_eq!(explored(&case("quantified/mesi.rws"), 20, symmetry).states, 23);
     assert!(explored(&case("quantified/burns.rws"), 3, symmetry).families.is_empty());
-    let readers = system(
-        "component A { states a, b; init a; a -go-> b; } component L { states on; init on; guard lit: on; }
-         S() <- new x . <go(x) all lit> (A(x), S()) | new l . L(l);",
-    );
-    assert_eq!(explored(&readers, 9, Reduction { stubborn: true, symmetry: false }).states, 9);
 }
 
 #[test]

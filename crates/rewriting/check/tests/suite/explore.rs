@@ -8,7 +8,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Goal, TransitionSystem, Wide};
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_engine::nets::system::Reach as Reached;
-use paramcheck_rewriting_engine::nets::system::goal::implies_dead;
 use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
 use paramcheck_rewriting_engine::nets::system::search::{
     ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed, find_marking,
@@ -346,10 +345,10 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
     let errors = errors(system);
     let (plain, expected) = expected_reach(system, net, &errors, 2_000)?;
     let unlimited = Budget::unlimited();
-    let explore = |stubborn, symmetry, errors: &[&ErrorFormula]| {
+    let explore = |errors: &[&ErrorFormula]| {
         let runs = [1, 2].map(|threads| {
             let limits = Limits { threads, ..Limits::new(&unlimited) };
-            explore_net(system, net, errors, Reduction { stubborn, symmetry }, &limits, Until::Exhausted)
+            explore_net(system, net, errors, Reduction::Symmetry, &limits, Until::Exhausted)
         });
         let traces = |run: &NetExploration| run.errors.iter().map(|e| e.trace.clone()).collect::<Vec<_>>();
         assert_eq!(traces(&runs[0]), traces(&runs[1]), "{name}: threads");
@@ -357,35 +356,19 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
         assert_eq!(found.end, End::Exhausted, "{name}");
         found
     };
-    let check_trace = |error: &NamedError, reach: &ErrorReach, nearest: Option<usize>, shortest: bool| {
+    let check_trace = |error: &NamedError, reach: &ErrorReach, nearest: Option<usize>| {
         let name = format!("{name}, {}", error.name);
         assert_eq!(reach.trace.is_some(), nearest.is_some(), "{name}");
         if let Some(trace) = &reach.trace {
             let marking = replay(net, trace).expect("a firing sequence");
             assert_eq!(evaluate(system, net, &error.formula, &marking), Some(true), "{name}");
-            assert!(!shortest || Some(trace.steps.len()) == nearest, "{name}: shortest");
+            assert_eq!(Some(trace.steps.len()), nearest, "{name}: shortest");
         }
     };
-    // Stubborn sets preserve the dead markings.
-    let deadlock = System::deadlock();
-    let stubborn = explore(true, false, &[&deadlock.formula]);
-    assert!(stubborn.states <= plain.distances.len(), "{name}");
-    assert_eq!(stubborn.errors[0].count, expected[0].0, "{name}: deadlocks");
-    let whole = explore(false, false, &[&deadlock.formula]);
-    assert_eq!((stubborn.dead, stubborn.terminated), (whole.dead, whole.terminated), "{name}");
-    check_trace(&errors[0], &stubborn.errors[0], expected[0].2, false);
-    // They are not used when the query is about more than dead markings.
-    let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
-    let all = explore(true, false, &formulas);
-    let is_sound = formulas.iter().all(|formula| implies_dead(formula));
-    assert_eq!(all.reduction, Reduction { stubborn: is_sound, symmetry: false }, "{name}");
-    assert!(is_sound || all.states == plain.distances.len(), "{name}");
-    for ((error, reach), (holds, _, nearest)) in errors.iter().zip(&all.errors).zip(&expected) {
-        assert_eq!(reach.count, *holds, "{name}, {}", error.name);
-        check_trace(error, reach, *nearest, !is_sound);
-    }
+
     // Symmetry reduction keeps one marking per orbit, and preserves verdicts and shortest traces.
-    let symmetric = explore(false, true, &formulas);
+    let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
+    let symmetric = explore(&formulas);
     let orbits: BTreeSet<_> =
         plain.distances.keys().map(|marking| least_by_exchanges(marking, &symmetric.families)).collect();
     assert_eq!(symmetric.states, orbits.len(), "{name}: orbits by {:?}", symmetric.families);
@@ -393,13 +376,9 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
     assert!(Some(&symmetric.depth) <= plain.distances.values().max(), "{name}");
     for ((error, reach), (_, undecided, nearest)) in errors.iter().zip(&symmetric.errors).zip(&expected) {
         if *undecided == 0 {
-            check_trace(error, reach, *nearest, true);
+            check_trace(error, reach, *nearest);
         }
     }
-    // Both together.
-    let both = explore(true, true, &[&deadlock.formula]);
-    assert_eq!(both.dead > 0, whole.dead > 0, "{name}");
-    check_trace(&errors[0], &both.errors[0], expected[0].2, false);
     Some(symmetric.families.len())
 }
 

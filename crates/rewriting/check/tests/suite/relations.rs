@@ -21,7 +21,6 @@ use super::support::random::Random;
 use super::support::{case, expected, random, system};
 
 const CELL: &str = "component C { states a, b; init a; a -> b; b -p-> b; b -q-> b; }";
-const SYMMETRY: Reduction = Reduction { stubborn: false, symmetry: true };
 
 fn small_nets(system: &System) -> impl Iterator<Item = Net> {
     (1..=6).filter_map(|size| unfold_within(system, &trees(system, size).take(3 * size).last()?, 2_000))
@@ -60,8 +59,8 @@ fn the_cases_are_violated_at_their_sizes() {
         let system = case(&model);
         let smallest = entry.outcome.size;
         let formula = error(&system, &name);
-        let mut sweep =
-            Sweep::search(&system, &formula, 1..=smallest.unwrap_or(5), usize::MAX).reduced(SYMMETRY);
+        let mut sweep = Sweep::search(&system, &formula, 1..=smallest.unwrap_or(5), usize::MAX)
+            .reduced(Reduction::Symmetry);
         let found = sweep.find(&Budget::unlimited());
         assert_eq!(found.map(|found| found.tree.size()), smallest, "{model}: {name}");
         assert!(smallest.is_some() || sweep.end() == Some(End::Exhausted), "{model}: {name}");
@@ -109,7 +108,7 @@ fn exchanged_markings_agree_on_the_error() {
                 &system,
                 &net,
                 &[&error.formula],
-                SYMMETRY,
+                Reduction::Symmetry,
                 &Limits { max_states: 1, ..Limits::new(&Budget::unlimited()) },
                 Until::Exhausted,
             );
@@ -154,7 +153,7 @@ fn symmetry_preserves_exactly_the_relations_in_use() {
             &system,
             &net,
             &[&error(&system, "e")],
-            SYMMETRY,
+            Reduction::Symmetry,
             &Limits::new(&Budget::unlimited()),
             Until::Exhausted,
         );

@@ -1,6 +1,6 @@
 //! The state spaces of instances, searched by the crate `explicit`.
 //!
-//! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
+//! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions and
 //! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.
 //!
 //! [`trace`] replays firing sequences by the reference semantics. Exploration alone proves nothing about all sizes.
@@ -12,7 +12,6 @@ mod layout_tests;
 pub mod petri;
 mod redundant;
 pub mod search;
-mod stubborn;
 pub mod symmetry;
 pub mod trace;
 

@@ -26,7 +26,6 @@ use crate::{Status, net, protocol};
 /// The values of `--reduction`.
 pub const REDUCTIONS: &[Choice] = &[
     Choice { name: "none", help: "visit every reachable state" },
-    Choice { name: "stubborn", help: "partial-order reduction by stubborn sets; preserves deadlocks only" },
     Choice { name: "symmetry", help: "identify states that differ by a permutation of symmetric components" },
     Choice { name: "all", help: "every reduction that is sound for the properties" },
 ];
@@ -78,8 +77,6 @@ pub enum Finder {
     BreadthFirst,
     /// The same in one instance, although smaller ones have not all been searched.
     SingleInstance,
-    /// The same with stubborn sets, which may omit the shortest run.
-    StubbornSets,
     /// A directed or a symbolic search.
     Heuristic,
     /// A random walk, in an instance that may be larger than necessary.
@@ -144,7 +141,7 @@ impl Encoded<'_> {
             .map(|_, steps| Ok(Violated::new(self.net, Run::Steps(steps))))
     }
 
-    /// Like [`Encoded::search`], with the user's reductions. By default, a large instance is reduced by symmetry if
+    /// Like [`Encoded::search`], with the user's reduction. By default, a large instance is reduced by symmetry if
     /// that pays.
     pub fn search_reduced(
         &self,
@@ -169,7 +166,9 @@ impl Encoded<'_> {
             return brief;
         }
 
-        reduction.symmetry = is_large && self.symmetry_pays(wanted, limits.budget);
+        if is_large && self.symmetry_pays(wanted, limits.budget) {
+            reduction = Reduction::Symmetry;
+        }
         let job = limits.job.map(|job| job.part(reduction));
         let mut whole = self.search(wanted, reduction, &Limits { job, ..*limits });
         if limits.job.is_some() {
@@ -288,12 +287,9 @@ pub fn search_limits<'a>(options: &Options<'a>, net: &Net, budget: &'a Budget) -
     }
 }
 
-/// Returns the reductions that the user has chosen.
+/// Returns the reduction that the user has chosen.
 pub fn reduction(options: &Options<'_>) -> Reduction {
-    Reduction {
-        stubborn: matches!(options.reduction, Some("stubborn" | "all")),
-        symmetry: matches!(options.reduction, Some("symmetry" | "all")),
-    }
+    if matches!(options.reduction, Some("symmetry" | "all")) { Reduction::Symmetry } else { Reduction::None }
 }
 
 /// Notifies the other processes of the cluster that this process will not join their next search.

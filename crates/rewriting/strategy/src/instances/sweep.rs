@@ -18,7 +18,7 @@ use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::source::Span;
 
 use super::encoded::{reduction, search_limits, withdraw};
-use crate::instances::encoded::{Encoded, Finder, Prepared, Run, Violated, Wanted};
+use crate::instances::encoded::{Encoded, Prepared, Run, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
 use crate::instances::starts::Starts;
 use crate::live::strongest;
@@ -374,11 +374,6 @@ impl Sweep<'_> {
         for (query, found) in open.into_iter().zip_eq(&searched.found) {
             query.record(found.clone(), encoded.net);
             query.tally.add(&searched);
-            if searched.is_stubborn
-                && let Some(Ok(violated)) = &mut query.result
-            {
-                violated.finder = Finder::StubbornSets;
-            }
         }
         Some(searched)
     }

@@ -30,8 +30,6 @@ const ALIVE_STATES: usize = 20_000;
 pub(crate) const STATES_PER_INSTANCE: usize = 20;
 /// The state limit of each strategy for deep searches, before the full limit is used.
 const NEAR_STATES: usize = 50_000;
-/// The reduction that preserves the reachability of a single error.
-const SYMMETRY: Reduction = Reduction { stubborn: false, symmetry: true };
 
 /// Explores concrete instances for one property.
 pub(crate) struct Explorer<'a> {
@@ -96,7 +94,7 @@ impl<'a> Explorer<'a> {
         max_states: usize,
     ) -> Result<Reach, Stop> {
         let near = max_states.min(NEAR_STATES);
-        let reach = self.breadth_first(tree, net, SYMMETRY, near)?;
+        let reach = self.breadth_first(tree, net, Reduction::Symmetry, near)?;
         if reach != Reach::Undecided {
             return Ok(reach);
         }
@@ -108,7 +106,7 @@ impl<'a> Explorer<'a> {
         }
         match found.incomplete {
             None if found.undecided == 0 => Ok(Reach::Unreached),
-            _ if max_states > near => self.breadth_first(tree, net, SYMMETRY, max_states),
+            _ if max_states > near => self.breadth_first(tree, net, Reduction::Symmetry, max_states),
             _ => Ok(Reach::Undecided),
         }
     }

@@ -120,8 +120,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
 
     let conditions = errors.iter().map(|error| Violation::Condition((*error).clone()));
     let violations = conditions.chain([Violation::Fault]).collect_vec();
-    let [plain, reduced] = [false, true].map(|symmetry| {
-        let reduction = Reduction { symmetry, stubborn: false };
+    let [plain, reduced] = [Reduction::None, Reduction::Symmetry].map(|reduction| {
         let searched = search(&instance, &system, &violations.iter().collect_vec(), reduction, &limits);
         let length = |found: paramcheck_rewriting_strategy::protocol::Found| match found.unwrap() {
             Status::Proved(()) => None,
@@ -262,7 +261,6 @@ fn counterexamples_are_runs_beyond_the_limit_on_ties() {
         results.iter().map(|result| result.verdict()).collect_vec(),
         [Verdict::Violated, Verdict::Proved]
     );
-    assert!(results[0].remarks[0].starts_with("stubborn sets were not used"));
     let trace = results[0].trace().unwrap();
     assert_eq!(trace.steps.len(), 6);
     replay(ALL, &source, trace);

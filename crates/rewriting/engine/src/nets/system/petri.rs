@@ -4,7 +4,7 @@
 //! is the field's value. A quantified interaction is one action with many outcomes, its enabled choices,
 //! which are generated in each state.
 //!
-//! With stubborn sets or symmetry, the system is the reduced state space. Its paths go through
+//! With symmetry, the system is the reduced state space. Its paths go through
 //! representatives, and [`NetSystem::lift`] turns them into firing sequences.
 
 use std::ops::ControlFlow;
@@ -24,9 +24,6 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::nets::system::redundant::After;
-use crate::nets::system::stubborn::{
-    Stubborn, {self},
-};
 use crate::nets::system::symmetry::Symmetry;
 
 /// A layout as one for markings: a component is a field, and its state is the field's value.
@@ -76,10 +73,7 @@ pub struct NetSystem<'a, S: State> {
     after: After,
     /// A sparser version of `after`, computed for large searches.
     refined: OnceLock<After>,
-    stubborn: Option<Stubborn<'a>>,
     symmetry: Option<Symmetry>,
-    /// Whether `stubborn` or `symmetry` is present.
-    is_reduced: bool,
     has_quantified_interactions: bool,
     /// The maximum number of choices of one quantified interaction in one state.
     max_choices: usize,
@@ -92,7 +86,6 @@ pub struct NetSystem<'a, S: State> {
 pub struct Scratch {
     /// The actions to fire.
     actions: Vec<Action>,
-    search: stubborn::Search,
     keys: Vec<u64>,
     choices: Choices,
 }
@@ -146,9 +139,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             deltas,
             after,
             refined: OnceLock::new(),
-            stubborn: None,
             symmetry: None,
-            is_reduced: false,
             has_quantified_interactions: !net.roles().is_empty(),
             max_choices: MAX_CHOICES,
             weight,
@@ -161,15 +152,10 @@ impl<'a, S: State> NetSystem<'a, S> {
         NetSystem { max_choices: max_states.clamp(MIN_CHOICES, MAX_CHOICES), ..self }
     }
 
-    /// Applies reductions.
-    pub(super) fn reduced(self, stubborn: Option<Stubborn<'a>>, symmetry: Option<Symmetry>) -> Self {
-        let weight = match (&stubborn, &symmetry) {
-            // A stubborn set may look at every transition several times.
-            (Some(_), _) => self.weight * 64,
-            (None, Some(_)) => self.weight * 4,
-            (None, None) => return self,
-        };
-        NetSystem { stubborn, symmetry, is_reduced: true, weight, ..self }
+    /// Applies symmetry reduction, if there is a symmetry.
+    pub(super) fn reduced(self, symmetry: Option<Symmetry>) -> Self {
+        let weight = if symmetry.is_some() { self.weight * 4 } else { self.weight };
+        NetSystem { symmetry, weight, ..self }
     }
 
     pub(super) fn net(&self) -> &'a Net {
@@ -192,7 +178,7 @@ impl<'a, S: State> NetSystem<'a, S> {
     /// state has too many successors to find it.
     pub(super) fn lift(&self, path: Vec<Step<S>>) -> Option<(Vec<S>, Vec<Option<Action>>)> {
         let positions = path.into_iter().map(|(action, state)| (state, action));
-        if !self.is_reduced {
+        if self.symmetry.is_none() {
             return Some(positions.unzip());
         }
         let plain = NetSystem {
@@ -200,9 +186,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             deltas: self.deltas.clone(),
             after: self.after.clone(),
             refined: OnceLock::new(),
-            stubborn: None,
             symmetry: None,
-            is_reduced: false,
             budget: self.budget.clone(),
             ..*self
         };
@@ -216,16 +200,11 @@ impl<'a, S: State> NetSystem<'a, S> {
         self.deltas.len() as Action..(self.deltas.len() + self.net.roles().len()) as Action
     }
 
-    /// Sets `scratch.actions` to the actions that the reduced state space fires in `state`.
-    fn select(&self, state: &S, Scratch { actions, search, choices, .. }: &mut Scratch) {
+    /// Sets `actions` to the enabled transitions and all quantified interactions.
+    fn select(&self, state: &S, actions: &mut Vec<Action>) {
         actions.clear();
         self.enabled.holding(state, |transition| actions.push(transition as Action));
-        let is_enabled =
-            |&action: &Action| self.outcomes(state, action, choices, &mut Expanded::default()) > 0;
-        actions.extend(self.quantified_actions().filter(is_enabled));
-        if let Some(stubborn) = &self.stubborn {
-            stubborn.reduce(self.layout, state, actions, search);
-        }
+        actions.extend(self.quantified_actions());
     }
 
     /// Counts the outcomes of `action`, and adds them to `expanded`. The action must be an enabled transition
@@ -303,8 +282,8 @@ impl<'a, S: State> NetSystem<'a, S> {
         scratch: &mut Scratch,
         each: &mut dyn FnMut(Action, S) -> ControlFlow<()>,
     ) -> Expanded {
-        self.select(state, scratch);
-        let Scratch { actions, keys, choices, .. } = scratch;
+        let Scratch { actions, keys, choices } = scratch;
+        self.select(state, actions);
         self.fire(state, actions.iter().copied(), choices, &mut |action, next| {
             each(action, self.normalize(next, keys))
         })
@@ -327,7 +306,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
     ) -> Expanded {
-        if self.is_reduced {
+        if self.symmetry.is_some() {
             return self.representatives(from, scratch, each);
         }
         let ControlFlow::Continue(count) = self.listed(from, last, each) else { return Expanded::default() };
@@ -343,23 +322,16 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
     }
 
     fn count(&self, from: &S, scratch: &mut Scratch) -> Expanded {
-        let mut expanded = Expanded::default();
-        if self.is_reduced {
-            self.select(from, scratch);
-        } else {
-            let groups = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, from));
-            expanded.enabled = groups.map(|enabled| enabled.count_ones() as usize).sum();
-            scratch.actions.clear();
-            scratch.actions.extend(self.quantified_actions());
-        }
-        for &action in &scratch.actions {
+        let groups = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, from));
+        let mut expanded = Expanded::complete(groups.map(|enabled| enabled.count_ones() as usize).sum());
+        for action in self.quantified_actions() {
             self.outcomes(from, action, &mut scratch.choices, &mut expanded);
         }
         expanded
     }
 
     fn expect_more(&self, found: usize) {
-        if found >= MIN_LARGE_SEARCH && !self.is_reduced && self.refined.get().is_none() {
+        if found >= MIN_LARGE_SEARCH && self.symmetry.is_none() && self.refined.get().is_none() {
             // If the budget is exhausted, the search ends too.
             let refined = self.after.refined(self.net, &self.budget);
             let _ = self.refined.set(refined.unwrap_or_else(|_| self.after.clone()));
@@ -368,7 +340,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {
         // A broadcast may have exponentially many.
-        if self.has_quantified_interactions || self.is_reduced {
+        if self.has_quantified_interactions || self.symmetry.is_some() {
             return None;
         }
         let marking = self.layout.unpack(state);

@@ -21,31 +21,22 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::nets::system::Reach;
 use crate::nets::system::distance::Distances;
-use crate::nets::system::goal::{depends_on_order, goal, implies_dead, termination};
+use crate::nets::system::goal::{depends_on_order, goal, termination};
 use crate::nets::system::petri::{MarkingLayout, NetSystem};
-use crate::nets::system::stubborn::Stubborn;
 use crate::nets::system::symmetry::{Family, Symmetry};
 use crate::nets::system::trace::Trace;
 
 #[cfg(test)]
 mod tests;
 
-/// The state-space reductions to apply.
+/// The state-space reduction to apply.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Reduction {
-    /// Partial-order reduction by stubborn sets. It preserves only dead markings, so it applies if all errors
-    /// imply a dead marking.
-    pub stubborn: bool,
-    /// Symmetry reduction: explores one representative of the markings that differ by exchanging
-    /// interchangeable components.
-    pub symmetry: bool,
-}
-
-impl Reduction {
-    /// The subset of these reductions that is sound for `errors`.
-    pub fn sound_for(self, errors: &[&ErrorFormula]) -> Reduction {
-        Reduction { stubborn: self.stubborn && errors.iter().all(|formula| implies_dead(formula)), ..self }
-    }
+pub enum Reduction {
+    /// Explores every reachable marking.
+    #[default]
+    None,
+    /// Explores one representative of the markings that differ by exchanging interchangeable components.
+    Symmetry,
 }
 
 /// The result of exploring one instance.
@@ -69,11 +60,8 @@ pub struct NetExploration {
     pub bits: u32,
     /// The peak memory for markings, in bytes.
     pub peak_bytes: usize,
-    /// The reductions that were applied: those requested that are sound for the errors and have an effect.
-    /// With stubborn sets, only the dead markings are complete, and traces need not be shortest. With
-    /// symmetry, all counts refer to representatives.
-    pub reduction: Reduction,
-    /// The groups of components that are interchangeable, where symmetry was used.
+    /// The groups of components that are interchangeable, if symmetry was used. All counts then refer to
+    /// representatives.
     pub families: Vec<Family>,
 }
 
@@ -91,7 +79,6 @@ impl NetExploration {
             errors: vec![ErrorReach { count: 0, undecided: 0, trace: None }; errors],
             bits: 0,
             peak_bytes: 0,
-            reduction: Reduction::default(),
             families: Vec::new(),
         }
     }
@@ -113,7 +100,7 @@ pub struct ErrorReach {
     pub count: u64,
     /// The number of evaluated markings in which it could not be decided.
     pub undecided: u64,
-    /// A trace to the error, if it was reached. It is a shortest one unless stubborn sets were used.
+    /// A shortest trace to the error, if it was reached.
     pub trace: Option<Trace>,
 }
 
@@ -183,10 +170,10 @@ fn explore_as<S: State>(
     limits: &Limits<'_>,
 ) -> Result<NetExploration, Stop> {
     let budget = limits.budget;
-    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, layout, errors, budget));
+    let symmetry =
+        (reduction == Reduction::Symmetry).then(|| Symmetry::new(system, net, layout, errors, budget));
     let symmetry = symmetry.transpose()?.filter(|symmetry| !symmetry.families().is_empty());
     let families = symmetry.as_ref().map_or_else(Vec::new, |symmetry| symmetry.families().to_vec());
-    let reduction = Reduction { symmetry: symmetry.is_some(), ..reduction.sound_for(errors) };
     let plain = NetSystem::<S>::new(net, layout, budget)?.within(limits.max_states);
     let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(errors.len() + 1);
     for formula in errors {
@@ -197,9 +184,8 @@ fn explore_as<S: State>(
     if until == Until::Exhausted {
         goals.push(termination(system, net, layout).counted());
     }
-    let stubborn = reduction.stubborn.then(|| Stubborn::new(net, budget)).transpose()?;
-    let found = run(&plain.reduced(stubborn, symmetry), &goals, errors.len(), limits);
-    Ok(NetExploration { reduction, families, ..found })
+    let found = run(&plain.reduced(symmetry), &goals, errors.len(), limits);
+    Ok(NetExploration { families, ..found })
 }
 
 /// Runs the engine. The first `errors` goals are errors; one that may follow is termination.
@@ -226,7 +212,6 @@ fn run<S: State>(
         errors: reach.collect(),
         bits: system.layout().bits(),
         peak_bytes: found.peak_bytes,
-        reduction: Reduction::default(),
         families: Vec::new(),
     }
 }
@@ -286,7 +271,7 @@ pub fn find_directed(
     let layout = &Layout::of_net(net);
     let symmetry = Some(Symmetry::new(system, net, layout, &[error], budget)?);
     let symmetry = symmetry.filter(|symmetry| !symmetry.families().is_empty());
-    let reduced = NetSystem::new(net, layout, budget)?.within(max_states).reduced(None, symmetry);
+    let reduced = NetSystem::new(net, layout, budget)?.within(max_states).reduced(symmetry);
     let distances = Distances::new(system);
     // The search sees representatives, so the target must be one too.
     let target: Packed = reduced.normalize(layout.pack(target), &mut Vec::new());

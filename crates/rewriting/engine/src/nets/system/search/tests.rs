@@ -106,8 +106,7 @@ fn an_ended_budget_ends_every_way_of_preparing() {
     let net = ring(70);
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Memory);
-    for (stubborn, symmetry) in [(false, false), (false, true), (true, false), (true, true)] {
-        let reduction = Reduction { stubborn, symmetry };
+    for reduction in [Reduction::None, Reduction::Symmetry] {
         let errors = [&ErrorFormula::Deadlock];
         let found = explore_net(&system, &net, &errors, reduction, &Limits::new(&budget), Until::Exhausted);
         assert_eq!((found.end, found.states), (End::Stopped(Stop::Memory), 0));
@@ -122,7 +121,6 @@ fn an_ended_budget_ends_every_way_of_preparing() {
         );
     }
     let layout = Layout::of_net(&net);
-    assert_eq!(Stubborn::new(&net, &budget).err(), Some(Stop::Memory));
     assert_eq!(Symmetry::new(&system, &net, &layout, &[], &budget).err(), Some(Stop::Memory));
     assert_eq!(NetSystem::<Wide>::new(&net, &layout, &budget).err(), Some(Stop::Memory));
     assert!(!reachable(&net, 1_000, &budget, |_| panic!("nothing is known")));
