@@ -119,9 +119,6 @@ pub trait TransitionSystem: Sync {
         self.successors(from, None, scratch, &mut |_, _| ControlFlow::Continue(()))
     }
 
-    /// Called between levels with the number of states found, so that a large search can prepare more.
-    fn expect_more(&self, _found: usize) {}
-
     /// A superset of the predecessors of a state, if that is cheap to compute. It only speeds up traces.
     fn possible_predecessors(&self, _state: &Self::State) -> Option<Vec<Self::State>> {
         None

@@ -93,7 +93,6 @@ pub(crate) trait Source: Sync {
     fn initial(&self) -> Vec<Packed>;
     fn hints(&self) -> Hints;
     fn worker(&self) -> Box<dyn Worker + Send + '_>;
-    fn expect_more(&self, _found: usize) {}
     fn possible_predecessors(&self, _state: &[u64]) -> Option<Vec<Packed>> {
         None
     }
@@ -126,10 +125,6 @@ impl<T: TransitionSystem> Source for Language<'_, T> {
 
     fn worker(&self) -> Box<dyn Worker + Send + '_> {
         Box::new((self.0, T::Scratch::default()))
-    }
-
-    fn expect_more(&self, found: usize) {
-        self.0.expect_more(found);
     }
 
     fn possible_predecessors(&self, state: &[u64]) -> Option<Vec<Packed>> {
@@ -193,10 +188,6 @@ impl<'a, S: State> TransitionSystem for Narrow<'a, S> {
 
     fn hints(&self) -> Hints {
         self.hints
-    }
-
-    fn expect_more(&self, found: usize) {
-        self.source.expect_more(found);
     }
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {

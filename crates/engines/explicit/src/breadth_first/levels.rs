@@ -147,7 +147,6 @@ impl<T: TransitionSystem> Search<'_, T> {
             let forecast = self.forecast();
             self.found.visited.begin_level();
             self.found.visited.reserve(forecast, self.limits.memory.unwrap_or(usize::MAX));
-            self.system.expect_more(self.found.visited.len());
             if self.is_direct() && (!self.expand_level()? || self.found.is_cut) {
                 return self.evaluate_rest();
             }

@@ -146,7 +146,6 @@ impl<T: TransitionSystem> Search<'_, T> {
         for partition in &mut self.partitions {
             partition.visited.begin_level();
         }
-        system.expect_more(self.tally.states);
         let threads = self.threads();
         let mut states = self.tally.states;
         // Twice the allowance of a single process, which reaches the limit in a different order.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
-use paramcheck_explicit::system::{Goal, TransitionSystem, Wide};
+use paramcheck_explicit::system::{Goal, Wide};
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_engine::nets::system::Reach as Reached;
 use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
@@ -137,7 +137,7 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
         let traces: Vec<_> = found.errors.into_iter().map(|reach| reach.trace).collect();
         assert_eq!(first.get_or_insert_with(|| traces.clone()), &traces, "{name}: {threads} threads");
     }
-    compare_refined(net, &plain, name);
+    compare_distances(net, &plain, name);
     compare_directed(system, net, &plain, &expected, name);
     compare_markings(net, &plain, name);
     // An error counts as unreachable only if all states were explored, never after a limit.
@@ -226,13 +226,11 @@ fn compare_markings(net: &Net, plain: &Plain, name: &str) {
 /// The maximum number of markings whose distances are compared.
 const MAX_COMPARED: usize = 50;
 
-/// Enables the optimizations for large searches from the start. Every marking must still be found at its true
-/// distance.
-fn compare_refined(net: &Net, plain: &Plain, name: &str) {
+/// Every marking is found at its true distance, although the search skips redundant transitions.
+fn compare_distances(net: &Net, plain: &Plain, name: &str) {
     let layout = Layout::of_net(net);
     let unlimited = Budget::unlimited();
     let system = NetSystem::<Wide>::new(net, &layout, &unlimited).unwrap();
-    system.expect_more(usize::MAX);
     let some = plain.distances.iter().step_by(plain.distances.len().div_ceil(MAX_COMPARED));
     let goals = some.clone().map(|(marking, _)| -> Goal<'_, Wide> {
         let state: Wide = layout.pack(&marking.iter().map(|&state| StateId::new(state)).collect());

@@ -8,7 +8,6 @@
 //! representatives, and [`NetSystem::lift`] turns them into firing sequences.
 
 use std::ops::ControlFlow;
-use std::sync::OnceLock;
 
 use paramcheck_explicit::breadth_first::{Step, WORTH_SHARING};
 use paramcheck_explicit::lift::lift;
@@ -71,14 +70,11 @@ pub struct NetSystem<'a, S: State> {
     deltas: Vec<S::Delta>,
     /// The transitions to fire after each transition.
     after: After,
-    /// A sparser version of `after`, computed for large searches.
-    refined: OnceLock<After>,
     symmetry: Option<Symmetry>,
     has_quantified_interactions: bool,
     /// The maximum number of choices of one quantified interaction in one state.
     max_choices: usize,
     weight: usize,
-    budget: Budget,
 }
 
 /// Buffers that are reused from one state to the next.
@@ -95,9 +91,6 @@ const MAX_CHOICES: usize = 1 << 20;
 /// The lower bound on `max_choices`. It applies even under a low state limit, because several choices may
 /// lead to the same state.
 const MIN_CHOICES: usize = 1 << 14;
-
-/// The number of states at which a deeper analysis of the net pays off.
-const MIN_LARGE_SEARCH: usize = 1 << 11;
 
 impl<'a, S: State> NetSystem<'a, S> {
     /// `net` with its markings packed by `layout`, which was made for it.
@@ -138,12 +131,10 @@ impl<'a, S: State> NetSystem<'a, S> {
             enabled,
             deltas,
             after,
-            refined: OnceLock::new(),
             symmetry: None,
             has_quantified_interactions: !net.roles().is_empty(),
             max_choices: MAX_CHOICES,
             weight,
-            budget: budget.clone(),
         })
     }
 
@@ -185,9 +176,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             enabled: self.enabled.clone(),
             deltas: self.deltas.clone(),
             after: self.after.clone(),
-            refined: OnceLock::new(),
             symmetry: None,
-            budget: self.budget.clone(),
             ..*self
         };
         let run = Run { positions: positions.collect(), end: End::Open };
@@ -259,9 +248,8 @@ impl<'a, S: State> NetSystem<'a, S> {
         each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
     ) -> ControlFlow<(), usize> {
         let groups = self.enabled.groups();
-        let after = self.refined.get().unwrap_or(&self.after);
         // Without a row, all transitions are fired.
-        let fired = last.and_then(|last| after.row(last)).unwrap_or(&[]);
+        let fired = last.and_then(|last| self.after.row(last)).unwrap_or(&[]);
         let mut count = 0;
         for group in 0..groups {
             let enabled = self.enabled.holding_in(group, state);
@@ -328,14 +316,6 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
             self.outcomes(from, action, &mut scratch.choices, &mut expanded);
         }
         expanded
-    }
-
-    fn expect_more(&self, found: usize) {
-        if found >= MIN_LARGE_SEARCH && self.symmetry.is_none() && self.refined.get().is_none() {
-            // If the budget is exhausted, the search ends too.
-            let refined = self.after.refined(self.net, &self.budget);
-            let _ = self.refined.set(refined.unwrap_or_else(|_| self.after.clone()));
-        }
     }
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {

@@ -1,32 +1,21 @@
 //! Partial-order reduction that preserves every marking, by skipping redundant transitions.
 //!
 //! [`TransitionSystem`](paramcheck_explicit::system::TransitionSystem) defines which steps a search may skip.
-//! Regardless of the rest of the marking, a transition t is redundant
+//! Regardless of the rest of the marking, a transition t is redundant after u if t has the smaller number and the
+//! two are *independent*, that is, neither moves a component in which the other takes part. Then t can fire before
+//! u with the same result.
 //!
-//! - after u, if t has the smaller number and the two are *independent*, that is, neither moves a component
-//!   in which the other takes part ([`independence`]): t can then fire before u with the same result;
-//! - after u, if other transitions have the effect of u and t in at most as many steps ([`replacement`]);
-//! - always, if it only reverses other transitions ([`inverse`]).
-//!
-//! The first rule corresponds to sleep sets in depth-first search (Godefroid, *Partial-Order Methods for the
-//! Verification of Concurrent Systems*, 1996); in breadth-first search it suffices to know the last
-//! transition. Independence is computed up front, and the other rules only once a search is large. Neither a
-//! quantified interaction nor any transition after one is ever skipped, and the third rule needs a net
-//! without quantified interactions.
+//! This corresponds to sleep sets in depth-first search (Godefroid, *Partial-Order Methods for the Verification of
+//! Concurrent Systems*, 1996); in breadth-first search it suffices to know the last transition. Neither a
+//! quantified interaction nor any transition after one is ever skipped.
 //!
 //! `crates/rewriting/check/tests/suite/explore.rs` checks that exploration finds the same markings at the same distances as the
 //! reference implementation.
 
 use paramcheck_explicit::system::Action;
-use paramcheck_rewriting_instance::net::{Net, NetTransitionId};
+use paramcheck_rewriting_instance::net::Net;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
-
-mod independence;
-mod inverse;
-mod replacement;
-#[cfg(test)]
-mod tests;
 
 /// The maximum number of transitions for which the table of pairs is built. Larger nets are not reduced.
 const MAX_PAIRED: usize = 4096;
@@ -42,39 +31,14 @@ pub(super) struct After {
 }
 
 impl After {
-    /// Skips only the independent transitions with a smaller number.
+    /// Skips the independent transitions with a smaller number.
     ///
     /// # Errors
     /// The budget is exhausted.
     pub(super) fn independent(net: &Net, budget: &Budget) -> Result<After, Stop> {
         let count = net.transitions().len();
-        let bits = if count > MAX_PAIRED { Vec::new() } else { independence::dependent(net, budget)? };
+        let bits = if count > MAX_PAIRED { Vec::new() } else { dependent(net, budget)? };
         Ok(After { groups: count.div_ceil(64), bits })
-    }
-
-    /// Also skips the transitions that are redundant by the other two rules.
-    ///
-    /// # Errors
-    /// The budget is exhausted.
-    pub(super) fn refined(&self, net: &Net, budget: &Budget) -> Result<After, Stop> {
-        let mut after = self.clone();
-        if !self.bits.is_empty() {
-            for (first, second) in replacement::redundant(net, budget)? {
-                after.leave_out(first, second);
-            }
-            // The proof that a transition can be undone must consider all steps that may happen in between.
-            let inverses = if net.roles().is_empty() { inverse::redundant(net, budget)? } else { Vec::new() };
-            for second in inverses {
-                for first in net.transitions().indices() {
-                    after.leave_out(first, second);
-                }
-            }
-        }
-        Ok(after)
-    }
-
-    fn leave_out(&mut self, first: NetTransitionId, second: NetTransitionId) {
-        self.bits[first.index() * self.groups + second.index() / 64] &= !(1 << (second.index() % 64));
     }
 
     /// The bit set of transitions to fire after `first`, or `None` to fire all.
@@ -83,4 +47,36 @@ impl After {
         let start = first as usize * self.groups;
         self.bits.get(start..start + self.groups)
     }
+}
+
+/// Per transition, as bits in a row of words, the transitions that are dependent on it or have a number no
+/// smaller.
+///
+/// # Errors
+/// The budget is exhausted.
+fn dependent(net: &Net, budget: &Budget) -> Result<Vec<u64>, Stop> {
+    let count = net.transitions().len();
+    let groups = count.div_ceil(64);
+    let mut bits = vec![0; count * groups];
+    let mut step = budget.pace();
+    for (id, transition) in net.transitions().enumerate() {
+        step()?;
+        let number = id.index();
+        let row = &mut bits[number * groups..(number + 1) * groups];
+        row[number / 64] = u64::MAX << (number % 64);
+        row[number / 64 + 1..].fill(u64::MAX);
+        for m in &transition.moves {
+            for &other in net.transitions_of(m.component) {
+                let other_moves = &net.transitions()[other].moves;
+                let is_moved = m.from != m.to
+                    || other_moves.iter().any(|local_move| {
+                        local_move.component == m.component && local_move.from != local_move.to
+                    });
+                if is_moved {
+                    row[other.index() / 64] |= 1 << (other.index() % 64);
+                }
+            }
+        }
+    }
+    Ok(bits)
 }
