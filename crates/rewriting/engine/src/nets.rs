@@ -1,7 +1,7 @@
 //! The exploration of the nets that the crate `instance` builds.
 //!
-//! [`system`] turns an instance into a transition system, searches it, and replays traces. [`sweep`] explores
-//! all instances of some sizes. Proofs for all sizes are in the crates `direct` and `check`.
+//! [`system`] turns an instance into a transition system, searches it, and replays traces.
+//! Proofs for all sizes are in the crates `direct` and `check`.
 //!
 //! # Example
 //!
@@ -26,7 +26,6 @@
 //! assert_eq!((found.end, found.states, found.dead), (End::Exhausted, 32, 0));
 //! ```
 
-pub mod sweep;
 pub mod system;
 
 #[cfg(test)]

@@ -6,13 +6,12 @@
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::support;
-use super::support::{NoExplorer, naive, random};
+use super::support::{NoExplorer, naive, oracle, random};
 
 fn choices() -> Vec<Vec<InvariantKind>> {
     use InvariantKind as Kind;
@@ -101,14 +100,14 @@ fn verdicts_survive_exploration() {
             else {
                 continue;
             };
-            let mut sweep = Sweep::search(&system, &error.formula, 1..=5, 5_000);
-            let found = sweep.find(&Budget::unlimited());
+            let sweep = oracle::search(&system, &error.formula, 5, 5_000);
+            let found = sweep.reached();
             match status {
                 Status::Proved(_) => {
                     proved += 1;
                     assert_ne!(
-                        sweep.end(),
-                        Some(End::Reached),
+                        sweep.end,
+                        End::Reached,
                         "seed {seed}, {}: proved, but reached\n{text}",
                         error.name
                     );

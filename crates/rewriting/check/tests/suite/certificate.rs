@@ -11,7 +11,6 @@ use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, DroppedInteraction, ErrorState, Move, ParameterSet, Part, Place,
     PredicateSet, Proof, Refuting,
 };
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
@@ -20,7 +19,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::support;
 use super::support::forge::{Edit, Need, Which};
 use super::support::repair::{Kind, Limits, Outcome, repair};
-use super::support::{forge, random};
+use super::support::{forge, oracle, random};
 
 /// A ring with one token.
 const RING: &str = "
@@ -522,7 +521,7 @@ fn prove_random_systems(seeds: impl Iterator<Item = u64>, limits: Limits) -> (us
     for seed in seeds {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            let found = Sweep::search(&system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited());
+            let found = oracle::search(&system, &error.formula, 5, 5_000).reached();
             reached += usize::from(found.is_some());
             let kind = KINDS[seed as usize % KINDS.len()];
             // With dropped interactions, and without.

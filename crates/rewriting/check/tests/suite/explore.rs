@@ -6,7 +6,6 @@ use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Goal, Wide};
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_engine::nets::system::Reach as Reached;
 use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
 use paramcheck_rewriting_engine::nets::system::search::{
@@ -27,7 +26,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::plain::{Plain, numbers};
-use super::support::{case, errors, expected, plain, random, with_quantified_interactions};
+use super::support::{case, errors, expected, oracle, plain, random, with_quantified_interactions};
 
 /// The maximum size explored for an unreachable error.
 const SIZES: usize = 6;
@@ -38,11 +37,11 @@ fn explore_folder(folder: &str) {
         let formula = system.error_named(&error).expect("a known error").formula;
         let smallest = entry.outcome.size;
         let last = smallest.unwrap_or(SIZES);
-        let mut sweep = Sweep::search(&system, &formula, 1..=last, 10_000_000);
-        let found = sweep.find(&Budget::unlimited());
+        let sweep = oracle::search(&system, &formula, last, 10_000_000);
+        let found = sweep.reached();
         match smallest {
             Some(size) => {
-                assert_eq!(sweep.end(), Some(End::Reached), "{model} {error}");
+                assert_eq!(sweep.end, End::Reached, "{model} {error}");
                 let reached = found.expect("reached");
                 assert_eq!(reached.tree.size(), size, "{model} {error}");
                 let marking = replay(&reached.net, &reached.trace).expect("a firing sequence");
@@ -52,7 +51,7 @@ fn explore_folder(folder: &str) {
                     "{model} {error}"
                 );
             }
-            None => assert_eq!(sweep.end(), Some(End::Exhausted), "{model} {error}"),
+            None => assert_eq!(sweep.end, End::Exhausted, "{model} {error}"),
         }
     }
 }

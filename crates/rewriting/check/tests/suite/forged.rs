@@ -7,7 +7,6 @@
 
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::component::{StateId, Transition, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::{Atom, InteractionId, RuleId};
@@ -19,7 +18,7 @@ use paramcheck_text::limits::Budget;
 
 use super::support;
 use super::support::forge::{Edit, Need};
-use super::support::{forge, random};
+use super::support::{forge, oracle, random};
 
 /// A system, an unreachable error, and the engine's certificate.
 struct Safe {
@@ -145,8 +144,8 @@ fn without_interaction(system: &System, rule: RuleId, left_out: InteractionId) -
 fn check_that_broken_systems_are_not_proved(safe: &Safe, variants: usize, edits: usize) -> usize {
     let mut broken = 0;
     for variant in some(broken_variants(&safe.system), variants) {
-        let mut sweep = Sweep::search(&variant, &safe.error.formula, 1..=5, 2_000);
-        if sweep.find(&Budget::unlimited()).is_none() {
+        let sweep = oracle::search(&variant, &safe.error.formula, 5, 2_000);
+        if sweep.reached().is_none() {
             continue;
         }
         broken += 1;

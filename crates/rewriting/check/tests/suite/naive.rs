@@ -1,7 +1,6 @@
 //! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::net::Net;
@@ -11,12 +10,11 @@ use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::support::naive::{DeadSet, NaiveResult, dead_interactions, decide, decide_all, product};
 use super::support::random::Random;
 use super::support::subsets::{all_invariants, in_all, in_all_invariants};
-use super::support::{case, errors, expected, random, reaches, system};
+use super::support::{case, errors, expected, oracle, random, reaches, system};
 
 const PAPER: [InvariantKind; 2] = [InvariantKind::TRAP, InvariantKind::MUTEX];
 
@@ -178,7 +176,7 @@ fn proved_errors_are_unreachable() {
         let results = decide_all(&system, formulas, &kinds, &DeadSet::new());
         for (error, result) in errors.iter().zip(results) {
             if result == NaiveResult::Proved {
-                let found = Sweep::search(&system, &error.formula, 1..=5, 2_000).find(&Budget::unlimited());
+                let found = oracle::search(&system, &error.formula, 5, 2_000).reached();
                 assert!(found.is_none(), "seed {seed}, {}:\n{text}", error.name);
                 proved += 1;
             }

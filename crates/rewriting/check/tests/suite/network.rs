@@ -2,7 +2,6 @@
 
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
@@ -13,6 +12,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use crate::suite::forged::broken_variants;
+use crate::suite::support::oracle;
 use crate::suite::support::random;
 
 fn system(path: &str) -> System {
@@ -106,7 +106,7 @@ fn a_certificate_is_rejected_for_a_similar_system_that_reaches_the_error() {
                     rejected += 1;
                     continue;
                 }
-                let found = Sweep::search(&variant, &error.formula, 1..=4, 200).find(&budget);
+                let found = oracle::search(&variant, &error.formula, 4, 200).reached();
                 assert!(found.is_none(), "seed {seed}, {}: {text}", error.name);
             }
         }

@@ -3,7 +3,6 @@
 use itertools::Itertools;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
@@ -18,7 +17,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::support::random::Random;
-use super::support::{case, expected, random, system};
+use super::support::{case, expected, oracle, random, system};
 
 const CELL: &str = "component C { states a, b; init a; a -> b; b -p-> b; b -q-> b; }";
 
@@ -59,11 +58,18 @@ fn the_cases_are_violated_at_their_sizes() {
         let system = case(&model);
         let smallest = entry.outcome.size;
         let formula = error(&system, &name);
-        let mut sweep = Sweep::search(&system, &formula, 1..=smallest.unwrap_or(5), usize::MAX)
-            .reduced(Reduction::Symmetry);
-        let found = sweep.find(&Budget::unlimited());
+        let plan = oracle::Plan { max_size: smallest.unwrap_or(5), max_states: usize::MAX, threads: 1 };
+        let sweep = oracle::observe(
+            &system,
+            &[&formula],
+            &plan,
+            Reduction::Symmetry,
+            Until::Reached,
+            &Budget::unlimited(),
+        );
+        let found = sweep.reached();
         assert_eq!(found.map(|found| found.tree.size()), smallest, "{model}: {name}");
-        assert!(smallest.is_some() || sweep.end() == Some(End::Exhausted), "{model}: {name}");
+        assert!(smallest.is_some() || sweep.end == End::Exhausted, "{model}: {name}");
         violated += usize::from(smallest.is_some());
     }
     assert!(violated > 20, "{violated}");
@@ -171,7 +177,7 @@ fn a_round_that_creates_nothing_may_change_within() {
     let formula = error(&system, "e");
     system.errors = IndexVec::new();
     assert_eq!(trees(&system, 2).count(), 1);
-    assert!(Sweep::search(&system, &formula, 2..=2, 100).find(&Budget::unlimited()).is_some());
+    assert!(oracle::search(&system, &formula, 2, 100).reached().is_some());
 }
 
 #[test]

@@ -9,7 +9,6 @@ use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::Plan;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
@@ -18,7 +17,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::support;
-use super::support::{NoExplorer, random};
+use super::support::{NoExplorer, oracle, random};
 
 /// The outcome of the direct engine. Asserts that the checker accepts any proof.
 fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {
@@ -37,7 +36,7 @@ fn proof(system: &System, error: &str, choice: &InvariantChoice) -> Option<Certi
 }
 
 fn is_reached(system: &System, error: &NamedError) -> bool {
-    Sweep::search(system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited()).is_some()
+    oracle::search(system, &error.formula, 5, 5_000).reached().is_some()
 }
 
 #[test]

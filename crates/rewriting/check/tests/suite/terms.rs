@@ -9,7 +9,6 @@ use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
@@ -17,7 +16,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::support;
-use super::support::{NoExplorer, random};
+use super::support::{NoExplorer, oracle, random};
 
 /// The outcome of the direct engine with these invariant kinds. Asserts that the checker accepts any proof.
 fn outcome(system: &System, error: &NamedError, kinds: &str) -> Outcome {
@@ -131,8 +130,7 @@ fn verdicts_agree_with_exploration() {
                 match decide(&system, error, &options).unwrap_or_else(|bug| panic!("{bug:?}: {case}")).status
                 {
                     Status::Proved(_) => {
-                        let reached =
-                            Sweep::search(&system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited());
+                        let reached = oracle::search(&system, &error.formula, 5, 5_000).reached();
                         assert!(reached.is_none(), "proved, but reached: {case}");
                         "proved"
                     }

@@ -6,12 +6,11 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_direct::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_rewriting_direct::outcome::BoundedExplorer;
 use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
-use paramcheck_rewriting_engine::nets::sweep::ReachedError;
 use paramcheck_rewriting_engine::nets::system::Reach;
 use paramcheck_rewriting_engine::nets::system::search::{
     Reduction, Until, explore_net, find_directed, reachable,
 };
-use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
 use paramcheck_rewriting_instance::choices::Role;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::marking::{self, Marking};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use paramcheck_interface::{Bug, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::violation::Violation as LiveViolation;

@@ -5,7 +5,7 @@
 //! omitted variables.
 
 use itertools::Itertools;
-use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State, signature};

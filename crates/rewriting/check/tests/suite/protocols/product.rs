@@ -8,8 +8,7 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{
     About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
 };
-use paramcheck_rewriting_engine::nets::sweep::ReachedError;
-use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};

@@ -6,13 +6,13 @@
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_engine::nets::sweep::{ReachedError, SizeTotal, Sweep};
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
-use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
-use paramcheck_rewriting_instance::enumerate::smallest_size;
+use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace, replay};
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::evaluate;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, unfold, unfold_within};
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::{Reach, Status, Verdict};
@@ -29,14 +29,27 @@ pub(crate) struct Plan {
     pub(crate) threads: usize,
 }
 
-/// The result of [`sweep`].
+/// The totals over the instances of one size.
+#[derive(Clone, Debug)]
+pub(crate) struct SizeTotal {
+    /// The number of components.
+    pub(crate) size: usize,
+    /// The number of instances explored, the last one possibly in part.
+    pub(crate) instances: usize,
+    /// For each error, whether it has been reached in some instance.
+    pub(crate) reached: Vec<Reach>,
+    /// Whether all instances of this size were explored exhaustively.
+    pub(crate) is_complete: bool,
+}
+
+/// The result of [`sweep`] or [`search`].
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {
     /// The sizes, ascending and without gaps; all complete but perhaps the last.
     pub(crate) sizes: Vec<SizeTotal>,
     /// Per error an instance of the smallest size at which it was reached, of these one with a shortest
     /// trace.
-    pub(crate) smallest: Vec<Option<Box<ReachedError>>>,
+    pub(crate) smallest: Vec<Option<ReachedError>>,
     /// The reason why it ended; [`End::Exhausted`] if everything was explored.
     pub(crate) end: End,
 }
@@ -51,6 +64,11 @@ pub(crate) struct Seen {
 }
 
 impl Observation {
+    /// The smallest instance that reaches the first error.
+    pub(crate) fn reached(&self) -> Option<ReachedError> {
+        self.smallest[0].clone()
+    }
+
     /// The result for the error condition at `position`.
     pub(crate) fn seen(&self, position: usize) -> Seen {
         let holds = |total: &&SizeTotal| total.is_complete && total.reached[position] == Reach::Unreached;
@@ -66,26 +84,67 @@ impl Observation {
 /// Explores every instance of `system` with up to `plan.max_size` components completely, and finds out which
 /// reach which of `errors`.
 pub(crate) fn sweep(system: &System, errors: &[NamedError], plan: &Plan, budget: &Budget) -> Observation {
-    let formulas = errors.iter().map(|error| &error.formula).collect();
-    let mut sweep =
-        Sweep::new(system, formulas, 1..=plan.max_size, plan.max_states).with_threads(plan.threads);
-    let mut smallest: Vec<Option<Box<ReachedError>>> = errors.iter().map(|_| None).collect();
-    let length = |tree: &_, trace: &Trace| (RewritingTree::size(tree), trace.steps.len());
-    while let Some(instance) = sweep.next_within(budget) {
-        for (found, smallest) in instance.found.errors.into_iter().zip(&mut smallest) {
-            let Some(trace) = found.trace else { continue };
-            let tree = &instance.tree;
-            let net = &instance.net;
-            let known = smallest.as_ref().map(|known| length(&known.tree, &known.trace));
-            if known.is_none_or(|known| length(tree, &trace) < known) {
-                let tree = tree.clone();
-                let net = net.clone();
-                *smallest = Some(Box::new(ReachedError { tree, net, trace, is_shortest: true }));
+    let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
+    observe(system, &formulas, plan, Reduction::None, Until::Exhausted, budget)
+}
+
+/// Explores the instances with up to `max_size` components, until one reaches `error`.
+pub(crate) fn search(
+    system: &System,
+    error: &ErrorFormula,
+    max_size: usize,
+    max_states: usize,
+) -> Observation {
+    let plan = Plan { max_size, max_states, threads: 1 };
+    observe(system, &[error], &plan, Reduction::None, Until::Reached, &Budget::unlimited())
+}
+
+/// Explores the instances, smallest first. It ends with the first exploration that is not exhaustive.
+pub(crate) fn observe(
+    system: &System,
+    errors: &[&ErrorFormula],
+    plan: &Plan,
+    reduction: Reduction,
+    until: Until,
+    budget: &Budget,
+) -> Observation {
+    let signature = Signature::of(errors.iter().copied());
+    let mut limits = Limits { threads: plan.threads, max_states: plan.max_states, ..Limits::new(budget) };
+    let mut sizes = Vec::new();
+    let mut smallest: Vec<Option<ReachedError>> = vec![None; errors.len()];
+
+    for size in 1..=plan.max_size {
+        let reached = vec![Reach::Unreached; errors.len()];
+        sizes.push(SizeTotal { size, instances: 0, reached, is_complete: false });
+        let total = &mut sizes[size - 1];
+
+        for tree in trees(system, size).distinguished_by(&signature) {
+            let Some(net) = unfold_within(system, &tree, MAX_TRANSITIONS) else {
+                return Observation { sizes, smallest, end: End::TooLarge };
+            };
+            let found = explore_net(system, &net, errors, reduction, &limits, until);
+            limits.max_states = limits.max_states.saturating_sub(found.states);
+            total.instances += usize::from(found.states > 0);
+
+            for (position, error) in found.errors.iter().enumerate() {
+                if error.count > 0 || error.undecided > 0 {
+                    total.reached[position] = found.reach(position).max(total.reached[position]);
+                }
+                let Some(trace) = error.trace.clone() else { continue };
+                let known =
+                    smallest[position].as_ref().map(|known| (known.tree.size(), known.trace.steps.len()));
+                if known.is_none_or(|known| (size, trace.steps.len()) < known) {
+                    smallest[position] =
+                        Some(ReachedError { tree: tree.clone(), net: net.clone(), trace, is_shortest: true });
+                }
+            }
+            if found.end != End::Exhausted {
+                return Observation { sizes, smallest, end: found.end };
             }
         }
+        total.is_complete = true;
     }
-    let end = sweep.end().unwrap_or(End::Exhausted);
-    Observation { sizes: sweep.into_sizes(), smallest, end }
+    Observation { sizes, smallest, end: End::Exhausted }
 }
 
 /// Compares a verdict with `observed`, in which its error condition has the index `position`. The instance of a

@@ -106,7 +106,7 @@ pub struct ErrorReach {
 
 impl ErrorReach {
     /// Whether the error is reached among the evaluated markings.
-    pub(crate) fn so_far(&self) -> Reach {
+    fn so_far(&self) -> Reach {
         match self.trace {
             // An error counts as reached only if it has a trace.
             Some(_) => Reach::Reached,

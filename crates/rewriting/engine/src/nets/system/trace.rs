@@ -5,6 +5,7 @@
 
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::{Net, NetTransition};
+use paramcheck_rewriting_model::tree::RewritingTree;
 use thiserror::Error;
 
 #[cfg(test)]
@@ -17,6 +18,19 @@ pub struct Trace {
     pub steps: Vec<NetTransition>,
     /// The markings passed: the initial one, and one after each step.
     pub markings: Vec<Marking>,
+}
+
+/// A reachable error.
+#[derive(Clone, Debug)]
+pub struct ReachedError {
+    /// The rewriting tree of the instance.
+    pub tree: RewritingTree,
+    /// The instance.
+    pub net: Net,
+    /// A firing sequence that ends in the error.
+    pub trace: Trace,
+    /// Whether the trace is a shortest one in this instance.
+    pub is_shortest: bool,
 }
 
 /// The reason why a trace is invalid. Steps count from 1, as in the output; step 0 is the initial marking.
