@@ -2,9 +2,8 @@
 //!
 //! Two trees with the same places and transitions may differ in these relations, so a [`Net`] keeps its tree.
 //! A [`Signature`] lists the relations that some error formulas use, and `Relations` interprets it in one
-//! instance. There are three evaluators. [`ground`] expands the quantifiers; it is the definition, and
-//! produces the input for other verifiers. `rows` handles 64 components at once, and `on_tree` runs the
-//! formula's automaton on the tree.
+//! instance. There are two evaluators. [`ground`] expands the quantifiers; it is the definition, and
+//! produces the input for other verifiers. `on_tree` runs the formula's automaton on the tree.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -24,11 +23,8 @@ use crate::unfold::Bindings;
 
 pub mod ground;
 mod on_tree;
-mod rows;
 
 use on_tree::OnTree;
-use rows::Rows;
-pub use rows::rows_suffice;
 
 /// The relations and predicates that error formulas use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -278,29 +274,33 @@ fn ties(
 /// A structural formula, prepared for the markings of one net.
 #[derive(Debug)]
 pub(crate) struct StructureCheck {
-    /// `None` if the formula quantifies over sets, or the net is very large.
-    rows: Option<Rows>,
-    /// Tried first; `None` if rows suffice.
-    on_tree: Option<Mutex<OnTree>>,
+    /// The formula and its automaton; `None` once both evaluators have reached their limits.
+    prepared: Mutex<Option<(Arc<StructuralFormula>, OnTree)>>,
 }
 
 impl StructureCheck {
     /// A check that behaves as if its formula were too expensive. Reaching the real limits takes too long for a test.
     #[cfg(test)]
     pub(crate) fn undecided() -> Self {
-        StructureCheck { rows: None, on_tree: None }
+        StructureCheck { prepared: Mutex::new(None) }
     }
 
     pub(crate) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> Self {
-        let rows = Rows::new(system, net, formula);
-        let on_tree = (!rows_suffice(net, formula)).then(|| Mutex::new(OnTree::new(system, net, formula)));
-        StructureCheck { rows, on_tree }
+        let on_tree = OnTree::new(system, net, formula);
+        StructureCheck { prepared: Mutex::new(Some((Arc::clone(formula), on_tree))) }
     }
 
     /// Whether the formula holds in `marking`; `None` if that is too expensive.
     pub(crate) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
-        let by_terms =
-            |tree: &Mutex<OnTree>| tree.lock().unwrap_or_else(PoisonError::into_inner).holds(net, marking);
-        self.on_tree.as_ref().and_then(by_terms).or_else(|| self.rows.as_ref()?.holds(net, marking))
+        let mut prepared = self.prepared.lock().unwrap_or_else(PoisonError::into_inner);
+        let (formula, on_tree) = prepared.as_mut()?;
+        let truth =
+            on_tree.holds(net, marking).or_else(|| ground::holds(&on_tree.system, net, formula, marking));
+
+        // Reaching the limit again in every marking would stall the search.
+        if truth.is_none() {
+            *prepared = None;
+        }
+        truth
     }
 }

@@ -25,7 +25,7 @@ const MAX_REMEMBERED: usize = 1 << 18;
 /// A formula, prepared for the markings of one net.
 #[derive(Debug)]
 pub(super) struct OnTree {
-    system: System,
+    pub(super) system: System,
     terms: Terms,
     nodes: Vec<Node>,
     /// The previous marking; initially empty.

@@ -9,7 +9,6 @@ use paramcheck_explicit::pack::{Condition, Cubes, Layout, Value};
 use paramcheck_explicit::system::{Goal, State};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{ComponentId, Net, PatternOccurrence};
-use paramcheck_rewriting_instance::structure::rows_suffice;
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
@@ -47,15 +46,8 @@ pub(crate) fn goal<'a, S: State>(
 
 /// Whether the goal's result in a state may depend on earlier evaluations, which use up a shared work limit.
 /// Such goals are deterministic if a single thread evaluates them.
-pub(crate) fn depends_on_order(net: &Net, formula: &ErrorFormula) -> bool {
-    match formula {
-        ErrorFormula::Structure(formula) => !rows_suffice(net, formula),
-        ErrorFormula::Not(inner) => depends_on_order(net, inner),
-        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
-            parts.iter().any(|part| depends_on_order(net, part))
-        }
-        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => false,
-    }
+pub(crate) fn depends_on_order(formula: &ErrorFormula) -> bool {
+    formula.structural_formulas().next().is_some()
 }
 
 /// Whether every marking in the error is dead, so that a search of dead markings finds it.

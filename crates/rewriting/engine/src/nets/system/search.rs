@@ -136,7 +136,7 @@ pub fn explore_net(
     until: Until,
 ) -> NetExploration {
     let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
-    let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
+    let threads = if errors.iter().any(|error| depends_on_order(error)) { 1 } else { limits.threads };
     let limits = &Limits { job, threads, ..*limits };
     let layout = &Layout::of_net(net);
     let explore = with_width!(layout.words(), S => explore_as::<S>);

@@ -67,6 +67,5 @@ fn formulas_that_imply_dead_markings_are_recognized() {
     assert!(!implies_dead(&ErrorFormula::Or(vec![mixed, deadlock.clone()])));
     assert!(implies_dead(&ErrorFormula::Or(vec![deadlock.clone(), deadlock.clone()])));
     assert!(!implies_dead(&ErrorFormula::Not(Box::new(deadlock))));
-    let net = unfold(&system, &(1..).find_map(|size| trees(&system, size).next()).expect("an instance"));
-    assert!(depends_on_order(&net, &formula("sets")) && !depends_on_order(&net, &formula("count")));
+    assert!(depends_on_order(&formula("sets")) && !depends_on_order(&formula("count")));
 }
