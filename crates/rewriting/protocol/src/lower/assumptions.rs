@@ -1,7 +1,5 @@
 //! Lowers the assumptions to linear inequalities, and checks that they are satisfiable and bound the parameters.
 
-mod derivations;
-
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible, project};
@@ -56,13 +54,6 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
         return Err(
             error.help("weaken them; parameters are at least 0, and `many` creates at least 1 component")
         );
-    }
-    if let Some(last) = items!(model, Assumption).next_back()
-        && derivations::contradict(&protocol.architecture, &assumptions)
-    {
-        let message = "the rewriting rules generate no instance that satisfies the assumptions";
-        let error = Diagnostic::new(&codes::CONTRADICTORY, message, last.span, "");
-        return Err(error.help("weaken the assumptions, or add a rule for the sizes that they need"));
     }
 
     // A value that the user has fixed is a further assumption.
@@ -272,10 +263,7 @@ impl Rows<'_> {
             span,
         );
         self.add(&condition, rows)?;
-        if !(0..=MAX_COUNT).contains(&value)
-            || is_infeasible(rows.clone())
-            || derivations::contradict(&self.protocol.architecture, rows)
-        {
+        if !(0..=MAX_COUNT).contains(&value) || is_infeasible(rows.clone()) {
             let error =
                 Diagnostic::new(&codes::CONTRADICTORY, format!("no instance has {name} = {value}"), span, "");
             return Err(error.help(format!("give a number from 0 to {MAX_COUNT} that the assumptions allow")));
