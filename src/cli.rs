@@ -12,7 +12,6 @@ mod certify;
 mod check;
 mod cluster;
 mod command;
-mod comparison;
 mod completions;
 mod console;
 mod crosscheck;

@@ -10,7 +10,6 @@ pub static ALL: &[&dyn Language] = &[
     &paramcheck_labs_check::Labs,
     &paramcheck_rcheck_check::Rcheck { rewriting: Some(&paramcheck_rewriting_check::Generated) },
     &paramcheck_rewriting_check::Cubicle,
-    &paramcheck_dispatch::Aldebaran,
 ];
 
 /// The picture of a whole state space. It is drawn only on request, and a property may select the processes in it.

@@ -10,21 +10,16 @@ mod crosscheck;
 mod family;
 mod gallery;
 pub mod html;
-mod markdown;
 mod report;
 mod run;
 mod subject;
 
 pub use check::{CheckRequest, Evidence, Outcome, StreamEvent, Suggestion, check};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
-pub use family::{
-    Certification, CertifyRequest, Encoding, ExplainRequest, GrowRequest, GrowResponse, certify, explain,
-    formula, grow,
-};
+pub use family::{Certification, CertifyRequest, Encoding, ExplainRequest, certify, explain, formula};
 pub use gallery::{Example, Gallery, SaveRequest, Saved};
-pub use markdown::markdown;
 use paramcheck_interface::{Failure, Language};
-pub use report::{Card, Report, ReportFile, Reported, ReportedResult};
+pub use report::{Report, ReportFile, Reported, ReportedResult};
 pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
 use schemars::JsonSchema;
 use serde::Serialize;

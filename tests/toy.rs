@@ -53,7 +53,7 @@ impl Language for Toy {
         Loaded { model: Some(Box::new(model)), ..Loaded::default() }
     }
 
-    fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
+    fn format(&self, source: &SourceFile) -> Result<String, Vec<Diagnostic>> {
         Ok(source.text.lines().map(|line| line.split_whitespace().join(" ") + "\n").collect())
     }
 }

@@ -24,21 +24,19 @@ use super::error::Error;
 use super::exit::Exit;
 use super::model::{Input, Subject};
 use super::options::{
-    self, EngineOptions, Full, Limits, ModelOptions, Modulo, Presentation, PropertyOptions, RandomRuns,
-    ScopeOptions, SearchOptions, TraceFile,
+    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
+    SearchOptions, TraceFile,
 };
 use super::outputs::Format;
 use super::results::Task;
 use super::session::Session;
-use super::{comparison, files, supervisor, trace, watch};
+use super::{files, trace, watch};
 use crate::shell;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("check", "Check the properties of models (the default command)");
 
 #[derive(Args)]
-#[command(group = clap::ArgGroup::new("comparison").arg("modulo")
-    .conflicts_with_all(["properties", "errors", "list", "engine", "why", "trace", "certificate", "simulate"]))]
 struct Arguments {
     #[command(flatten)]
     models: ModelOptions,
@@ -47,11 +45,6 @@ struct Arguments {
     /// List the properties instead of checking them
     #[arg(long, conflicts_with_all = ["certificate", "trace", "why"], help_heading = options::PROPERTIES)]
     list: bool,
-    #[command(flatten)]
-    modulo: Modulo,
-    /// In a transition system, turn these actions into tau
-    #[arg(long, value_name = "LIST", requires = "modulo")]
-    hide: Vec<String>,
     #[command(flatten)]
     scope: ScopeOptions,
     #[command(flatten)]
@@ -86,12 +79,11 @@ impl Run for Arguments {
         self.cluster.exclude("--watch", self.watch)?;
         self.cluster.exclude("--list", self.list)?;
         self.cluster.exclude("--simulate", self.random.is_given())?;
-        self.cluster.exclude("--modulo", self.modulo.modulo.is_some())?;
         // Only the default engine is distributed, and the message rounds of two engines would interfere.
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
         if self.why && self.scope.is_given() {
             return Err(Error::usage(
-                "--why explains a proof for all sizes: omit --size, --max-size, --tree and --marking. \
+                "--why explains a proof for all sizes: omit --size, --max-size and --tree. \
                  `paramcheck draw FILE --what proof --size N` shows an invariant in one instance",
             ));
         }
@@ -107,18 +99,6 @@ impl Arguments {
     fn run_once(&self, session: &mut Session) -> Result<(), Error> {
         session.present(self.presentation);
         let inputs = self.models.inputs(session.languages)?;
-        if let Some(relation) = &self.modulo.modulo {
-            supervisor::enforce(self.limits)?;
-            let subject = comparison::load(
-                session,
-                &inputs,
-                relation,
-                &self.hide,
-                &self.scope,
-                self.search.options(None),
-            )?;
-            return self.decide(session, &inputs[0], &subject, &[PropertyId::new(0)], None, &mut None);
-        }
         for (option, path) in [("--trace", &self.trace.trace), ("--certificate", &self.certificate)] {
             if path.as_deref().is_some_and(files::is_stdin) {
                 return Err(Error::usage(format!("{option} writes a file: give its name")));
@@ -151,11 +131,7 @@ impl Arguments {
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
         let mut subject = Subject::load(session, input)?.narrow(&self.scope)?;
-        let mut requests = self.properties.clone();
-        if self.scope.marking.is_some() && requests.is_given() {
-            requests.errors.push("marking".to_owned());
-        }
-        let selected = subject.select_valid(session, &requests);
+        let selected = subject.select_valid(session, &self.properties);
         if selected.has_errors() && selected.properties.is_empty() {
             return Err(Error::Reported);
         }

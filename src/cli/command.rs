@@ -5,7 +5,7 @@
 
 use std::ffi::OsString;
 
-use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, ColorChoice};
 use itertools::Itertools;
 use paramcheck_interface::Info;
@@ -121,7 +121,7 @@ pub(super) struct Invocation {
     pub languages: Languages,
     /// The command; `check` if none is named.
     pub command: &'static Command,
-    /// The command name as typed. It may also be `help`, or a command that has been removed.
+    /// The command name as typed. It may also be `help`.
     word: Option<String>,
     /// The other arguments, without the program's name.
     rest: Vec<OsString>,
@@ -139,9 +139,6 @@ impl Invocation {
 
     /// Parses the arguments of the command.
     pub(super) fn parse(&self, color: ColorChoice) -> Result<ArgMatches, Error> {
-        if let Some(message) = self.word.as_deref().and_then(renamed) {
-            return Err(Error::Usage(message));
-        }
         let own = self.command.definition(self.languages).no_binary_name(true);
         let error = match own.try_get_matches_from(&self.rest) {
             Ok(matches) if self.word.as_deref() != Some("help") => return Ok(matches),
@@ -157,19 +154,7 @@ impl Invocation {
             program = program.override_help(overview());
         }
         let error = program.try_get_matches_from(words).err().unwrap_or(error);
-        let text = |kind| match error.get(kind) {
-            Some(ContextValue::String(text)) => Some(text),
-            _ => None,
-        };
-        let replaced = match error.kind() {
-            ErrorKind::UnknownArgument => text(ContextKind::InvalidArg)
-                .and_then(|option| renamed(&format!("{} {option}", self.command.name)).or(renamed(option))),
-            ErrorKind::InvalidSubcommand => {
-                text(ContextKind::InvalidSubcommand).and_then(|word| renamed(word))
-            }
-            _ => None,
-        };
-        Err(replaced.map_or(Error::Parser(error), Error::Usage))
+        Err(Error::Parser(error))
     }
 
     /// Returns the definition whose usage line accompanies errors in this invocation.
@@ -187,9 +172,7 @@ fn find(word: &str) -> Option<&'static Command> {
 /// Returns the position of the first word that is neither an option nor an option's value, if that word is a
 /// command.
 fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
-    let is_command = |word: &str| {
-        word == "help" || find(word).is_some() || !word.contains(['-', ' ']) && renamed(word).is_some()
-    };
+    let is_command = |word: &str| word == "help" || find(word).is_some();
     let last = words.iter().rposition(|word| word.to_str().is_some_and(is_command))?;
     let program = std::cell::LazyCell::new(|| definition(languages));
     let mut position = 0;
@@ -210,13 +193,6 @@ fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
         position += 1 + usize::from(takes_value);
     }
     None
-}
-
-/// Returns the error message for a removed command or option.
-pub(super) fn renamed(old: &str) -> Option<String> {
-    let replacement = |row: &'static str| row.strip_prefix("| `")?.strip_prefix(old)?.strip_prefix("` | ");
-    let new = include_str!("renamed.md").lines().find_map(replacement)?.trim_end_matches(" |");
-    Some(format!("`{old}` no longer exists: {new}"))
 }
 
 /// Returns the command of which `word` is probably a misspelling or a synonym.

@@ -12,7 +12,7 @@ use super::command::{Command, Run};
 use super::error::Error;
 use super::model::{Input, Subject};
 use super::options::{
-    Destination, Full, Limits, ModelOptions, OUTPUT, PropertyOptions, ScopeOptions, TraceFile,
+    Destination, Full, Limits, ModelOptions, OUTPUT, PropertyOptions, StateOptions, TraceFile,
 };
 use super::outputs::{self, Format};
 use super::session::Session;
@@ -57,7 +57,7 @@ struct Arguments {
     #[command(flatten)]
     properties: PropertyOptions,
     #[command(flatten)]
-    scope: ScopeOptions,
+    scope: StateOptions,
     #[command(flatten)]
     limits: Limits,
     /// The picture to draw. The default is the trace or instance if one is given, or else the automata
@@ -100,9 +100,15 @@ impl Run for Arguments {
             ..About::default()
         };
         self.reject_unused_options(picture, &about)?;
+        if input.language.info().graphs.contains(picture) {
+            let graph = self.draw_graph(session, &input, picture, &about)?;
+            return outputs::deliver_bytes(session, output.as_deref(), &graph);
+        }
+
         let text = match &self.trace.trace {
             Some(path) => {
-                let traced = Traced::replayed(session, &input, path, &self.properties, &self.scope)?;
+                let traced =
+                    Traced::replayed(session, &input, path, &self.properties, &self.scope.instances)?;
                 self.draw_trace(traced, picture, about)?
             }
             None => self.draw_model(session, &input, picture, about)?,
@@ -126,7 +132,8 @@ impl Arguments {
         };
         let is_wanted =
             |picture: &Output| self.what.as_ref().map_or(picture.needs == needs, |name| picture.name == name);
-        let pictures = || info.pictures.iter().chain([&TRACE]);
+        let graphs = if self.what.is_some() { info.graphs } else { &[] };
+        let pictures = || info.pictures.iter().chain(graphs).chain([&TRACE]);
         if let Some(picture) = pictures().find(|picture| is_wanted(picture)) {
             return Ok(picture);
         }
@@ -167,6 +174,30 @@ impl Arguments {
         }
     }
 
+    /// Writes one of [`Info::graphs`].
+    fn draw_graph(
+        &self,
+        session: &mut Session,
+        input: &Input,
+        graph: &Output,
+        about: &About<'_>,
+    ) -> Result<Vec<u8>, Error> {
+        let name = graph.name;
+        if !about.as_dot {
+            return Err(Error::usage(format!(
+                "the picture `{name}` is laid out by Graphviz: add `--as dot`"
+            )));
+        }
+        if self.trace.trace.is_some() || self.scope.marking.is_some() || self.properties.is_given() {
+            return Err(Error::usage(format!(
+                "the picture `{name}` shows no trace, state or property; --what selects another picture"
+            )));
+        }
+
+        let subject = Subject::load(session, input)?.narrow_to_state(&self.scope)?;
+        Ok(subject.model.emit(name, about, &supervisor::budget())?)
+    }
+
     fn draw_trace(&self, traced: Traced, picture: &Output, about: About<'_>) -> Result<String, Error> {
         let Traced { subject, mut trace, truth } = traced;
         let length = trace.steps.len();
@@ -201,7 +232,7 @@ impl Arguments {
         if picture.needs == Needs::Instance
             || picture.needs == Needs::ModelOrInstance && self.scope.is_given()
         {
-            subject = subject.narrow(&self.scope)?;
+            subject = subject.narrow_to_state(&self.scope)?;
             if let Some(family) = subject.model.family() {
                 subject.model = family.select(&Selection::Typical, None, &budget)?;
             }
@@ -228,7 +259,7 @@ impl Arguments {
             // The result holds for all sizes. The selected instance only illustrates it.
             result = Some(driver::check_one(&*subject.model, id, &Options::default(), &budget)?);
             budget.check()?;
-            subject = subject.narrow(&self.scope)?;
+            subject = subject.narrow_to_state(&self.scope)?;
         }
         let about = About { properties: &properties, result: result.as_ref(), ..about };
         Ok(subject.model.draw(picture.name, &about, &budget)?)

@@ -1,4 +1,4 @@
-//! `paramcheck emit`: exports a model, a property or a trace for another tool.
+//! `paramcheck emit`: exports a model or a property for another tool.
 
 use clap::Args;
 use itertools::Itertools;
@@ -11,22 +11,19 @@ use super::error::Error;
 use super::instances::table;
 use super::model::{Input, Subject};
 use super::options::{
-    Destination, EngineOptions, Limits, ModelOptions, Modulo, PropertyOptions, RandomRuns, ScopeOptions,
-    SearchOptions, TraceFile,
+    Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, ScopeOptions, SearchOptions,
 };
 use super::outputs::{self, Format};
 use super::session::Session;
 use super::supervisor;
-use super::trace::Traced;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("emit", "Export a model, a property or a trace for another tool");
+    Command::new::<Arguments>("emit", "Export a model or a property for another tool");
 
 const ENGINE_HELP: &str = "The verifier that will read a C program: esbmc, cbmc, 2ls, cpachecker, symbiotic";
 
 #[derive(Args)]
-#[command(after_help = "Without --as, lists the formats for the model's language. \
---modulo minimizes a transition system.
+#[command(after_help = "Without --as, lists the formats for the model's language.
 
 Examples:
   paramcheck emit ring.rs
@@ -42,20 +39,17 @@ struct Arguments {
     #[command(flatten)]
     engines: EngineOptions,
     #[command(flatten)]
-    random: RandomRuns,
-    #[command(flatten)]
     limits: Limits,
     #[command(flatten)]
     search: SearchOptions,
     #[command(flatten)]
     destination: Destination,
-    #[command(flatten)]
-    trace: TraceFile,
     /// In a transition system, turn these actions into tau
     #[arg(long, value_name = "LIST")]
     hide: Vec<String>,
-    #[command(flatten)]
-    modulo: Modulo,
+    /// Minimize a transition system modulo strong, divbranching, branching or weak bisimilarity
+    #[arg(long, value_name = "RELATION")]
+    modulo: Option<String>,
 }
 
 impl Run for Arguments {
@@ -78,39 +72,20 @@ impl Run for Arguments {
                 return session.print(&format!("formats for --as:\n{}", table(&rows.collect_vec(), 0)));
             }
         };
-        self.trace.trace.iter().for_each(|path| outputs::protect(path));
         let Output { name, extensions, needs, .. } = *format;
         Format { name, extensions }.check_option("--output", output.as_deref(), session.languages)?;
-        if !name.starts_with("lts") && (self.modulo.modulo.is_some() || !self.hide.is_empty()) {
+        if name != "lts" && (self.modulo.is_some() || !self.hide.is_empty()) {
             return Err(Error::usage(format!(
                 "--hide and --modulo have no effect on `--as {name}`; use `--as lts`"
             )));
         }
         let engine =
             self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
-        let mut properties = Vec::new();
-        let mut trace = None;
-        let subject = match (&self.trace.trace, needs) {
-            (Some(path), Needs::Trace) => {
-                let traced = Traced::replayed(session, &input, path, &self.properties, &self.scope)?;
-                trace = Some(traced.trace);
-                traced.subject
-            }
-            (None, Needs::Trace) => {
-                return Err(Error::usage(format!("`--as {name}` writes a trace: give --trace")));
-            }
-            (Some(_), _) => {
-                return Err(Error::usage(format!("`--as {name}` does not use a trace: omit --trace")));
-            }
-            (None, _) => {
-                let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
-                if self.properties.is_given() {
-                    properties = subject.select(session, &self.properties)?;
-                }
-                subject
-            }
-        };
-        let options = self.random.added_to(self.search.options(Some(&self.engines)));
+
+        let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
+        let properties =
+            if self.properties.is_given() { subject.select(session, &self.properties)? } else { Vec::new() };
+        let options = self.search.options(Some(&self.engines));
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let result = match (needs, &properties[..]) {
@@ -122,11 +97,10 @@ impl Run for Arguments {
         };
         let about = About {
             properties: &properties,
-            trace: trace.as_ref(),
             result: result.as_ref(),
             engine: engine.map(String::as_str),
             hidden: &self.hide,
-            modulo: self.modulo.modulo.as_deref(),
+            modulo: self.modulo.as_deref(),
             options,
             ..About::default()
         };

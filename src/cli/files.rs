@@ -1,7 +1,7 @@
 //! Reads and writes text files through the crate *files*, and turns I/O errors into diagnostics.
 
 use std::fs;
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, Read};
 use std::path::Path;
 
 use paramcheck_files::{IsInput, Mode};
@@ -74,33 +74,10 @@ fn text(path: &Path, limit: u64, bytes: io::Result<Vec<u8>>) -> Result<(SourceFi
 }
 
 /// The error for a file of more than `limit` bytes.
-pub(super) fn too_large(name: &str, limit: u64) -> Box<Rejected> {
+fn too_large(name: &str, limit: u64) -> Box<Rejected> {
     let message = format!("`{name}` is larger than {} MiB", limit >> 20);
     let diagnostic = plain(&codes::TOO_LARGE, message).help("is this the right file?");
     Box::new(Rejected { diagnostic, source: None })
-}
-
-/// The beginning of a model's file.
-pub(super) struct Head {
-    /// The text, up to [`MODEL_BYTES`].
-    pub source: SourceFile,
-    /// The remaining lines, if there are any.
-    pub rest: Option<Box<dyn BufRead>>,
-}
-
-/// Like [`read`] for a model, but leaves the end of a long file unread.
-pub(super) fn read_head(path: &Path) -> Result<Head, Box<Rejected>> {
-    let mut rest: Option<Box<dyn BufRead>> = None;
-    let bytes = open(path).and_then(|mut reader| {
-        let mut bytes = take(&mut reader, MODEL_BYTES)?;
-        if bytes.len() as u64 > MODEL_BYTES
-            && let Some(end) = bytes.iter().rposition(|byte| *byte == b'\n')
-        {
-            rest = Some(Box::new(io::Cursor::new(bytes.split_off(end)).chain(BufReader::new(reader))));
-        }
-        Ok(bytes)
-    });
-    Ok(Head { source: text(path, MODEL_BYTES, bytes)?.0, rest })
 }
 
 fn open(path: &Path) -> io::Result<Box<dyn Read>> {

@@ -1,5 +1,6 @@
-//! `paramcheck fmt`: formats models.
+//! `paramcheck fmt`: formats rewriting systems.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
@@ -16,8 +17,7 @@ use super::model::Input;
 use super::options::{LanguageName, LanguageOptions, SettingOptions};
 use super::session::Session;
 
-pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("fmt", "Format models").only_for(|info| info.name != "cubicle");
+pub(super) const COMMAND: Command = Command::new::<Arguments>("fmt", "Format rewriting systems");
 
 #[derive(Args)]
 struct Arguments {
@@ -33,17 +33,13 @@ struct Arguments {
     /// Like --check, but print a unified diff
     #[arg(long, conflicts_with_all = ["check", "write"])]
     diff: bool,
-    #[command(flatten)]
-    language: LanguageName,
-    #[command(flatten)]
-    options: LanguageOptions,
 }
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         let settings = SettingOptions {
-            language: LanguageName { name: self.language.name.clone() },
-            options: LanguageOptions(self.options.0.clone()),
+            language: LanguageName { name: None },
+            options: LanguageOptions(BTreeMap::new()),
             schedule: None,
             fairness: None,
         };
@@ -57,20 +53,10 @@ impl Arguments {
         let Input { path, language, settings, .. } = input;
         paramcheck_driver::validate_settings(session.languages, language.info(), settings)?;
         let (source, has_bom) = files::read_with_bom(path, files::MODEL_BYTES)?;
-        let formatted = language.format(&source, settings).map_err(|diagnostics| {
+        let formatted = language.format(&source).map_err(|diagnostics| {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
-            if !input.is_language_known {
-                let name = language.info().name;
-                session.note(&format!(
-                    "note: the file was parsed with `--language {name}`, which is the default"
-                ));
-            }
             Error::Reported
         })?;
-        if !self.check {
-            let warnings = language.format_warnings(&source, settings);
-            warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&source)));
-        }
         // Formatting removes the byte order mark, so restore it here: the diff must apply to the original
         // file.
         let SourceFile { name, mut text } = source;

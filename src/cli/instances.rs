@@ -23,7 +23,6 @@ pub(super) const COMMAND: Command =
   paramcheck instances ring.rs --max-size 6
   paramcheck instances ring.rs --size 20 --limit 0                only count them
   paramcheck instances ring.rs --tree 'Ring.1(Chain.2(Chain.1))'  components and interactions")]
-#[command(mut_arg("marking", |argument| argument.hide(true)))]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,
@@ -41,11 +40,6 @@ impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
-        if self.scope.marking.is_some() {
-            return Err(Error::usage(
-                "`instances` does not list states; to check a state, use `paramcheck FILE --marking`",
-            ));
-        }
         let input = self.model.single(session)?;
         let subject = Subject::load(session, &input)?;
         let family = subject.family("`instances`")?;

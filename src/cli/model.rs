@@ -11,7 +11,7 @@ use paramcheck_text::diagnostic::codes::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
 
 use super::error::Error;
-use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions};
+use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions, StateOptions};
 use super::session::Session;
 use super::{Languages, files, folders, outputs, supervisor};
 use crate::shell;
@@ -183,26 +183,13 @@ impl Subject {
         // again.
         let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
         let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
-        let mut rest = None;
         let source = match previous.filter(|_| is_repeated) {
             Some(source) => source,
-            None => {
-                let head = files::read_head(&input.path)?;
-                rest = head.rest;
-                Arc::new(head.source)
-            }
+            None => Arc::new(files::read(&input.path, files::MODEL_BYTES)?),
         };
         let budget = supervisor::budget();
-        let loaded = match rest {
-            None => {
-                driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget)
-            }
-            Some(mut rest) => {
-                driver::validate_settings(session.languages, input.language.info(), &input.settings)?;
-                let loaded = input.language.load_stream(&source, &mut rest, &budget);
-                loaded.ok_or_else(|| files::too_large(&source.name, files::MODEL_BYTES))?
-            }
-        };
+        let loaded =
+            driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget);
         session.source = Some(Arc::clone(&source));
         if loaded.model.is_none() && is_json(&source.text) {
             let message = format!("`{}` is a JSON document, not a model", source.name);
@@ -245,13 +232,21 @@ impl Subject {
     }
 
     /// Restricts the model to the instances that `scope` selects, if any. Call this before
-    /// [`Subject::select`], because an instance may have additional properties.
+    /// [`Subject::select`], because a property may name components of the instance.
     pub(super) fn narrow(self, scope: &ScopeOptions) -> Result<Subject, Error> {
-        if !scope.is_given() {
+        self.restrict(scope, None)
+    }
+
+    /// Like [`Subject::narrow`], but also selects the state that is drawn, or in which a simulation starts.
+    pub(super) fn narrow_to_state(self, state: &StateOptions) -> Result<Subject, Error> {
+        self.restrict(&state.instances, state.marking.as_deref())
+    }
+
+    fn restrict(self, scope: &ScopeOptions, marking: Option<&str>) -> Result<Subject, Error> {
+        if !scope.is_given() && marking.is_none() {
             return Ok(self);
         }
         let selection = scope.selection()?.unwrap_or_default();
-        let marking = scope.marking.as_deref();
         let model = self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
         Ok(Subject { model, ..self })
     }

@@ -162,7 +162,7 @@ pub(super) fn add_languages(
         "what" => described(
             argument,
             infos()
-                .flat_map(|info| info.pictures)
+                .flat_map(|info| info.pictures.iter().chain(info.graphs))
                 .chain([&super::draw::TRACE])
                 .map(|picture| Choice { name: picture.name, help: picture.help }),
         ),
@@ -171,9 +171,7 @@ pub(super) fn add_languages(
     if command.get_groups().all(|group| group.get_id() != LanguageOptions::GROUP) {
         return command;
     }
-    let formats = command.get_name() == "fmt";
     let options = all().flat_map(|info| info.options.iter().map(move |option| (info, option)));
-    let options = options.filter(|(_, option)| formats || !option.is_for_formatting);
     command.args(options.unique_by(|(_, option)| option.name).map(|(info, option)| {
         let argument = Arg::new(option.name).long(option.name).help(option.help).help_heading(info.title);
         match option.values {
@@ -203,6 +201,23 @@ impl PropertyOptions {
     }
 }
 
+/// The options that select an instance, and a state of it.
+#[derive(Args)]
+pub(super) struct StateOptions {
+    #[command(flatten)]
+    pub instances: ScopeOptions,
+    /// A state of the instance, as in 'Phil#1=eat, Fork#2=busy'; other components are in their initial state
+    #[arg(long, value_name = "STATE", conflicts_with = "trace", help_heading = SCOPE)]
+    pub marking: Option<String>,
+}
+
+impl StateOptions {
+    /// Whether the command line selects instances or a state.
+    pub(super) fn is_given(&self) -> bool {
+        self.instances.is_given() || self.marking.is_some()
+    }
+}
+
 /// The options that select instances of a parameterized model.
 #[derive(Args)]
 pub(super) struct ScopeOptions {
@@ -224,19 +239,12 @@ pub(super) struct ScopeOptions {
     #[arg(long, value_name = "N", value_parser = values::parse_bounds, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true)]
     bound: Option<Bounds>,
-    /// A state of the instance, as in 'Phil#1=eat, Fork#2=busy'; other components are in their initial state
-    #[arg(long, value_name = "STATE", help_heading = SCOPE)]
-    pub marking: Option<String>,
 }
 
 impl ScopeOptions {
-    /// Whether the command line selects instances or a state.
+    /// Whether the command line selects instances.
     pub(super) fn is_given(&self) -> bool {
-        self.size.is_some()
-            || self.up_to.max_size.is_some()
-            || self.tree.is_some()
-            || self.bound.is_some()
-            || self.marking.is_some()
+        self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some() || self.bound.is_some()
     }
 
     /// Returns the selected instances, if any.
@@ -265,16 +273,6 @@ impl ScopeOptions {
                 .or(self.up_to.max_size.map(|size| Selection::Sizes(1..=size))),
         })
     }
-}
-
-/// `--modulo`.
-#[derive(Args)]
-pub(super) struct Modulo {
-    /// Compare two systems, or minimize one, modulo strong, divbranching, branching or weak bisimilarity
-    ///
-    /// Comparisons also take trace, weak_trace, trace_inclusion and weak_trace_inclusion.
-    #[arg(long, value_name = "RELATION", help_heading = PROPERTIES)]
-    pub modulo: Option<String>,
 }
 
 /// `--max-size`.
@@ -434,7 +432,7 @@ pub(super) struct ListLimit {
 /// `--trace`.
 #[derive(Args)]
 pub(super) struct TraceFile {
-    /// The trace file: `check` writes the first counterexample to it; `step`, `draw` and `emit` read it
+    /// The trace file: `check` writes the first counterexample to it; `step` and `draw` read it
     #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = OUTPUT)]
     pub trace: Option<PathBuf>,
 }

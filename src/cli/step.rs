@@ -18,7 +18,7 @@ use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
 use super::model::{Input, Subject};
-use super::options::{Limits, ModelOptions, PropertyOptions, ScopeOptions, Seed, TraceFile};
+use super::options::{Limits, ModelOptions, PropertyOptions, Seed, StateOptions, TraceFile};
 use super::outputs::Format;
 use super::session::Session;
 use super::trace::{self, Traced};
@@ -44,7 +44,7 @@ struct Arguments {
     #[command(flatten)]
     properties: PropertyOptions,
     #[command(flatten)]
-    scope: ScopeOptions,
+    scope: StateOptions,
     #[command(flatten)]
     seed: Seed,
     #[command(flatten)]
@@ -64,11 +64,12 @@ impl Run for Arguments {
         }
         let (subject, trace) = match &self.trace.trace {
             Some(path) => {
-                let traced = Traced::replayed(session, &input, path, &self.properties, &self.scope)?;
+                let traced =
+                    Traced::replayed(session, &input, path, &self.properties, &self.scope.instances)?;
                 (traced.subject, Some(traced.trace))
             }
             None => {
-                let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
+                let mut subject = Subject::load(session, &input)?.narrow_to_state(&self.scope)?;
                 subject.select(session, &self.properties)?;
                 (subject, None)
             }

@@ -179,7 +179,7 @@ impl Traced {
         scope: &ScopeOptions,
     ) -> Result<Self, Error> {
         if scope.is_given() {
-            return Err(Error::usage("--trace determines the instance: omit --size, --tree and --marking"));
+            return Err(Error::usage("--trace determines the instance: omit --size and --tree"));
         }
         let Traced { subject, trace, .. } = Traced::open(session, input, path, properties)?;
         match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {

@@ -27,7 +27,6 @@ pub enum Call {
     Certify,
     Draw,
     Step,
-    Grow,
     Crosscheck,
     Report,
     Save,
@@ -55,7 +54,6 @@ pub fn respond(
         Call::Certify => line(&super::certify(languages, &parse(request)?, budget)?),
         Call::Draw => line(&super::draw(languages, &parse(request)?, budget)?),
         Call::Step => line(&super::step(languages, &parse(request)?, budget)?),
-        Call::Grow => line(&super::grow(languages, &parse(request)?, budget)?),
         Call::Crosscheck => line(&super::crosscheck(languages, &parse(request)?, budget)?),
         Call::Report => line(&report(languages, parse(request)?, budget)?),
         Call::Save => {
@@ -83,7 +81,6 @@ pub fn line(response: &impl Serialize) -> String {
 
 fn report(languages: Languages<'_>, request: ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
     let name = request.model.name.clone();
-    let reported =
-        Reported::new(languages, Example::of(request.model), true, Duration::MAX, budget, &|_| ())?;
+    let reported = Reported::new(languages, Example::of(request.model), Duration::MAX, budget, &|_| ())?;
     Ok(ReportFile { html: html::render(&Report::new(name, vec![reported])).map_err(Bug::new)? })
 }

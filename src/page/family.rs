@@ -1,9 +1,7 @@
-//! The calls for parameterized models: `explain`, `formula`, `certify` and `grow`.
+//! The calls for parameterized models: `explain`, `formula` and `certify`.
 
 use paramcheck_driver::{self as driver, text};
-use paramcheck_interface::{
-    About, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
-};
+use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Options, Picture};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -127,42 +125,4 @@ pub fn certify(
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
         Err(failure) => Err(failure),
     }
-}
-
-/// The request of the call `grow`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct GrowRequest {
-    /// The model.
-    pub model: ModelText,
-    /// A rewriting tree, which may have unexpanded nodes.
-    pub tree: Growth,
-}
-
-/// A partial rewriting tree, and pictures of its smallest completion.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
-pub struct GrowResponse {
-    /// The tree.
-    #[serde(flatten)]
-    pub grown: Grown,
-    /// The pictures that depend on the instance.
-    pub pictures: Vec<Picture>,
-}
-
-/// Completes a rewriting tree and draws its instance.
-///
-/// # Errors
-/// The tree does not match the model's rules or is too large, or a limit is reached.
-pub fn grow(
-    languages: Languages<'_>,
-    request: &GrowRequest,
-    budget: &Budget,
-) -> Result<GrowResponse, Failure> {
-    let subject = Subject::read(languages, &request.model, budget)?;
-    let grown = subject.family()?.grow(&request.tree, budget)?;
-    let mut pictures = subject.draw(&Selection::Tree(grown.instance.clone()), budget)?.pictures;
-    let outputs = subject.info.pictures.iter().filter(|output| output.needs == Needs::Instance);
-    pictures.retain(|picture| outputs.clone().any(|output| output.name == picture.kind));
-    Ok(GrowResponse { grown, pictures })
 }

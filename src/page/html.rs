@@ -52,8 +52,5 @@ fn summary(report: &Report) -> String {
             html += &format!("<pre>{}</pre>\n", escape(&result.outcome.text));
         }
     }
-    for card in &report.cards {
-        html += &format!("<p><a href=\"{}\">{}</a></p>\n", escape(&card.href), escape(&card.path));
-    }
     html
 }

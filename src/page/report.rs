@@ -5,7 +5,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_interface::{Crosscheck, Explanation, Failure, Kind, Picture, Selection, Verdict};
+use paramcheck_interface::{Crosscheck, Explanation, Failure, Selection};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::limits::Budget;
 use schemars::JsonSchema;
@@ -31,10 +31,6 @@ pub struct Report {
     pub version: &'static str,
     /// The models that the report shows in full.
     pub models: Vec<Reported>,
-    /// On the index page of a site, the models that have their own pages.
-    pub cards: Vec<Card>,
-    /// On the other pages of a site, the link to the index page.
-    pub home: Option<String>,
 }
 
 /// The response to the call `report`.
@@ -73,55 +69,29 @@ pub struct ReportedResult {
     pub larger: Vec<Explanation>,
 }
 
-/// A model on the index page of a site.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-pub struct Card {
-    /// The model's path relative to its folder.
-    pub path: String,
-    topic: String,
-    title: Option<String>,
-    description: String,
-    /// The link to the model's page.
-    pub href: String,
-    picture: Option<Picture>,
-    verdicts: Vec<NamedVerdict>,
-}
-
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
-struct NamedVerdict {
-    property: String,
-    kind: Kind,
-    verdict: Verdict,
-}
-
 impl Report {
-    /// Creates a standalone report.
+    /// Creates a report.
     pub fn new(title: String, models: Vec<Reported>) -> Self {
-        Report { title, version: env!("CARGO_PKG_VERSION"), models, cards: Vec::new(), home: None }
+        Report { title, version: env!("CARGO_PKG_VERSION"), models }
     }
 }
 
 impl Reported {
     /// Checks a model, allowing `time` per property, and calls `observe` on each event. For a model with
-    /// errors, the report has only diagnostics. An interactive report also has pictures, proofs in larger
-    /// instances and the cross-check.
+    /// errors, the report has only diagnostics.
     ///
     /// # Errors
     /// The model cannot be loaded within the limits, or evidence fails its recheck.
     pub fn new(
         languages: Languages<'_>,
         example: Example,
-        is_interactive: bool,
         time: Duration,
         budget: &Budget,
         observe: &(dyn Fn(&StreamEvent) + Sync),
     ) -> Result<Self, Failure> {
         let mut loaded = LoadResult::new(languages, &example.model, budget)?;
         observe(&StreamEvent::Model { model: loaded.overview.clone() });
-        if is_interactive {
-            loaded.illustrate(&budget.within(time));
-        }
+        loaded.illustrate(&budget.within(time));
         let LoadResult { subject, overview: about, diagnostics } = loaded;
         let mut reported = Reported { example, about, results: Vec::new(), crosscheck: None, diagnostics };
         let Some(subject) = &subject else { return Ok(reported) };
@@ -159,9 +129,7 @@ impl Reported {
             Some(ReportedResult { outcome, evidence, larger: Vec::new() })
         });
         reported.results = results.collect();
-        if is_interactive {
-            reported.illustrate(subject, &|| budget.within(time))?;
-        }
+        reported.illustrate(subject, &|| budget.within(time))?;
         Ok(reported)
     }
 
@@ -183,18 +151,5 @@ impl Reported {
         let results = self.results.iter().map(|result| (*result.outcome.result).clone()).collect_vec();
         self.crosscheck = subject.compare(&results, None, &budget()).ok();
         Ok(())
-    }
-
-    /// Returns the model's card, which links to `href`.
-    pub fn card(&self, href: String) -> Card {
-        let Example { path, topic, title, description, .. } = self.example.clone();
-        let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
-        let results = self.results.iter().map(|result| &result.outcome.result);
-        let verdicts = results.map(|result| NamedVerdict {
-            property: result.property.name.clone(),
-            kind: result.property.kind,
-            verdict: result.verdict(),
-        });
-        Card { path, topic, title, description, href, picture, verdicts: verdicts.collect() }
     }
 }

@@ -198,7 +198,7 @@ impl LoadResult {
             diagnostics.sort_by_key(|diagnostic| !diagnostic.is_error());
             diagnostics.truncate(MAX_DIAGNOSTICS);
         }
-        let options = info.options.iter().filter(|option| !option.is_for_formatting);
+        let options = info.options.iter();
         let properties = model.iter().flat_map(|model| model.properties());
         let overview = Overview {
             language: info.name,

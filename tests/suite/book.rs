@@ -82,7 +82,9 @@ fn the_page_of_languages_is_current() {
         list("`--invariants`", |info| info.invariants.iter().map(|kind| kind.name).collect()),
         list("`--reduction`", |info| info.reductions.iter().map(|kind| kind.name).collect()),
         list("formats of `emit`", |info| info.formats.iter().map(|format| format.name).collect()),
-        list("pictures of `draw`", |info| info.pictures.iter().map(|picture| picture.name).collect()),
+        list("pictures of `draw`", |info| {
+            info.pictures.iter().chain(info.graphs).map(|picture| picture.name).collect()
+        }),
         list("templates of `new`", |info| info.templates.iter().map(|template| template.name).collect()),
         list("further options", |info| info.options.iter().map(|option| option.name).collect()),
     ];

@@ -180,19 +180,19 @@ fn every_model_is_listed_and_every_folder_is_tested() {
     }
 }
 
-fn formatting_is_idempotent_and_keeps_the_properties(language: &str) {
+#[test]
+fn formatting_is_idempotent_and_keeps_the_properties() {
     let mut entries =
-        ["examples", "tests/cases"].into_iter().flat_map(|top| entries_in(top, language)).collect_vec();
+        ["examples", "tests/cases"].into_iter().flat_map(|top| entries_in(top, "rewriting")).collect_vec();
     entries.retain(|entry| entry.case.position == 0);
     assert!(entries.len() >= 10);
     for entry in &entries {
         let settings = &entry.case.configuration.settings;
         let format = |source: &SourceFile| {
-            Arc::new(SourceFile::new(&source.name, entry.language(ALL).format(source, settings).unwrap()))
+            Arc::new(SourceFile::new(&source.name, entry.language(ALL).format(source).unwrap()))
         };
         let once = format(&entry.source);
         pretty_assertions::assert_eq!(format(&once), once);
-        // R-CHECK keeps the spelling of the text.
         let normal = |property: &Property| property.formula.replace(' ', "").replace("==", "=");
         let formulas = |source| load(entry, source, settings).properties().iter().map(normal).collect_vec();
         assert_eq!(formulas(&once), formulas(&entry.source), "{}", entry.name());
@@ -203,11 +203,6 @@ macro_rules! languages {
     ($($language:ident),*) => {
         $(mod $language {
             #[test]
-            fn formatting() {
-                super::formatting_is_idempotent_and_keeps_the_properties(stringify!($language));
-            }
-
-            #[test]
             #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
             fn outputs() {
                 super::outputs::each_is_produced(stringify!($language));
@@ -217,8 +212,8 @@ macro_rules! languages {
         #[test]
         fn every_language_is_covered() {
             let names: Vec<_> = ALL.iter().map(|language| language.info().name).collect();
-            // Cubicle has no formatter, and its outputs are those of rewriting systems.
-            assert_eq!(names, [$(stringify!($language),)* "cubicle", "aut"]);
+            // The outputs of Cubicle are those of rewriting systems.
+            assert_eq!(names, [$(stringify!($language),)* "cubicle"]);
         }
     };
 }

@@ -4,8 +4,6 @@ mod calls;
 #[cfg(feature = "thorough")]
 mod check;
 #[cfg(feature = "thorough")]
-mod grow;
-#[cfg(feature = "thorough")]
 mod hostile;
 #[cfg(feature = "thorough")]
 mod proofs;

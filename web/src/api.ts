@@ -119,30 +119,6 @@ export type Calls = {
     request: Record<string, unknown>;
     response: Gallery;
   };
-  grow: {
-    /** The request of the call `grow`. */
-    request: {
-      /** The model. */
-      model: ModelText;
-      /** A rewriting tree, which may have unexpanded nodes. */
-      tree: Growth;
-    };
-    /** A partial rewriting tree, and pictures of its smallest completion. */
-    response: {
-      /** The completed tree, as accepted by `--tree`. */
-      instance: string;
-      /** Whether every node of the partial tree has a rule. */
-      is_complete: boolean;
-      /** The picture keys of the components that the completion adds. */
-      pending: Array<string>;
-      /** The pictures that depend on the instance. */
-      pictures: Array<Picture>;
-      /** The partial tree, with the rules that apply at each node. */
-      root: GrownNode;
-      /** The number of components of the completed instance. */
-      size: number;
-    };
-  };
   model: {
     /** A request that consists of a model. */
     request: {
@@ -200,24 +176,6 @@ export type Calls = {
     };
     response: StepResponse;
   };
-};
-
-/** A model on the index page of a site. */
-export type Card = {
-  description: string;
-  /** The link to the model's page. */
-  href: string;
-  /** The model's path relative to its folder. */
-  path: string;
-  picture: Picture | null;
-  title: string | null;
-  topic: string;
-  verdicts: Array<{
-    /** The kind of a property. */
-    kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
-    property: string;
-    verdict: Verdict;
-  }>;
 };
 
 /** The result for one property. */
@@ -695,35 +653,6 @@ export type Gallery = {
   title: string;
 };
 
-/** A node of a partial rewriting tree, with the rules that apply to it. */
-export type GrownNode = {
-  /** The subtrees. */
-  children: Array<GrownNode>;
-  /** The picture keys of the components that the node creates. */
-  keys: Array<string>;
-  /** The predicate to rewrite. */
-  predicate: string;
-  /** The name of the chosen rule; absent if no rule has been chosen yet. */
-  rule: string | null;
-  /** The rules of the predicate. */
-  rules: Array<{
-    /** The number of subtrees that the rule requires. */
-    calls: number;
-    /** The name, as in `Chain.2`. */
-    name: string;
-    /** The source text of the rule. */
-    text: string;
-  }>;
-};
-
-/** A node of a partial rewriting tree, as given in a request. */
-export type Growth = {
-  /** The subtrees. */
-  children: Array<Growth>;
-  /** The name of the chosen rule; absent if no rule has been chosen yet. */
-  rule?: string | null;
-};
-
 /** An instance of a parameterized model. The default is a small instance that shows the model's structure. */
 export type InstanceChoice = {
   /** The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree. */
@@ -838,10 +767,6 @@ export type Rejection = {
 
 /** The data of an HTML report. It is stored in `<script id="data">`, compressed with gzip and encoded in Base64. */
 export type Report = {
-  /** On the index page of a site, the models that have their own pages. */
-  cards: Array<Card>;
-  /** On the other pages of a site, the link to the index page. */
-  home: string | null;
   /** The models that the report shows in full. */
   models: Array<Reported>;
   /** The title. */

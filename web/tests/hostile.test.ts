@@ -12,7 +12,7 @@ import { scenario, server, visit } from "./support/session";
 const NAME = `"'><img class=evil src=x onerror=alert(1)>{{script}}#%&.rws`;
 const COMMENT = "// </title></noscript></script><script class=evil>alert(2)</script><!--";
 
-scenario("a hostile name and source are escaped on the page, in a report and in a site", async (page) => {
+scenario("a hostile name and source are escaped on the page and in a report", async (page) => {
   const folder = join(SCRATCH, "hostile");
   mkdirSync(folder);
   writeFileSync(join(folder, NAME), `${COMMENT}\n${read("examples/ring.rs")}`);
@@ -39,8 +39,9 @@ scenario("a hostile name and source are escaped on the page, in a report and in 
   await show(page, "Source");
   await see(page, ".listing", COMMENT);
   await isHarmless();
-  run("report", ...LONG_TIME_LIMIT, folder, "--output", join(SCRATCH, "site"));
-  await enter(pathToFileURL(join(SCRATCH, "site/index.html")).href);
+  run("report", ...LONG_TIME_LIMIT, folder, "--output", join(SCRATCH, "hostile.html"));
+  await page.goto(pathToFileURL(join(SCRATCH, "hostile.html")).href);
+  await isHarmless();
 });
 
 // Bypass the content security policy, so that the page's own sanitizing is tested.

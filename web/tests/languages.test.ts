@@ -60,12 +60,6 @@ for (const { language, path, proved, violated } of MODELS) {
     await see(page, "tr:has(.violated)", violated);
     await look("crosscheck");
 
-    await append(page, `${language === "labs" ? "#" : "//"} a remark`);
-    await show(page, "Compare");
-    await see(page, "[role=status]", "0 verdicts changed.");
-    await see(page, ".difference .cm-changedLine", "a remark");
-    await look("compare");
-
     await append(page, "\n) oops");
     await see(page, ".diagnostics .error");
     await see(page, ".cm-lintRange-error");

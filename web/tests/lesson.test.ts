@@ -1,7 +1,6 @@
 /** A classroom demonstration with token rings and philosophers. Each screen gets an accessibility audit. */
 import assert from "node:assert/strict";
 import {
-  append,
   audit,
   button,
   count,
@@ -119,20 +118,12 @@ scenario("an unknown result shows its potential counterexample next to a reachab
   await audit(page, "unknown");
 });
 
-scenario("a ring can be built rule by rule, and its token moved in the picture", async (page) => {
+scenario("the token of a ring can be moved in the picture", async (page) => {
   await visit(page, "ring.rs");
-  await show(page, "Grow");
-  async function apply(rule: string) {
-    await page.locator(".node.open button", { hasText: rule }).click();
-    await settled(page);
-  }
-  for (const rule of ["Ring.1", "Chain.2", "Chain.2", "Chain.2"]) await apply(rule);
-  assert.equal(await count(page, ".of-architecture .component.is-pending"), 2);
-  await audit(page, "grow");
-  await apply("Chain.1");
-  await see(page, "[role=status]", "Complete, with 5 components.");
-
-  await press(page, "Open in simulator");
+  await show(page, "Simulate");
+  await see(page, ".of-architecture .component");
+  await settled(page);
+  const size = await count(page, ".of-architecture .component");
   const holder = () =>
     page.locator('.of-architecture .component:has(text.state:text-is("busy"))').getAttribute("data-key");
   const first = await holder();
@@ -144,27 +135,16 @@ scenario("a ring can be built rule by rule, and its token moved in the picture",
   const trace = read(await saved(page, "Download trace"));
 
   // After jumping back, a new step replaces the rest of the run.
-  await page.locator(".steps button").nth(5).click();
+  await page.locator(".steps button").nth(size).click();
   assert.equal(await holder(), first);
   await press(page, "Random step");
-  await see(page, ".player", "step 6 of 6");
+  await see(page, ".player", `step ${size + 1} of ${size + 1}`);
   await upload(page, "Open a trace", "walk.json", trace);
   await see(page, ".player", "step 11 of 11");
 });
 
-scenario("a comparison names the verdict that changed", async (page) => {
+scenario("the cross-check is accessible", async (page) => {
   await visit(page, "ring.rs");
-  await editor(page).press("Control+End");
-  for (const _ of "2;\n") await page.keyboard.press("Backspace");
-  await append(page, "1;\n");
-  await show(page, "Compare");
-  assert.match(
-    await page.locator("tr.changed").innerText(),
-    /two_tokens.*differs.*proved.*>= 2.*violated.*>= 1/s,
-  );
-  await audit(page, "compare");
-  await press(page, "Keep this version");
-  await see(page, "[role=status]", "0 verdicts changed.");
   await show(page, "Cross-check");
   await audit(page, "crosscheck");
 });

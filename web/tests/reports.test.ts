@@ -1,4 +1,4 @@
-/** Reports and sites, opened as files and without a network. */
+/** Reports, opened as files and without a network. */
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { MODELS } from "./support/models";
 import { read, run, SCRATCH, LONG_TIME_LIMIT } from "./support/program";
 import { scenario } from "./support/session";
 
-async function openReport(page: Page, paths: string[], output: string, first = "") {
+async function openReport(page: Page, paths: string[], output: string) {
   run(
     "report",
     ...LONG_TIME_LIMIT,
@@ -17,7 +17,7 @@ async function openReport(page: Page, paths: string[], output: string, first = "
     "--output",
     join(SCRATCH, output),
   );
-  const file = join(SCRATCH, output, first);
+  const file = join(SCRATCH, output);
   assert.ok(statSync(file).size < 1e6);
   await page.context().setOffline(true);
   await page.goto(pathToFileURL(file).href);
@@ -60,14 +60,4 @@ scenario("a report shows larger proofs and the source, and prints all evidence",
   assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
   await page.evaluate("dispatchEvent(new Event('beforeprint'))");
   assert.equal(await count(page, ".evidence:has(svg)"), 2);
-});
-
-scenario("a site links from its cards to a model and back", async (page) => {
-  await openReport(page, ["chor"], "site", "index.html");
-  await see(page, ".card:has(img):has(.violated)", "meeting.chor");
-  await audit(page, "site");
-  await page.locator(".card", { hasText: "meeting.chor" }).getByRole("link").click();
-  await see(page, ".evidence .of-chart");
-  await page.getByRole("link", { name: "All models" }).click();
-  await see(page, ".card", "relay.chor");
 });

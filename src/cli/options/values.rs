@@ -11,7 +11,6 @@ use paramcheck_text::diagnostic::{Code, Severity};
 use paramcheck_text::nearest::nearest;
 
 use super::AssumedFairness;
-use crate::cli::command::renamed;
 
 const MAX_SIZE: usize = 10_000;
 /// The largest value of `--instance`. Finding an instance by its number enumerates all earlier ones.
@@ -136,7 +135,7 @@ pub(super) fn parse_threads(text: &str) -> Result<usize, String> {
 }
 
 pub(super) fn parse_engine(text: &str) -> Result<String, String> {
-    renamed(&format!("--engine {text}")).map_or_else(|| Ok(text.trim().to_owned()), Err)
+    Ok(text.trim().to_owned())
 }
 
 pub(super) fn parse_schedule(text: &str) -> Result<Schedule, String> {

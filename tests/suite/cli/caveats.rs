@@ -99,7 +99,7 @@ fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
 fn slow_a_partial_symmetry_reduction_says_so() {
     let explore = |size| {
         let model = "tests/cases/rewriting/caveats/symmetric-pairs.rws";
-        run(&["explore", model, "--size", size, "--reduction", "symmetry", "--json"]).output_of(0)
+        run(&["explore", model, "--size", size, "--reduction", "all", "--json"]).output_of(0)
     };
     assert_contains(&explore("6"), "\"symmetry\"");
     assert_contains(&explore("12"), "\"partial-symmetry\"");

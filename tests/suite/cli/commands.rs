@@ -59,7 +59,7 @@ fn the_help_lists_only_values_that_the_command_accepts() {
     }
 
     let reductions = help("crosscheck", "reduction");
-    assert_eq!(reductions.lines().count(), 4);
+    assert_eq!(reductions.lines().count(), 3);
     for line in reductions.lines().skip(1) {
         let name = line.split_whitespace().next().unwrap();
         run(&["crosscheck", "examples/ring.rs", "--max-size", "2", "--reduction", name]).output_of(0);
@@ -72,7 +72,6 @@ fn the_help_lists_only_values_that_the_command_accepts() {
             assert!(!text.contains(rejected), "{text}");
         }
     }
-    assert!(!run(&["fmt", "--help"]).output_of(0).contains("cubicle"));
 }
 
 #[test]
@@ -102,20 +101,6 @@ fn the_help_shows_only_what_the_build_has() {
         }
     }
     assert_eq!(run(&["draw", "--help"]).output_of(0).contains("png"), cfg!(feature = "png"));
-}
-
-#[test]
-fn every_old_spelling_is_rejected_with_its_replacement() {
-    let rows = include_str!("../../../src/cli/renamed.md").lines().filter_map(|row| row.strip_prefix("| `"));
-    let rows: Vec<_> = rows.map(|row| row.trim_end_matches(" |").split_once("` | ").unwrap()).collect();
-    assert!(rows.len() > 30);
-    for (old, new) in rows {
-        let call: Vec<&str> = old.split(' ').chain([MUX]).collect();
-        assert!(run(&call).errors_of(2).contains(new), "{old}");
-    }
-    // An old option is also recognized after a command, with a value, and before an old command.
-    assert!(run(&["emit", MUX, "--steps=3"]).errors_of(2).contains("--max-steps"));
-    assert!(run(&["--color", "never", "emulate", MUX]).errors_of(2).contains("emit"));
 }
 
 #[test]

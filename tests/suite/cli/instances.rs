@@ -152,7 +152,7 @@ fn an_architecture_has_a_row_per_quantified_interaction() {
 fn a_note_reports_that_order_prevents_symmetry() {
     let notes = |error| {
         let model = "tests/cases/rewriting/structure/cluster-leaders.rws";
-        run(&[model, "--size", "4", "--reduction", "symmetry", "--error", error]).output
+        run(&[model, "--size", "4", "--reduction", "all", "--error", error]).output
     };
     assert!(notes("across").contains("symmetry was not used"), "{}", notes("across"));
     assert!(!notes("rivals").contains("symmetry was not used"), "{}", notes("rivals"));

@@ -68,16 +68,10 @@ check {
     let states =
         |result: &Value| method(result).split(' ').next().unwrap().replace(',', "").parse::<u64>().unwrap();
     let all = with("none");
-    for reduction in ["messages", "symmetry", "all"] {
-        let reduced = with(reduction);
-        assert!(
-            reduced.iter().zip(&all).all(|(one, other)| one["verdict"] == other["verdict"]),
-            "{reduction}"
-        );
-        assert!(states(&reduced[1]) < states(&all[1]), "{reduction}");
-        assert_eq!(method(&reduced[1]).contains("symmetry"), reduction != "messages");
-        assert_eq!([&reduced[2], &reduced[3]].map(length), [&all[2], &all[3]].map(length), "{reduction}");
-    }
+    let reduced = with("all");
+    assert!(reduced.iter().zip(&all).all(|(one, other)| one["verdict"] == other["verdict"]));
+    assert!(states(&reduced[1]) < states(&all[1]));
+    assert_eq!([&reduced[2], &reduced[3]].map(length), [&all[2], &all[3]].map(length));
 }
 
 #[test]
@@ -167,7 +161,9 @@ fn every_case_is_emitted_and_walked_or_rejected() {
                 let options = options.iter().map(|option| (*option).to_owned());
                 [command.to_owned()].into_iter().chain(model.clone()).chain(options).collect()
             };
-            let emitted = run(&call("emit", &["--as", ["triples", "triples-dot"][number % 2]]));
+            let calls =
+                [call("emit", &["--as", "triples"]), call("draw", &["--what", "triples", "--as", "dot"])];
+            let emitted = run(&calls[number % 2]);
             assert_eq!(emitted.code, if emitted.output.is_empty() { 2 } else { 0 }, "{model:?}: {emitted:?}");
             let options =
                 [&["--seed", "3"][..], &["--seed", "4", "--schedule", "round-robin", "--sync"]][number % 2];

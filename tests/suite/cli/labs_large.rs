@@ -72,7 +72,12 @@ fn steps_with_very_many_outcomes_are_cut() {
 #[test]
 fn many_agents_are_emitted_drawn_and_walked() {
     let agents = format!("n={}", scale::count(150, 1000));
-    for call in [&["emit", "--as", "triples"][..], &["emit", "--as", "triples-dot"], &["draw"], &["step"]] {
+    for call in [
+        &["emit", "--as", "triples"][..],
+        &["draw", "--what", "triples", "--as", "dot"],
+        &["draw"],
+        &["step"],
+    ] {
         assert_eq!(run_with(&[call, &[LEADER, &agents]].concat(), "random 3\n").code, 0, "{call:?}");
     }
 }

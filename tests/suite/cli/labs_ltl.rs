@@ -1,7 +1,7 @@
-//! LTL properties of LAbS: parsing, formatting and verdicts.
+//! LTL properties of LAbS: parsing, printing and verdicts.
 
 use insta::assert_snapshot;
-use paramcheck_labs_model::format::format;
+use paramcheck_labs_model::model::Modality;
 use paramcheck_labs_model::{Parameters, load};
 
 use super::{file, folder, run};
@@ -80,7 +80,7 @@ fn ambiguous_formulas_are_rejected() {
 }
 
 #[test]
-fn formatting_keeps_meaning_and_comments() {
+fn a_printed_formula_keeps_its_meaning() {
     let text = format!(
         "{COUNTERS}check {{ P = ltl forall A a,G(x of a=1-> # then
         F(x of a+1)*2=6)
@@ -90,14 +90,17 @@ fn formatting_keeps_meaning_and_comments() {
         U = ltl (x of 0=1) and (x of 1=1)|true&X!(G false) # last
         }}"
     );
-    let once = format(&text).expect("it is read");
-    assert_eq!(format(&once).as_ref(), Ok(&once));
     let meaning = |text: &str| {
         let system = load(text, &Parameters::new()).system.expect("it has a meaning");
         system.properties.into_iter().map(|one| one.modality).collect::<Vec<_>>()
     };
-    assert_eq!(meaning(&once), meaning(&text));
-    assert_snapshot!("labs-ltl-formatted", once);
+    let modalities = meaning(&text);
+    assert_eq!(modalities.len(), 4);
+    for modality in modalities {
+        let Modality::Ltl(temporal) = &modality else { panic!("{modality:?}") };
+        let printed = format!("{COUNTERS}check {{ P = ltl {} }}", temporal.text);
+        assert_eq!(meaning(&printed), [modality]);
+    }
 }
 
 #[test]

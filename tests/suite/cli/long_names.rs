@@ -38,7 +38,7 @@ fn names_in_rewriting_systems_may_be_long() {
 /// The calls that accept process files, with the exit code if a property is violated.
 const PROCESS_CALLS: [(&[&str], i32); 10] = [
     (&["emit", "--as", "triples"], 0),
-    (&["emit", "--as", "triples-dot"], 0),
+    (&["draw", "--what", "triples", "--as", "dot"], 0),
     (&["emit", "--as", "lts"], 0),
     (&["emit", "--as", "c"], 0),
     (&["emit", "--as", "chc"], 0),
@@ -98,6 +98,6 @@ fn names_beyond_the_limit_are_rejected_in_every_language() {
             &format!("huge.{extension}"),
             "x".repeat(scale::count(129 << 10, 1 << 20) as usize),
         );
-        assert!(run(&["fmt", &path]).errors_of(2).contains("longer than 128 KiB"), "{extension}");
+        assert!(run(&["check", &path]).errors_of(2).contains("longer than 128 KiB"), "{extension}");
     }
 }

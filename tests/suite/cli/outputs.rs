@@ -14,7 +14,7 @@ use super::{RING, Run, command, file, finish, folder};
 
 /// Every command and option that writes: the call (`OUT` is the output), its inputs, and a valid extension.
 /// After ` <<< ` comes a command for `step`.
-const WRITERS: [(&str, &[&str], &str); 26] = [
+const WRITERS: [(&str, &[&str], &str); 25] = [
     ("ring.rs --error exclusion --certificate OUT", &["ring.rs"], "json"),
     ("ring.rs --error moved --trace OUT", &["ring.rs"], "json"),
     ("m.ccs -p e --trace OUT", &["m.ccs"], "json"),
@@ -32,10 +32,9 @@ const WRITERS: [(&str, &[&str], &str); 26] = [
     ("emit m.ccs --as lts -o OUT", &["m.ccs"], "aut"),
     ("emit m.labs --as triples -o OUT", &["m.labs"], "txt"),
     ("emit m.labs --as c -o OUT", &["m.labs"], "c"),
-    ("emit m.rcp --as triples-dot -o OUT", &["m.rcp"], "dot"),
+    ("draw m.rcp --what triples --as dot -o OUT", &["m.rcp"], "dot"),
     ("report m.ccs m.labs -o OUT", &["m.ccs", "m.labs"], "html"),
-    ("report d --as markdown -o OUT", &["d/README.md", "d/served.rs"], "md"),
-    ("report d -o OUT", &["d/README.md", "d/served.rs"], "MD"),
+    ("report d -o OUT", &["d/README.md", "d/served.rs"], "HTML"),
     ("step ring.rs --size 2 <<< save OUT", &["ring.rs"], "json"),
     ("step ring.rs --trace trace.json <<< save OUT", &["trace.json"], "json"),
     ("step m.labs <<< save OUT", &["m.labs"], "json"),
@@ -119,7 +118,7 @@ fn no_command_overwrites_an_input_under_any_name() {
             [soft, hard, chain].iter().for_each(|link| fs::remove_file(folder.join(link)).unwrap());
         }
     }
-    assert_eq!(count as u64, 30 * scale::count(1, 6));
+    assert_eq!(count as u64, 28 * scale::count(1, 6));
 }
 
 #[test]
@@ -127,8 +126,6 @@ fn an_input_is_protected_however_it_is_read() {
     let folder = inputs("outputs-indirect");
     fs::hard_link(folder.join("ring.rs"), folder.join("hard")).unwrap();
     symlink("ring.rs", folder.join("link.rs")).unwrap();
-    fs::create_dir(folder.join("site")).unwrap();
-    symlink("../ring.rs", folder.join("site/index.html")).unwrap();
     for line in [
         "draw - -o hard",
         "draw /dev/stdin -o hard",
@@ -137,7 +134,7 @@ fn an_input_is_protected_however_it_is_read() {
         "draw m.labs --trace - -o hard",
         "emit - --as mona -o hard",
         "report - -o hard",
-        "report m.labs ring.rs -o site",
+        "report m.labs ring.rs -o hard",
         "- --error exclusion --certificate hard",
         "ring.rs --error exclusion --watch --certificate hard",
         "ring.rs --error exclusion --certificate fresh.json --trace hard",
@@ -162,7 +159,7 @@ fn an_extension_must_not_contradict_the_format() {
             assert!(fs::remove_file(folder.join(right)).is_ok(), "{line}: {run:?}");
         }
     }
-    for line in ["draw ring.rs -o x.dot", "draw ring.rs --as dot -o x.svg", "report d --as html -o x.md"] {
+    for line in ["draw ring.rs -o x.dot", "draw ring.rs --as dot -o x.svg", "report d -o x.md"] {
         assert_rejected(&folder, line, Stdio::null(), "has the extension");
     }
 }
@@ -191,9 +188,8 @@ fn a_report_follows_no_link_out_of_its_folders() {
     let gallery = || call(&folder, "api gallery d <<< {}", Stdio::null()).output_of(0);
     assert!(!gallery().contains("private words") && !gallery().contains(r#""path":"ring.rs""#));
     assert_rejected(&folder, "report d -o d/README.md", Stdio::null(), "is an input");
-    symlink("../private.md", folder.join("d/index.html")).unwrap();
     fs::remove_file(folder.join("d/README.md")).unwrap();
-    assert!(call(&folder, "report d -o d", Stdio::null()).output.contains("written, 1 model"));
+    assert!(call(&folder, "report d -o d/report.html", Stdio::null()).output.contains("written, 1 model"));
     assert_eq!(fs::read_to_string(folder.join("private.md")).unwrap(), private);
     // A link within the folder is followed.
     file(&folder, "d/topics.md", private);

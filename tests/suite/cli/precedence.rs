@@ -5,7 +5,8 @@ use std::path::Path;
 
 use itertools::Itertools;
 use paramcheck_ccs_model::Language::Ccs;
-use paramcheck_ccs_model::format::format;
+use paramcheck_ccs_model::parser::parse;
+use paramcheck_ccs_model::print::print;
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::{Session, output, program};
 use paramcheck_text::random::Random;
@@ -207,7 +208,9 @@ fn random_formula(random: &mut Random, depth: usize, binary: &[&str]) -> String 
 /// Removes parentheses for as long as our parser accepts the text and reads the same formula.
 fn minimized(formula: &str) -> String {
     let read = |tokens: &[&str]| {
-        format(&format!("check p = ltl {};", Lasso::fixed().spelled(&tokens.join(" "), "ccs")), Ccs).ok()
+        let parsed =
+            parse(&format!("check p = ltl {};", Lasso::fixed().spelled(&tokens.join(" "), "ccs")), Ccs);
+        parsed.diagnostics.is_empty().then(|| print(&parsed.model))
     };
     let mut tokens = formula.split(' ').collect_vec();
     let meaning = Some(read(&tokens).expect(formula));
@@ -323,13 +326,8 @@ fn every_language_reads_and_shows_the_standard_precedence() {
     for language in STANDARD {
         let found = verdicts(&lasso.check(&folder, language, &formulas, &[]), cases.len());
         assert_eq!(found, cases.map(|(.., holds)| holds), "{language}");
-        let mut outputs = [&["--list"][..], &["--json"]]
-            .map(|options| lasso.check(&folder, language, &formulas, options).output)
-            .to_vec();
-        if language != "rws" {
-            outputs
-                .push(run(&["fmt", folder.join(format!("lasso.{language}")).to_str().unwrap()]).output_of(0));
-        }
+        let outputs = [&["--list"][..], &["--json"]]
+            .map(|options| lasso.check(&folder, language, &formulas, options).output);
         for (printed, (_, shown, _)) in outputs.iter().cartesian_product(cases) {
             let shown = ATOMS.iter().fold(shown.to_owned(), |text, atom| {
                 text.replace(
@@ -401,7 +399,6 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
             "{}",
             checked.errors
         );
-        let formatted = call("fmt", &text).output;
         if let Some([ours, standard]) = readings {
             let is_shown = |reading| checked.errors.contains(&format!("`{reading}`"));
             assert!(is_shown(ours) && is_shown(standard), "{}", checked.errors);
@@ -409,14 +406,14 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
                 assert!(
                     run(&[&[&file(&folder, "m.rcp", &text), "--list"], options].concat())
                         .output
-                        .contains(ours)
-                        && formatted.contains(ours),
-                    "{}{formatted}",
+                        .contains(ours),
+                    "{}",
                     checked.output
                 );
             }
+
+            let again = call("check", &format!("{model}SPEC {ours}\n"));
+            assert!(again.code == checked.code && !again.errors.contains("W1008"), "{ours}{}", again.errors);
         }
-        let again = call("check", &formatted);
-        assert!(again.code == checked.code && !again.errors.contains("W1008"), "{formatted}{}", again.errors);
     }
 }

@@ -46,7 +46,7 @@ fn no_engine_proves_a_property_beyond_a_runtime_error() {
         "",
         "--invariants trap,mutex",
         "--size 2",
-        "--size 1..2 --reduction symmetry",
+        "--size 1..2 --reduction all",
         "--size 2 --engine bdd",
         "--size 2 --engine ic3",
     ];

@@ -81,18 +81,19 @@ fn triples_are_those_of_the_figures() {
         ("figure-1b", "system (a.0 | b.0 | c.0); 0;"),
         ("figure-2", "system (a.0 | 'a.0); 0;"),
     ] {
-        let arguments = |format| ["emit", "-", "--language", "ccs", "--as", format];
-        insta::assert_snapshot!(name, run_with(&arguments("triples"), text).output_of(0));
-        insta::assert_snapshot!(
-            format!("{name}-dot"),
-            run_with(&arguments("triples-dot"), text).output_of(0)
-        );
+        let arguments = ["emit", "-", "--language", "ccs", "--as", "triples"];
+        let graph = ["draw", "--what", "triples", "--as", "dot", "-", "--language", "ccs"];
+        insta::assert_snapshot!(name, run_with(&arguments, text).output_of(0));
+        insta::assert_snapshot!(format!("{name}-dot"), run_with(&graph, text).output_of(0));
     }
     let open = "tests/cases/ccs/models/2pc-open.ccs";
     insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
-    insta::assert_snapshot!("figure-3-dot", run(&["emit", open, "--as", "triples-dot"]).output_of(0));
+    insta::assert_snapshot!(
+        "figure-3-dot",
+        run(&["draw", "--what", "triples", "--as", "dot", open]).output_of(0)
+    );
     // Agents have no restrictions of their own, so some of their triples are never enabled. These are gray.
-    let restricted = run(&["emit", TWO_PHASE, "--as", "triples-dot"]).output_of(0);
+    let restricted = run(&["draw", "--what", "triples", "--as", "dot", TWO_PHASE]).output_of(0);
     let is_gray = |label: &str| {
         let of_it = |line: &&str| line.contains(&format!("<td>{label}</td>"));
         restricted.lines().filter(of_it).map(|line| line.contains("fontcolor=\"gray65\"")).collect::<Vec<_>>()

@@ -39,6 +39,7 @@ impl Run {
     }
 
     /// Like [`Run::output_of`], but standard error must contain warnings and no errors.
+    #[cfg(feature = "mona")]
     #[track_caller]
     pub(crate) fn output_beside_warnings(self, code: i32) -> String {
         assert_eq!(self.code, code, "{}", self.errors);

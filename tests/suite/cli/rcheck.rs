@@ -18,27 +18,17 @@ SPEC F b-on;
 ";
 
 #[test]
-fn the_articles_syntax_is_converted() {
-    let today = run(&["fmt", "--to", "today", ALLOCATION]).output_beside_warnings(0);
-    assert!(today.contains("enum channel {c, empty, g1, g2, vmm1, vmm2, vmm3, t}\n"), "{today}");
-    assert!(
-        today.contains("SPEC G (manager-automaton-state = 1 -> F manager-automaton-state = 0);\n"),
-        "{today}"
-    );
-    let path = file(&folder("rcheck-fmt"), "today.rcp", &today);
-    assert_eq!(run(&["fmt", "--check", &path]).output_of(0), "");
-    assert_eq!(run(&["fmt", "--to", "today", &path]).output_beside_warnings(0), today);
-}
-
-#[test]
 fn triples_and_programs_are_written() {
     let labels = "tests/cases/rcheck/models/labels.rcp";
     insta::assert_snapshot!("rcheck-smv", run(&["emit", labels, "--as", "smv"]).output_of(0));
     let path = file(&folder("rcheck-emit"), "choice.rcp", CHOICE);
     insta::assert_snapshot!("rcheck-triples", run(&["emit", &path, "--as", "triples"]).output_of(0));
-    for format in ["c", "chc", "promela", "smv-sequential"] {
+    for format in ["c", "chc", "promela", "smv"] {
         for (property, name) in [("2", "spec_2"), ("deadlock", "deadlock")] {
-            let program = run(&["emit", &path, "--as", format, "-p", property]).output_of(0);
+            // Without fairness, a SPEC is translated directly to SMV.
+            let fairness = if format == "smv" { "weak" } else { "none" };
+            let program =
+                run(&["emit", &path, "--as", format, "-p", property, "--fairness", fairness]).output_of(0);
             assert!(program.contains(&format!("{name}: a condition that must never hold")), "{program}");
         }
     }

@@ -49,28 +49,14 @@ fn boolean_and_integer_are_types() {
         "agent A local: x : boolean init: x = yes repeat: <TRUE> c? [] system = A(a, TRUE) SPEC a-x = yes";
     let shadowed = file(&folder, "enum.rcp", format!("channels: c enum boolean {{yes, no}} {agent}"));
     assert_eq!(verdicts(&shadowed, &[]).0, "p");
-    assert!(run(&["fmt", "--to", "today", &shadowed]).output_of(0).contains("x : boolean"));
     let today = file(&folder, "today.rcp", "message-structure: n : integer");
     assert!(run(&["check", &today]).errors_of(2).contains("did you mean `int`?"));
 }
 
 #[test]
-fn the_spellings_keep_their_meaning_when_formatted_or_converted() {
+fn the_spellings_have_their_meaning() {
     let folder = folder("rcheck-spellings");
     let path = file(&folder, "original.rcp", SPELLINGS);
-    let formatted = run(&["fmt", &path]).output_of(0);
-    for kept in
-        ["integer", "communication-variables: // none\n", "SUPPLY@TRUE(", "k-automaton-state", "1-state"]
-    {
-        assert!(formatted.contains(kept), "{kept}: {formatted}");
-    }
-    let today = run(&["fmt", "--to", "today", &path]).output_beside_warnings(0);
-    for (name, text) in [("formatted.rcp", formatted), ("today.rcp", today)] {
-        assert!(text.contains("// none") && text.contains("/* no data */"), "{text}");
-        let path = file(&folder, name, &text);
-        assert_eq!(run(&["fmt", &path]).output, text);
-        assert_eq!(verdicts(&path, &[]).0, "ppvpp", "{text}");
-    }
     assert_eq!(verdicts(&path, &[]), ("ppvpp".to_owned(), String::new()));
 }
 

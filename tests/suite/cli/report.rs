@@ -3,7 +3,6 @@
 use std::fs;
 use std::io::Read;
 
-use itertools::Itertools;
 use paramcheck_test_support::process::Watched;
 use pretty_assertions::assert_eq;
 
@@ -20,16 +19,16 @@ fn file_names_are_escaped() {
 }
 
 #[test]
-fn a_site_has_a_page_for_each_model_even_a_broken_one() {
-    let folder = folder("report-site");
+fn a_report_has_a_section_for_each_model_even_a_broken_one() {
+    let folder = folder("report-folder");
     file(&folder, "good.rs", include_str!("../../cases/rewriting/commands/served.rws"));
     file(&folder, "broken.rs", "component {");
-    let site = folder.join("site");
-    let run = run(&["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap()]);
+    let report = folder.join("report.html");
+    let run = run(&["report", folder.to_str().unwrap(), "--output", report.to_str().unwrap()]);
     assert_eq!(run.code, 2);
     assert!(run.errors.contains("broken.rs:1:"), "{}", run.errors);
-    let pages = fs::read_dir(site).unwrap().map(|entry| entry.unwrap().file_name()).sorted().collect_vec();
-    assert_eq!(pages, ["broken-rs.html", "good-rs.html", "index.html"]);
+    let html = fs::read_to_string(report).unwrap();
+    assert!(html.contains("<h2>broken.rs</h2>") && html.contains("<h2>good.rs</h2>"));
 }
 
 #[test]
@@ -43,27 +42,13 @@ fn a_wrong_call_overwrites_nothing() {
 }
 
 #[test]
-fn a_page_that_cannot_be_written_leaves_no_site() {
-    let folder = folder("report-blocked");
-    let models = ["a.rs", "b.rs"].map(|name| file(&folder, name, RING));
-    let site = folder.join("site");
-    let call = || run(&["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap()]).errors_of(2);
-    fs::create_dir_all(site.join("b-rs.html")).unwrap();
-    assert!(call().contains("is a folder"));
-    fs::remove_dir(site.join("b-rs.html")).unwrap();
-    fs::hard_link(&models[1], site.join("index.html")).unwrap();
-    assert!(call().contains("is an input"));
-    assert_eq!(fs::read_dir(&site).unwrap().count(), 1);
-}
-
-#[test]
-fn a_signal_leaves_no_site() {
+fn a_signal_leaves_no_report() {
     let folder = folder("report-signal");
     file(&folder, "a.rs", "component {");
     file(&folder, "b.labs", ENDLESS);
-    let site = folder.join("site");
+    let report = folder.join("report.html");
     let call =
-        ["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap(), "--time-limit", "3600"];
+        ["report", folder.to_str().unwrap(), "--output", report.to_str().unwrap(), "--time-limit", "3600"];
     let mut child = command(&call).spawn_watched().unwrap();
     // The diagnostic of the first model shows that the work has begun.
     let mut errors = child.stderr.take().unwrap();
@@ -72,5 +57,5 @@ fn a_signal_leaves_no_site() {
         .unwrap();
     let errors = std::io::read_to_string(errors).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130));
-    assert!(errors.ends_with("interrupted: the report was not written\n") && !site.exists(), "{errors}");
+    assert!(errors.ends_with("interrupted: the report was not written\n") && !report.exists(), "{errors}");
 }

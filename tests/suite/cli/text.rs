@@ -27,7 +27,7 @@ const PROCESS_CALLS: &[&str] = &[
     "@ --list",
     "draw @",
     "emit @ --as triples",
-    "emit @ --as triples-dot",
+    "draw @ --what triples --as dot",
     "emit @ --as c -p e",
     "emit @ --as chc -p e",
     "emit @ --as promela -p e",
@@ -82,7 +82,7 @@ const MODELS: [Model; 5] = [
             "explore @",
             "draw @",
             "emit @ --as triples",
-            "emit @ --as triples-dot",
+            "draw @ --what triples --as dot",
             "emit @ --as lts",
             "emit @ --as c",
             "emit @ --as c-standalone",
@@ -108,7 +108,7 @@ const MODELS: [Model; 5] = [
             "draw @",
             "emit @ --as smv",
             "emit @ --as triples",
-            "emit @ --as triples-dot",
+            "draw @ --what triples --as dot",
             "emit @ --as c",
             "emit @ --as promela",
         ],
@@ -158,6 +158,10 @@ fn line_endings_change_no_output_and_are_kept_by_fmt() {
             file(&folder, &name, text.replace('\n', ending));
             let verdicts = call_on("@", &path).output;
             assert!(verdicts.contains("violated"), "{verdicts}");
+            if model.extension != "rws" {
+                return (errors, json["files"].clone(), verdicts, String::new());
+            }
+
             let canonical = call_on("fmt @", &path).output_of(0);
             call_on("fmt @ --write", &path).output_of(0);
             assert_eq!(fs::read_to_string(&path).unwrap(), canonical);
@@ -185,7 +189,7 @@ fn comments_and_file_names_cannot_forge_output() {
         let gap = if model.comment == "//" { format!("{line}/*COMMENT{FORGED}*/ ") } else { line };
         let name = format!("{FORGED}*\\ESCAPED.{}", model.extension);
         let path = file(&folder, &name, model.text.replace(' ', &gap));
-        for call in model.calls.iter().chain(&["report @ --as markdown"]) {
+        for call in model.calls {
             let run = call_on(call, &path);
             assert_harmless(&run, call);
             assert!(run.code <= 1 && !run.output.is_empty(), "{call} on .{}: {run:?}", model.extension);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use paramcheck::languages::ALL;
-use paramcheck::{Budget, CheckResult, Failure, Options, Request, Selection};
+use paramcheck::{Budget, CheckResult, Failure, Request, Selection};
 use paramcheck_interface::{About, Info, Needs};
 use paramcheck_test_support::corpus::Entry;
 
@@ -47,9 +47,8 @@ fn is_produced(
     configuration.properties.iter().for_each(|declaration| drop(select(declaration)));
     let selected = select(&result.property.name).properties;
     let trace = result.trace().filter(|_| needs == Needs::Trace);
-    let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
     let about = About { properties: &selected, trace, result: Some(result), ..About::default() };
-    [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
+    [about, About::default()].iter().any(|about| {
         let emit =
             || model.emit(name, about, budget).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
         match if is_picture { model.draw(name, about, budget) } else { emit() } {

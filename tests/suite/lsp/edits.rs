@@ -160,10 +160,10 @@ fn every_line_ending_ends_a_comment_and_is_kept_by_formatting() {
         }
     }
     for ending in ["\n", "\r\n", "\r"] {
-        editor.open("p.ccs", &"// a\nP=a.P;\n".replace('\n', ending));
-        let edits = editor.about("textDocument/formatting", "p.ccs");
-        assert_eq!(edits[0]["newText"], "// a\nP = a.P;\n".replace('\n', ending));
-        editor.close("p.ccs");
+        editor.open("p.rws", &"// a\nconst N=1;\n".replace('\n', ending));
+        let edits = editor.about("textDocument/formatting", "p.rws");
+        assert_eq!(edits[0]["newText"], "// a\nconst N = 1;\n".replace('\n', ending));
+        editor.close("p.rws");
     }
     editor.end();
 }

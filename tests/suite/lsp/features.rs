@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place, uri};
-use super::{EXTENSIONS, RING, files, printed, text};
+use super::{RING, files, printed, text};
 
 /// A small model with a name of every kind.
 const MODEL: &str = "\
@@ -388,7 +388,7 @@ fn outlines() {
 #[test]
 fn formatting_is_that_of_fmt() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
-    for path in EXTENSIONS.iter().filter_map(|extension| files("examples", &[extension]).pop()) {
+    for path in ["rws", "rs"].map(|extension| files("examples", &[extension]).pop().unwrap()) {
         let canonical = printed(&["fmt", &path]);
         editor.open(&path, &canonical);
         assert_eq!(editor.about("textDocument/formatting", &path), json!([]), "{path}");

@@ -41,7 +41,6 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
         "explain" => with(page::explain, request),
         "certify" => with(page::certify, request),
         "step" => with(page::step, request),
-        "grow" => with(page::grow, request),
         "crosscheck" => with(page::crosscheck, request),
         _ => panic!("no call `{name}`"),
     };
@@ -134,9 +133,8 @@ fn the_crosscheck_agrees_in_every_language() {
 fn a_report_has_larger_proofs_and_a_crosscheck() {
     let ring = Example::of(example("ring.rs"));
     let time = std::time::Duration::MAX;
-    let reported = Reported::new(ALL, ring, true, time, &Budget::unlimited(), &|_| ()).unwrap();
+    let reported = Reported::new(ALL, ring, time, &Budget::unlimited(), &|_| ()).unwrap();
     assert!(reported.crosscheck.is_some());
     assert!(reported.results.iter().all(|result| result.larger.last().unwrap().size == Some(12)));
-    let cards = vec![reported.card("ring.html".to_owned())];
-    assert_valid("Report", &json!(Report { cards, ..Report::new("Ring".to_owned(), vec![reported]) }));
+    assert_valid("Report", &json!(Report::new("Ring".to_owned(), vec![reported])));
 }

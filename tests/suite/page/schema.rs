@@ -47,7 +47,6 @@ fn schema() -> Value {
         "certify": types.call::<page::CertifyRequest, page::Certification>(),
         "draw": types.call::<page::DrawRequest, page::Drawing>(),
         "step": types.call::<page::StepRequest, page::StepResponse>(),
-        "grow": types.call::<page::GrowRequest, page::GrowResponse>(),
         "crosscheck": types.call::<page::CrosscheckRequest, Crosscheck>(),
         "report": types.call::<page::ModelRequest, page::ReportFile>(),
         "save": types.call::<page::SaveRequest, page::Saved>(),

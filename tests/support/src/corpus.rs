@@ -13,7 +13,7 @@ use crate::root;
 use crate::scale::Tier;
 
 /// The extensions of the models of all languages.
-pub const EXTENSIONS: [&str; 9] = ["rws", "rs", "ccs", "cwb", "chor", "labs", "rcp", "cub", "aut"];
+pub const EXTENSIONS: [&str; 8] = ["rws", "rs", "ccs", "cwb", "chor", "labs", "rcp", "cub"];
 
 /// A model with its expected results under one configuration.
 pub struct Entry {

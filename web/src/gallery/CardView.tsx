@@ -1,9 +1,16 @@
 import type { Ref } from "preact";
 import { useMemo } from "preact/hooks";
-import type { Card } from "../api";
+import type { Example, Picture, Property, Verdict } from "../api";
 import { Badge, Tally } from "../parts/Badge";
 import { Prose } from "../parts/Prose";
 import { fileName } from "../util/words";
+
+/** The summary of a model in a gallery. */
+export interface Card extends Omit<Example, "model"> {
+  href: string;
+  picture: Picture | null;
+  verdicts: { property: string; kind: Property["kind"]; verdict: Verdict }[];
+}
 
 /** The maximum number of verdicts listed by name. Above it, only counts are shown. */
 const MAX_NAMED = 5;

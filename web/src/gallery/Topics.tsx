@@ -1,9 +1,9 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import type { Card } from "../api";
+import type { Example } from "../api";
 import { capitalized, count } from "../util/words";
 
-type Entry = Pick<Card, "path" | "topic" | "title" | "description">;
+type Entry = Pick<Example, "path" | "topic" | "title" | "description">;
 
 const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
 /** A larger gallery opens with its first topic, not counting the models of this tab. */

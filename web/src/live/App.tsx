@@ -41,6 +41,6 @@ function Routed({ loaded, path }: { loaded: Gallery; path: string | null }) {
     setGallery({ ...gallery, models: gallery.models.map(change) });
   }
   const onSaved = example && gallery.is_writable && gallery.models.includes(example) ? saved : undefined;
-  if (example) return <Workspace key={path} example={example} models={models} onSaved={onSaved} />;
+  if (example) return <Workspace key={path} example={example} onSaved={onSaved} />;
   return <Home gallery={{ ...gallery, models }} missing={path} />;
 }

@@ -1,7 +1,7 @@
 /** A card that requests its picture and verdicts while it is visible. */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Card, Example, ModelText } from "../api";
-import { CardView } from "../gallery/CardView";
+import type { Example, ModelText } from "../api";
+import { CardView, type Card } from "../gallery/CardView";
 import { useWork } from "../util/hooks";
 import { check, call } from "./client";
 import { draftOf } from "./drafts";

@@ -19,12 +19,11 @@ import { useResults } from "./useResults";
 
 interface Props {
   example: Example;
-  models: Example[];
   /** Receives the new text of the model's file. It is absent if the model has no file. */
   onSaved?: (text: string) => void;
 }
 
-export function Workspace({ example, models, onSaved }: Props) {
+export function Workspace({ example, onSaved }: Props) {
   const [model, setModel] = useState(() => draftOf(example.path) ?? example.model);
   const [isKept, setKept] = useState(true);
   const [showsText, setShowsText] = useState(true);
@@ -87,7 +86,7 @@ export function Workspace({ example, models, onSaved }: Props) {
               <input readOnly value={link} onFocus={(event) => event.currentTarget.select()} />
             </label>
           )}
-          <Screens model={model} results={results} example={example} models={models} />
+          <Screens model={model} results={results} />
         </section>
       </main>
     </div>

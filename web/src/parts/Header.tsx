@@ -9,7 +9,7 @@ export function Header({
   children,
 }: {
   title: string;
-  home?: string | null;
+  home?: string;
   children?: ComponentChildren;
 }) {
   return (

@@ -6,7 +6,7 @@ const MAX_VALUE = 72;
 
 /** The picture keys to highlight, by CSS class. */
 export type Marks = Partial<Record<(typeof MARKS)[number], string[]>>;
-const MARKS = ["lit", "here", "changed", "witness", "pending", "enabled", "pointed"] as const;
+const MARKS = ["lit", "here", "changed", "witness", "enabled", "pointed"] as const;
 
 /** The content of the box or the row with this key. */
 export interface Paint {

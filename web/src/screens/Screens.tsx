@@ -1,6 +1,6 @@
 /** The tabs beside the editor. Their state is kept here, so that it survives switching tabs. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Example, ModelText } from "../api";
+import type { ModelText } from "../api";
 import { call } from "../live/client";
 import { missingParameters } from "../live/Settings";
 import type { Results } from "../live/useResults";
@@ -8,40 +8,23 @@ import { Failure, Loaded } from "../parts/Loaded";
 import { Tabs } from "../parts/Tabs";
 import { Figures } from "../picture/Figure";
 import { useLoad, useStateOf } from "../util/hooks";
-import { Compare, type Version } from "./Compare";
 import { Crosscheck } from "./Crosscheck";
 import { Formula } from "./Formula";
-import { Grow, OPEN } from "./Grow";
 import { Pictures } from "./Pictures";
 import { Simulator } from "./Simulator";
 import { Status } from "./Status";
 import { START, type Simulation } from "./useSimulation";
 import { Verdicts } from "./Verdicts";
 
-const NAMES = ["Verdicts", "Pictures", "Simulate", "Grow", "Formula", "Cross-check", "Compare"] as const;
+const NAMES = ["Verdicts", "Pictures", "Simulate", "Formula", "Cross-check"] as const;
 
 /** After an edit, pictures are delayed so that the verdicts come first. */
 const PICTURES_DELAY_MS = 250;
 
-export function Screens({
-  model,
-  results,
-  example,
-  models,
-}: {
-  model: ModelText;
-  results: Results;
-  example: Example;
-  models: Example[];
-}) {
+export function Screens({ model, results }: { model: ModelText; results: Results }) {
   const [screen, setScreen] = useState<(typeof NAMES)[number]>("Verdicts");
   const [open, setOpen] = useState<string | null>(null);
   const [simulation, setSimulation] = useStateOf(model, START);
-  const [tree, setTree] = useStateOf(model, OPEN);
-  const [before, setBefore] = useState<Version>({
-    label: "the original model",
-    model: example.model,
-  });
   const { about } = results;
   const drawn = useLoad(
     (signal) => call("model", { model }, signal),
@@ -92,14 +75,10 @@ export function Screens({
         onSimulation={setSimulation}
       />
     ),
-    Grow: <Grow model={model} tree={tree} onTree={setTree} onSimulate={simulate} />,
     Formula: <Formula model={model} properties={safety.map(({ property }) => property)} sizes={sizes} />,
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,
-    Compare: <Compare model={model} results={results} models={models} before={before} onBefore={setBefore} />,
   };
-  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized).filter(
-    (name) => name !== "Formula" || about?.language === "rewriting",
-  );
+  const names = NAMES.filter((name) => name !== "Formula" || about?.language === "rewriting");
   return (
     <div ref={box}>
       <Status results={results} />

@@ -1,9 +1,6 @@
 /** Helpers for formatting text and file names. */
 import type { Property } from "../api";
 
-/** The statement that a proof establishes. "Proved" next to a bare error condition would suggest the opposite. */
-export const claim = ({ kind, formula }: Property) => `${kind === "error" ? "never " : ""}\`${formula}\``;
-
 /** Removes the name and the formula from the summary of a result, for a place that already shows them. */
 export function finding({ property, formula }: Property, summary: string) {
   const rest = summary.startsWith(property) ? summary.slice(property.length) : summary;

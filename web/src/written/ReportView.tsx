@@ -1,10 +1,8 @@
-/** A report, or one page of a site. All of its data is embedded in the file. */
+/** A report. All of its data is embedded in the file. */
 import { useState } from "preact/hooks";
 import type { Report, Reported } from "../api";
 import { PropertyView } from "../evidence/PropertyView";
 import type { Source } from "../evidence/source";
-import { CardView } from "../gallery/CardView";
-import { Topics } from "../gallery/Topics";
 import { Tally } from "../parts/Badge";
 import { CrosscheckTable } from "../parts/CrosscheckTable";
 import { Diagnostics } from "../parts/Diagnostics";
@@ -20,11 +18,8 @@ import { Listing } from "./Listing";
 export function ReportView({ report }: { report: Report }) {
   return (
     <>
-      <Header title={report.title} home={report.home} />
+      <Header title={report.title} />
       <main class="sheet stack">
-        {report.cards.length > 0 && (
-          <Topics entries={report.cards}>{(card) => <CardView key={card.href} card={card} />}</Topics>
-        )}
         {report.models.map((model) => (
           <ModelView {...model} />
         ))}

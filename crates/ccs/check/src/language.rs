@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use paramcheck_ccs_model::codes::meaning::GUESSED_PRECEDENCE;
 use paramcheck_ccs_model::{Language as Notation, workbench};
+use paramcheck_dispatch::export;
 use paramcheck_dispatch::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings};
@@ -29,8 +30,12 @@ pub struct Processes {
     info: &'static Info,
 }
 
-const COMMON: Info =
-    Info { schedules: &[Schedule::Any, Schedule::RoundRobin], engines: &ENGINES, ..Info::EMPTY };
+const COMMON: Info = Info {
+    schedules: &[Schedule::Any, Schedule::RoundRobin],
+    engines: &ENGINES,
+    graphs: &[export::TRIPLES_GRAPH],
+    ..Info::EMPTY
+};
 
 /// CCS with the parallel operator of CSP.
 pub static CCS: Processes = Processes {
@@ -109,13 +114,6 @@ impl Language for Processes {
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded {
         model::load(self, source, settings, budget)
-    }
-
-    fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
-        if let Some(error) = self.ambiguity(source).filter(Diagnostic::is_error) {
-            return Err(vec![error]);
-        }
-        paramcheck_ccs_model::format::format(&source.text, self.dialect_of(source))
     }
 
     fn index(&self, source: &SourceFile) -> Index {

@@ -8,7 +8,7 @@
 //! their shared helpers. `merge` combines diagnostics that have a common cause.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{self, Comment};
+use paramcheck_text::reading::{self};
 
 use crate::Language;
 use crate::ast::Model;
@@ -35,8 +35,6 @@ pub struct Parsed {
     /// The items that could be parsed, in source order. If the text has errors, the tree is a best guess and
     /// must not be lowered.
     pub model: Model,
-    /// The comments of the text, in source order.
-    pub comments: Vec<Comment>,
     /// The diagnostics, in source order. After [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) of them, a final
     /// one reports that there are more.
     pub diagnostics: Vec<Diagnostic>,
@@ -51,5 +49,5 @@ pub fn parse(text: &str, language: Language) -> Parsed {
         read.diagnostics = merge::merged(text, language, read.diagnostics);
     }
     read.diagnostics.extend(crate::workbench::skipped_commands(text, &read.comments));
-    Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
+    Parsed { model: Model { items: read.value }, diagnostics: read.diagnostics }
 }

@@ -1,7 +1,7 @@
 //! Prints a syntax tree as canonical text, which parses to the same tree.
 //!
 //! Each item starts a new line. A line longer than 80 columns is broken before operators and after `;`. The
-//! tree contains no comments; [`format`](super::format) preserves them.
+//! tree contains no comments.
 
 use paramcheck_text::document::{Doc, Layout, Source};
 use paramcheck_text::reading::Ident;
@@ -11,9 +11,6 @@ use super::ast::{
     PostfixKind, Process, ProcessKind,
 };
 use super::show::Level;
-
-#[cfg(test)]
-mod tests;
 
 impl std::fmt::Display for Atom {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -38,7 +35,7 @@ pub fn print(model: &Model) -> String {
 }
 
 /// Returns the text of an item, including its `;`. It may span several lines.
-pub(crate) fn item(item: &Item) -> String {
+fn item(item: &Item) -> String {
     let mut writer = Writer::default();
     match item {
         Item::Definition(definition) => {

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::{CheckResult, Detail, Extent, Failure, Model, Options, Picture, Unknown, Verdict};
 
@@ -18,8 +18,7 @@ pub trait Family {
     /// Restricts the model to some instances. The properties and their ids stay the same.
     ///
     /// `marking` is a state of a single instance, such as `Phil#1=eat, Fork#2=busy`. Simulation starts in
-    /// that state, pictures show it, and an added error condition named `marking` checks whether it is
-    /// reachable.
+    /// that state, and pictures show it.
     fn select(
         &self,
         which: &Selection,
@@ -33,9 +32,6 @@ pub trait Family {
 
     /// Counts the selected instances, and lists at most `limit` of them.
     fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure>;
-
-    /// Extends a partial rewriting tree to a smallest complete tree.
-    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure>;
 
     /// Returns the certificate of a proof in its file format, if the result has one.
     fn certificate(&self, result: &CheckResult) -> Option<String>;
@@ -139,57 +135,6 @@ pub struct Instance {
     pub size: usize,
     /// Descriptions of the instance's components and interactions.
     pub details: Vec<Detail>,
-}
-
-/// A node of a partial rewriting tree, as given in a request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
-pub struct Growth {
-    /// The name of the chosen rule; absent if no rule has been chosen yet.
-    pub rule: Option<String>,
-    /// The subtrees.
-    pub children: Vec<Growth>,
-}
-
-/// A partial rewriting tree together with its smallest completion.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Grown {
-    /// The partial tree, with the rules that apply at each node.
-    pub root: GrownNode,
-    /// Whether every node of the partial tree has a rule.
-    pub is_complete: bool,
-    /// The completed tree, as accepted by `--tree`.
-    pub instance: String,
-    /// The number of components of the completed instance.
-    pub size: usize,
-    /// The picture keys of the components that the completion adds.
-    pub pending: Vec<String>,
-}
-
-/// A node of a partial rewriting tree, with the rules that apply to it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct GrownNode {
-    /// The predicate to rewrite.
-    pub predicate: String,
-    /// The name of the chosen rule; absent if no rule has been chosen yet.
-    pub rule: Option<String>,
-    /// The rules of the predicate.
-    pub rules: Vec<OfferedRule>,
-    /// The subtrees.
-    pub children: Vec<GrownNode>,
-    /// The picture keys of the components that the node creates.
-    pub keys: Vec<String>,
-}
-
-/// A rewriting rule that applies at a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
-pub struct OfferedRule {
-    /// The name, as in `Chain.2`.
-    pub name: String,
-    /// The source text of the rule.
-    pub text: String,
-    /// The number of subtrees that the rule requires.
-    pub calls: usize,
 }
 
 /// The result of [`Family::certify`].

@@ -2,10 +2,10 @@
 //! text.
 
 use std::collections::BTreeMap;
-use std::io::BufRead;
 use std::sync::Arc;
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
@@ -20,35 +20,21 @@ pub trait Language: Sync {
     /// Parses and validates a model. The driver has already validated `settings` against [`Info`].
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded;
 
-    /// Like [`Language::load`], for a file that is too long to be kept as text. `head` has its first lines, and `rest`
-    /// yields the others. Returns `None` unless the language is a format for generated data.
-    fn load_stream(&self, _head: &SourceFile, _rest: &mut dyn BufRead, _budget: &Budget) -> Option<Loaded> {
-        None
-    }
-
     /// Formats the source in canonical form, preserving comments.
     ///
     /// # Errors
-    /// The source has syntax errors.
-    fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>>;
-
-    /// Returns warnings about the output of [`Language::format`], such as constructs that another tool
-    /// rejects.
-    fn format_warnings(&self, _source: &SourceFile, _settings: &Settings) -> Vec<Diagnostic> {
-        Vec::new()
-    }
-
-    /// Returns a model whose only property is that two transition systems are related by the relation `modulo`. Each
-    /// is given in the format `lts`, unless a limit prevented that. It is absent unless this is the language of that
-    /// format. The `hidden` actions become invisible on both sides.
-    fn comparison(
-        &self,
-        _names: &[String; 2],
-        _sides: &Result<[String; 2], crate::Unknown>,
-        _modulo: &str,
-        _hidden: &[String],
-    ) -> Option<Result<Box<dyn Model>, Failure>> {
-        None
+    /// The source has syntax errors, or the language has no formatter.
+    fn format(&self, source: &SourceFile) -> Result<String, Vec<Diagnostic>> {
+        Err(vec![Diagnostic {
+            code: &UNSUPPORTED,
+            message: format!(
+                "cannot format `{}`: there is no formatter for {}",
+                source.name,
+                self.info().title
+            ),
+            labels: Vec::new(),
+            help: Some("`fmt` formats only rewriting systems".to_owned()),
+        }])
     }
 
     /// Builds the symbol index of a source text, which may contain errors.
@@ -105,6 +91,9 @@ pub struct Info {
     pub formats: &'static [Output],
     /// The pictures of [`Model::draw`], the most informative first.
     pub pictures: &'static [Output],
+    /// The pictures that only Graphviz can lay out. [`Model::emit`] writes them if
+    /// [`About::as_dot`](crate::About::as_dot) is set.
+    pub graphs: &'static [Output],
     /// The templates of `paramcheck new`, the default first.
     pub templates: &'static [Template],
     /// Example commands for `--help`, without the program's name, each with a description.
@@ -127,6 +116,7 @@ impl Info {
         has_bounded_runs: false,
         formats: &[],
         pictures: &[],
+        graphs: &[],
         templates: &[],
         examples: &[],
     };
@@ -158,8 +148,6 @@ pub struct LanguageOption {
     pub help: &'static str,
     /// The possible values, the default first; empty for a flag.
     pub values: &'static [&'static str],
-    /// Whether the option affects only [`Language::format`].
-    pub is_for_formatting: bool,
 }
 
 /// An output format or a kind of picture.

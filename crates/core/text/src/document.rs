@@ -3,17 +3,10 @@
 //! A document consists of text pieces, optional line breaks and groups. A group stays on one line if it fits
 //! and is not forced to break; otherwise, all its optional line breaks are taken.
 //!
-//! Pieces may carry their offsets in a source text. Each source comment is then written before the piece that
-//! follows it, and a run of blank lines is kept as a single blank line. A printer that allows comments only
-//! at certain points marks these points with [`Doc::Comments`] instead.
+//! A printer marks the points at which the comments of a source text may appear with [`Doc::Comments`].
 
 use crate::line;
 use crate::reading::Comment;
-use crate::source::Span;
-
-mod print;
-
-pub use print::Print;
 
 /// The maximum line width, in characters. Longer lines are broken where possible.
 const WIDTH: usize = 80;
@@ -24,8 +17,8 @@ pub const INDENT: usize = 4;
 /// A document to be laid out.
 #[derive(Debug)]
 pub enum Doc {
-    /// Text without line breaks, and its start offset in the source.
-    Text(String, Option<usize>),
+    /// Text without line breaks.
+    Text(String),
     /// A space.
     Blank,
     /// A space, or a line break if the enclosing group is broken.
@@ -34,8 +27,6 @@ pub enum Doc {
     Soft,
     /// A line break.
     Hard,
-    /// A line break, followed by a blank line if the document has no source text.
-    Apart,
     /// A line break, followed by a blank line unless the line ends with `{`.
     BlankLine,
     /// The unwritten comments before a source offset. A comment that starts a line in the source also starts
@@ -64,9 +55,9 @@ pub enum Doc {
 }
 
 impl Doc {
-    /// Creates a text piece without a source offset.
+    /// Creates a text piece.
     pub fn plain(text: impl Into<String>) -> Doc {
-        Doc::Text(text.into(), None)
+        Doc::Text(text.into())
     }
 
     /// Creates a group and computes its width.
@@ -102,9 +93,9 @@ impl Doc {
 
     fn width(&self) -> usize {
         match self {
-            Doc::Text(text, _) => text.chars().count(),
+            Doc::Text(text) => text.chars().count(),
             Doc::Blank | Doc::Line => 1,
-            Doc::Soft | Doc::Hard | Doc::Apart | Doc::BlankLine | Doc::Comments { .. } => 0,
+            Doc::Soft | Doc::Hard | Doc::BlankLine | Doc::Comments { .. } => 0,
             Doc::Indented(parts) | Doc::Nested(_, parts) => width(parts),
             Doc::Group { width, .. } => *width,
         }
@@ -113,7 +104,7 @@ impl Doc {
     /// Whether the document contains a forced line break.
     fn is_broken(&self) -> bool {
         match self {
-            Doc::Hard | Doc::Apart | Doc::BlankLine => true,
+            Doc::Hard | Doc::BlankLine => true,
             Doc::Text(..) | Doc::Blank | Doc::Line | Doc::Soft | Doc::Comments { .. } => false,
             Doc::Indented(parts) | Doc::Nested(_, parts) => parts.iter().any(Doc::is_broken),
             Doc::Group { is_broken, .. } => *is_broken,
@@ -156,22 +147,6 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the offset of `sign` if it is the next token from `at` on, ignoring closing brackets.
-    pub fn sign_after(self, sign: &str, at: usize) -> Option<usize> {
-        let mut at = at;
-        loop {
-            at = self.next(at)?;
-            let rest = self.text.get(at..)?;
-            if rest.starts_with(sign) {
-                return Some(at).filter(|_| !rest.is_empty());
-            }
-            if !rest.starts_with([')', ']', '}']) {
-                return None;
-            }
-            at += 1;
-        }
-    }
-
     /// Returns the offset of `word` if it is the last token before `end`, ignoring `=` signs.
     pub fn word_before(self, word: &str, end: usize) -> Option<usize> {
         let mut end = end;
@@ -195,11 +170,6 @@ impl Source<'_> {
     pub fn breaks_before(self, at: usize) -> usize {
         self.line_ends(self.text.get(..at).map_or(at, |before| before.trim_end().len()), at)
     }
-
-    /// Whether `start..end` contains a line break.
-    pub fn ends_line(self, start: usize, end: usize) -> bool {
-        self.line_ends(start, end) > 0
-    }
 }
 
 /// The white space to write before the next piece.
@@ -218,13 +188,9 @@ pub struct Layout<'a> {
     source: Source<'a>,
     /// The number of comments written so far.
     written: usize,
-    /// The source span of the last written piece or comment that has one.
-    last: Option<Span>,
     output: String,
     column: usize,
     pending: Pending,
-    /// Whether the last piece ends with an opening bracket.
-    is_opened: bool,
     /// Whether the current line ends with a line comment.
     is_line_closed: bool,
     /// The current indentation, in columns.
@@ -232,22 +198,18 @@ pub struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
-    /// Lays out `doc` together with all comments of `source`.
+    /// Lays out `doc` together with the comments of `source` that it marks.
     pub fn text(doc: &Doc, source: Source<'a>) -> String {
         let mut layout = Layout {
             source,
             written: 0,
-            last: None,
             output: String::new(),
             column: 0,
             pending: Pending::Nothing,
-            is_opened: false,
             is_line_closed: false,
             indent: 0,
         };
         layout.write(doc, false);
-        layout.indent = 0;
-        layout.comments_before(source.text.len(), false);
         let mut output = layout.output;
         if !output.is_empty() {
             output.push('\n');
@@ -258,13 +220,12 @@ impl<'a> Layout<'a> {
     /// Writes `doc`. The parser's nesting limit bounds the recursion.
     fn write(&mut self, doc: &Doc, is_broken: bool) {
         match doc {
-            Doc::Text(text, at) => self.piece(text, *at),
+            Doc::Text(text) => self.piece(text),
             Doc::Line | Doc::Soft if is_broken => self.end_line(),
             Doc::Line | Doc::Blank if self.pending == Pending::Nothing => self.pending = Pending::Blank,
             Doc::Line | Doc::Blank | Doc::Soft => {}
             Doc::Hard => self.end_line(),
-            Doc::Apart if !self.source.text.is_empty() => self.end_line(),
-            Doc::Apart | Doc::BlankLine => self.leave_blank_line(),
+            Doc::BlankLine => self.leave_blank_line(),
             Doc::Comments { before, keeps_blank_lines } => self.comments_here(*before, *keeps_blank_lines),
             Doc::Indented(parts) => self.write_all(parts, INDENT, is_broken),
             Doc::Nested(indent, parts) => self.write_all(parts, *indent, is_broken),
@@ -300,25 +261,17 @@ impl<'a> Layout<'a> {
         self.pending = Pending::BlankLine(self.indent);
     }
 
-    fn piece(&mut self, text: &str, at: Option<usize>) {
+    fn piece(&mut self, text: &str) {
         if text.is_empty() {
             return;
         }
-        let is_closing = matches!(text, "}" | ")");
-        if let Some(at) = at {
-            self.comments_before(at, is_closing);
-        }
-        self.separate(at.filter(|_| !is_closing && !self.is_opened));
+        self.separate();
         self.output.push_str(text);
-        self.is_opened = text.ends_with(['{', '(']);
         self.column += text.chars().count();
-        if let Some(at) = at {
-            self.last = Some(Span { start: at, end: at + text.len() });
-        }
     }
 
-    /// Writes the pending white space. Keeps a blank line if the source has one before offset `at`.
-    fn separate(&mut self, at: Option<usize>) {
+    /// Writes the pending white space.
+    fn separate(&mut self) {
         match std::mem::replace(&mut self.pending, Pending::Nothing) {
             Pending::Nothing => {}
             Pending::Blank => {
@@ -330,11 +283,7 @@ impl<'a> Layout<'a> {
                 let is_blank_due = matches!(pending, Pending::BlankLine(_)) && !self.output.ends_with('{');
                 self.output.push('\n');
                 self.is_line_closed = false;
-                let has_blank_line = match (at, self.last) {
-                    (Some(at), Some(Span { end, .. })) => self.source.line_ends(end.min(at), at) > 1,
-                    _ => false,
-                };
-                if has_blank_line || is_blank_due {
+                if is_blank_due {
                     self.output.push('\n');
                 }
                 self.output.extend(std::iter::repeat_n(' ', indent));
@@ -362,34 +311,11 @@ impl<'a> Layout<'a> {
                 } else {
                     self.end_line();
                 }
-                self.separate(None);
+                self.separate();
             }
             self.output.push_str(text);
             self.is_line_closed = comment.is_line;
             self.end_line();
-        }
-    }
-
-    /// Writes the comments that begin before `end`. A comment stays on the line of the preceding piece if it
-    /// was there in the source, and otherwise gets its own line.
-    fn comments_before(&mut self, end: usize, is_closing: bool) {
-        let indent = match self.pending {
-            Pending::Newline(indent) | Pending::BlankLine(indent) => indent,
-            Pending::Nothing | Pending::Blank => self.indent,
-        };
-        while let Some((comment, text)) = self.next_comment(end) {
-            let start = comment.span.start;
-            let is_trailing = self.last.is_some_and(|last| !self.source.ends_line(last.start, start));
-            if is_trailing {
-                self.output.push(' ');
-            } else {
-                self.pending = Pending::Newline(if is_closing { indent + INDENT } else { indent });
-                self.separate(Some(start).filter(|_| !self.is_opened));
-            }
-            self.output.push_str(text);
-            self.is_opened = false;
-            self.last = Some(comment.span);
-            self.pending = Pending::Newline(indent);
         }
     }
 }

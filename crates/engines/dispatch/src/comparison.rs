@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use itertools::Itertools;
 use paramcheck_equivalence::compare::{Outcome, compare};
 use paramcheck_equivalence::{Error, Meter, Size};
-use paramcheck_interface::{Bug, Detail, Failure, Options, Reason, Unknown};
+use paramcheck_interface::{Bug, Detail, Failure, Reason, Unknown};
 use paramcheck_reference::Lts;
 use paramcheck_reference::relation::{Equivalence, Relation};
 use paramcheck_text::limits::{Budget, Stop};
@@ -48,41 +48,13 @@ pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
     ))
 }
 
-/// Returns the relation for a value of `--modulo`.
-///
-/// # Errors
-/// There is none.
-pub fn relation(name: &str) -> Result<Relation, Failure> {
-    let all = Equivalence::ALL.into_iter().cartesian_product([false, true]);
-    let all = all.filter(|(equivalence, is_inclusion)| !is_inclusion || equivalence.is_linear());
-    among(name, all.map(|(equivalence, is_inclusion)| Relation { equivalence, is_inclusion }).collect())
-}
-
-/// Like [`relation`], for the relations that have quotients.
+/// Returns the bisimilarity for a value of `--modulo`.
 pub(crate) fn bisimilarity(name: &str) -> Result<Equivalence, Failure> {
-    let all = Equivalence::ALL.into_iter().filter(|equivalence| !equivalence.is_linear());
-    Ok(among(name, all.map(|equivalence| Relation { equivalence, is_inclusion: false }).collect())?
-        .equivalence)
-}
-
-fn among(name: &str, allowed: Vec<Relation>) -> Result<Relation, Failure> {
-    let name_of =
-        |it: &Relation| it.equivalence.name().to_owned() + if it.is_inclusion { "_inclusion" } else { "" };
-    allowed.iter().copied().find(|it| name_of(it) == name.replace('-', "_")).ok_or_else(|| {
-        let help = format!("the possible values here are {}", allowed.iter().map(name_of).join(", "));
+    let allowed = || Equivalence::ALL.into_iter().filter(|equivalence| !equivalence.is_linear());
+    allowed().find(|equivalence| equivalence.name() == name).ok_or_else(|| {
+        let help = format!("the possible values are {}", allowed().map(Equivalence::name).join(", "));
         Failure::invalid(format!("invalid value `{name}` for --modulo"), help)
     })
-}
-
-/// Compares two complete graphs. A violation is described by the details, which refer to the graphs by their `names`.
-pub fn of_graphs(
-    sides: [&Lts; 2],
-    names: &[String; 2],
-    relation: Relation,
-    options: &Options<'_>,
-    budget: &Budget,
-) -> Finding<()> {
-    decide(sides, names, relation, &mut meter(options.max_states, options.max_work, budget))
 }
 
 /// Spells the communications of `lts` as `other` does, since `a@[x,y]` and `a@[y,x]` are the same action.
@@ -102,7 +74,7 @@ pub fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
     result
 }
 
-/// Like [`of_graphs`], under the limits of `meter`.
+/// Compares two complete graphs. A violation is described by the details, which refer to the graphs by their `names`.
 pub fn decide(
     sides: [&Lts; 2],
     names: &[String; 2],

@@ -23,7 +23,6 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::nearest::nearest;
 
-use crate::aut::labels::split;
 use crate::comparison;
 
 /// The default state limit for an exported transition system.
@@ -56,26 +55,17 @@ pub const SMV: Output = format("smv", &["smv"], "A sequential program for NuSMV,
 /// The triples as a table.
 pub const TRIPLES: Output = format("triples", &[], "The transition triples");
 /// The triples as a graph.
-pub const TRIPLES_DOT: Output = format("triples-dot", &["dot", "gv"], "The transition triples, for Graphviz");
+pub const TRIPLES_GRAPH: Output =
+    Output::new("triples", Needs::Instance, "the transition triples (needs --as dot)");
 /// The state space.
 pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, in the Aldébaran format");
 /// The state space as a graph.
-pub const LTS_DOT: Output = format("lts-dot", &["dot", "gv"], "The labeled transition system, for Graphviz");
-/// The minimized state space.
-pub const LTS_REDUCED: Output =
-    format("lts-reduced", &["aut"], "Like lts, modulo strong bisimilarity or --modulo");
-/// The minimized state space as a graph.
-pub const LTS_REDUCED_DOT: Output =
-    format("lts-reduced-dot", &["dot", "gv"], "Like lts-dot, modulo strong bisimilarity or --modulo");
+pub const LTS_GRAPH: Output =
+    Output::new("lts", Needs::Instance, "the transition graph (needs --as dot, except for processes)");
 
 /// Whether [`program`] writes this format.
 pub fn is_program(format: &str) -> bool {
     [AIGER, C, C_LASSO, C_STANDALONE, CHC, PROMELA, SMV].iter().any(|output| output.name == format)
-}
-
-/// Whether [`lts`] writes this format.
-pub fn is_lts(format: &str) -> bool {
-    [LTS, LTS_DOT, LTS_REDUCED, LTS_REDUCED_DOT].iter().any(|output| output.name == format)
 }
 
 /// The property of a program: the selected one, or else the only default one. It is absent for a standalone
@@ -171,7 +161,7 @@ pub fn reject_properties(format: &str, about: &About<'_>) -> Result<(), Failure>
     Err(Failure::invalid(format!("`--as {format}` contains no properties"), "omit --property and --error"))
 }
 
-/// Writes the triples of `model` as [`TRIPLES`] or [`TRIPLES_DOT`], or their state space if [`is_lts`] holds.
+/// Writes the triples of `model` as [`TRIPLES`] or [`TRIPLES_GRAPH`], or their state space as in [`lts`].
 ///
 /// # Errors
 /// A limit is reached.
@@ -182,14 +172,10 @@ pub fn structure(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    if is_lts(format) {
-        return lts(format, &state_space(structure, about, budget), about, budget);
+    if format == LTS.name {
+        return lts(&state_space(structure, about, budget), about, budget);
     }
-    Ok(if format == TRIPLES.name {
-        table::table(structure, budget)?
-    } else {
-        dot::dot(structure, model, budget)?
-    })
+    Ok(if about.as_dot { dot::dot(structure, model, budget)? } else { table::table(structure, budget)? })
 }
 
 /// Explores a structure for export. The result is incomplete if a limit is reached.
@@ -198,11 +184,11 @@ pub fn state_space(structure: &Structure, about: &About<'_>, budget: &Budget) ->
     Evolution::new(structure).lts(max_states, budget).0
 }
 
-/// Writes a transition system in a format for which [`is_lts`] holds, after hiding and minimization.
+/// Writes a transition system as [`LTS`] or [`LTS_GRAPH`], after hiding and minimization.
 ///
 /// # Errors
 /// It is incomplete, an option does not apply, or a limit is reached.
-pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+pub fn lts(lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
     if let Some(why) = lts.incomplete {
         return Err(incomplete(why));
     }
@@ -220,8 +206,11 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
     // A label may contain commas itself.
     let mut hidden = Vec::new();
     for list in about.hidden {
-        let is_one_name = occurs(list);
-        hidden.extend(split(list, |letter| letter == ',' && !is_one_name));
+        if occurs(list) {
+            hidden.push(list.as_str());
+        } else {
+            hidden.extend(split(list));
+        }
     }
     if let Some(unknown) = hidden.iter().find(|name| !occurs(name)) {
         let known = lts.labels.iter().flat_map(|label| label.split(words));
@@ -230,14 +219,13 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
         return Err(Failure::invalid(format!("there is no action `{unknown}` to hide"), help));
     }
     let mut result = Lts::default();
-    let is_reduced = about.modulo.is_some() || format.starts_with(LTS_REDUCED.name);
-    let is_plain = about.hidden.is_empty() && !is_reduced;
+    let is_plain = about.hidden.is_empty() && about.modulo.is_none();
     if !is_plain {
         result
             .append(lts, |label| if hidden.iter().any(|name| is_named(label, name)) { "tau" } else { label });
     }
-    if is_reduced {
-        let modulo = comparison::bisimilarity(about.modulo.unwrap_or("strong"))?;
+    if let Some(name) = about.modulo {
+        let modulo = comparison::bisimilarity(name)?;
         result = reduce(&result, modulo, &comparison::meter(about.options.max_states, None, budget))
             .map_err(|error| match error {
                 Error::Stopped(stop) => Failure::from(stop),
@@ -245,7 +233,20 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
             })?;
     }
     let lts = if is_plain { lts } else { &result };
-    Ok(if format.ends_with("-dot") { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
+    Ok(if about.as_dot { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
+}
+
+/// Splits a list at the commas outside parentheses.
+fn split(list: &str) -> impl Iterator<Item = &str> {
+    let mut depth = 0_usize;
+    list.split(move |letter| {
+        match letter {
+            '(' => depth += 1,
+            ')' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        depth == 0 && letter == ','
+    })
 }
 
 /// Returns a label without its arguments.

@@ -2,9 +2,8 @@
 //!
 //! A language passes transition triples to [`verifiers`], or graphs to [`comparison`], and gets a [`Finding`] for each
 //! property. [`concrete`] converts it to the result that the driver reports. [`counting`] measures state spaces, and
-//! [`export`] writes them for other tools. A graph in a file is a model too: see [`Aldebaran`].
+//! [`export`] writes them for other tools.
 
-mod aut;
 pub mod budget;
 pub mod comparison;
 pub mod concrete;
@@ -13,7 +12,6 @@ pub mod export;
 mod finding;
 pub mod verifiers;
 
-pub use aut::Aldebaran;
 pub use finding::{Finding, Proof, Rechecked, Status, not_encoded};
 use paramcheck_interface::LanguageOption;
 
@@ -36,7 +34,7 @@ pub const fn option(
     values: &'static [&'static str],
     help: &'static str,
 ) -> LanguageOption {
-    LanguageOption { name, help, values, is_for_formatting: false }
+    LanguageOption { name, help, values }
 }
 
 /// The same fairness assumption for the crate `temporal`.

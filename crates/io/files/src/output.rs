@@ -64,27 +64,6 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
     })
 }
 
-/// Writes several files in [`Mode::Generated`]. No file is replaced until all are complete, and
-/// [`abandon_writes`] cannot run between two replacements.
-///
-/// # Errors
-/// See [`write()`].
-pub fn write_all(files: &[(PathBuf, String)]) -> io::Result<()> {
-    let mut staged = Vec::new();
-    let filled = files.iter().try_for_each(|(path, text)| {
-        check_output(path)?;
-        let (mut file, temporary) = temporary_beside(path)?.into_parts();
-        staged.push(temporary);
-        fill_like(&mut file, path, Mode::Generated, |output| output.write_all(text.as_bytes()))
-    });
-    let mut pending = lock(&PENDING);
-    staged.iter().for_each(|temporary| _ = pending.remove(&**temporary));
-    filled.and_then(move |()| {
-        let mut pairs = staged.into_iter().zip(files);
-        pairs.try_for_each(|(temporary, (path, _))| temporary.persist(path).map_err(|failure| failure.error))
-    })
-}
-
 /// Creates a temporary file in the folder of `path`, and registers it.
 fn temporary_beside(path: &Path) -> io::Result<tempfile::NamedTempFile> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;

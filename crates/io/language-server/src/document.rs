@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
 use paramcheck_driver::matches_extension;
-use paramcheck_interface::{Language, Settings};
+use paramcheck_interface::Language;
 use paramcheck_text::limits::Stop;
 use paramcheck_text::source::{SourceFile, Span};
 
@@ -121,7 +121,7 @@ impl Document {
             return Vec::new();
         }
         let text = &self.source.text;
-        let formatted = self.language.format(&self.source, &Settings::default()).ok();
+        let formatted = self.language.format(&self.source).ok();
         let range = self.range(Span::new(0, text.len()));
         formatted
             .filter(|new_text| new_text != text)

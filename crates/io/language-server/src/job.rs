@@ -135,7 +135,7 @@ impl Job {
         let source = Arc::new(SourceFile::new(self.name, self.text));
         let Some(property) = self.property else {
             let analysis = Analysis::new(language, &source);
-            black_box((analysis, language.format(&source, &Settings::default()).is_ok()));
+            black_box((analysis, language.format(&source).is_ok()));
             return Ok(Reply::Analyzed);
         };
         let Some(mut model) = load(languages, language, source, &Settings::default(), budget).model else {

@@ -10,7 +10,6 @@ mod explore;
 mod load;
 mod pictures;
 mod semantics;
-mod sliver;
 mod trace;
 mod undefined;
 
@@ -18,7 +17,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_dispatch::verifiers::{ENGINES, engine_names};
-use paramcheck_dispatch::{counting, option};
+use paramcheck_dispatch::{counting, export, option};
 use paramcheck_driver::Walk;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
@@ -30,7 +29,6 @@ use paramcheck_labs_model::model::{
     System, {self},
 };
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -63,6 +61,7 @@ static INFO: Info = Info {
     has_bounded_runs: true,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
+    graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],
     templates: &[paramcheck_dispatch::template!(
         "agents",
         "agents.labs",
@@ -82,10 +81,6 @@ impl Language for Labs {
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, _: &Budget) -> Loaded {
         load::load(source, settings)
-    }
-
-    fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
-        paramcheck_labs_model::format::format(&source.text)
     }
 
     fn index(&self, source: &SourceFile) -> Index {

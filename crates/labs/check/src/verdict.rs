@@ -13,7 +13,6 @@ use engine::Claim;
 use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
-use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
 use paramcheck_labs_model::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
@@ -232,12 +231,9 @@ pub fn decide(
             (Status::Proved(_), None) if is_faulty => Ok(Status::Unknown(Unknown::runtime_error())),
             (status, None) => Ok(status),
         });
-        let (name, by_symmetry) = match goal {
-            Goal::Property(property) => {
-                let is_reduced = engine::reductions(options).symmetry && options.max_steps.is_none();
-                (property.name.as_str(), is_reduced && is_symmetric(system, property, &rules))
-            }
-            Goal::Deadlock => (DEADLOCK, false),
+        let name = match goal {
+            Goal::Property(property) => &property.name,
+            Goal::Deadlock => DEADLOCK,
         };
         if let Ok(status) = &status
             && (goal.covers_all_states() || !matches!(status, Status::Proved(_)))
@@ -246,7 +242,7 @@ pub fn decide(
         }
         let is_alone = options.cluster.is_some() && !goal.is_shared(options.max_steps);
         let elapsed = (searched + begin.elapsed()).max(Duration::from_nanos(1));
-        results.push(Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(status) });
+        results.push(Finding { states, is_alone, elapsed, ..Finding::new(status) });
     }
     Ok(Findings { fault, results })
 }

@@ -1,5 +1,5 @@
 //! Measures the engine for LAbS: `labs FILE [k=v …] [round-robin|strict] [sliver] [sync] [threads=N] [steps=N]
-//! [reduction=none|messages|symmetry|all] [NAME …]`.
+//! [reduction=none] [NAME …]`.
 //!
 //! Without a name the reachable states are counted; with names these properties are decided. One whose name
 //! begins with `+` is not in the file but the text that follows, as in `"+P = always true"`.
@@ -36,12 +36,7 @@ fn main() -> Result<(), Box<dyn Error>> {
                     text = format!("{text}\ncheck {{ {property} }}\n");
                 }
                 (Some(("threads", value)), _) => limits.threads = value.parse()?,
-                (Some(("reduction", value)), _) => {
-                    reductions = Reductions {
-                        messages: matches!(value, "messages" | "all"),
-                        symmetry: matches!(value, "symmetry" | "all"),
-                    };
-                }
+                (Some(("reduction", "none")), _) => reductions = Reductions::None,
                 (Some(("steps", value)), _) => limits.depth = Some(value.parse()?),
                 (Some((name, value)), _) => {
                     parameters.insert(name.to_owned(), value.parse()?);

@@ -18,9 +18,9 @@ use search::Found;
 use super::atoms::Atoms;
 use super::compile::Compiler;
 use super::machine::Machine;
-use super::reduce::symmetry::{self, is_symmetric};
+use super::reduce::Reductions;
+use super::reduce::messages::Messages;
 use super::reduce::unfold::unfold;
-use super::reduce::{Reduction, Reductions};
 use super::successors::{Space, fault_of};
 use super::triples::{Structure, encode};
 use super::values::Values;
@@ -72,15 +72,6 @@ impl<'a> Engine<'a> {
         let values = analysis::analyze(system, &triples, rules.width, budget)?;
         let machine = Machine::new(system, rules, &triples, &values, None, budget)?;
         Ok(Engine { triples, values, machine, budget: budget.clone() })
-    }
-
-    /// An engine in which agents of one kind have the same sets of values, so that they can be permuted.
-    fn symmetric(&self) -> Result<Engine<'a>, Unsupported> {
-        let Machine { system, rules, .. } = self.machine;
-        let triples = self.triples.clone();
-        let values = symmetry::joined(system, &self.values);
-        let machine = Machine::new(system, rules, &triples, &values, None, &self.budget)?;
-        Ok(Engine { triples, values, machine, budget: self.budget.clone() })
     }
 
     /// The triples of each kind of agent.
@@ -138,17 +129,13 @@ impl<'a> Engine<'a> {
         if limits.depth.is_some() && property.modality.is_unbounded() {
             return Err(Unsupported::Unbounded);
         }
-        let Machine { system, rules, .. } = &self.machine;
-        let symmetry = reductions.symmetry && is_symmetric(system, property, rules);
-        let reductions = Reductions { symmetry, ..reductions };
         let counts_steps = limits.depth.is_some()
             || matches!(&property.modality, Modality::Ltl(temporal) if temporal.counts_steps());
-        let unreduced = |limits: &Limits<'_>| self.sliced(property, Reductions::NONE, limits);
-        if counts_steps || Reduction::new(&self.machine, reductions).is_none() {
+        let unreduced = |limits: &Limits<'_>| self.sliced(property, Reductions::None, limits);
+        if counts_steps || reductions == Reductions::None || Messages::new(&self.machine).is_none() {
             return unreduced(limits);
         }
-        let engine = if symmetry { &self.symmetric()? } else { self };
-        let found = match engine.sliced(property, reductions, limits) {
+        let found = match self.sliced(property, reductions, limits) {
             // The counterexample could not be unfolded.
             Err(Unsupported::NoRoom) => return unreduced(limits),
             Ok(found @ (Outcome::Violated(_) | Outcome::Fault(..))) => found,
@@ -175,7 +162,9 @@ impl<'a> Engine<'a> {
         let atoms = self.atoms(property)?;
         let decide = |machine: &Machine<'_>| {
             let mut space = space(machine, atoms.clone(), limits)?;
-            if let Some(reduction) = Reduction::new(machine, reductions) {
+            if reductions == Reductions::All
+                && let Some(reduction) = Messages::new(machine)
+            {
                 space.reduce(reduction)?;
             }
             let job = limits.job.map(|job| job.part((&machine.kept, reductions, limits.depth)));

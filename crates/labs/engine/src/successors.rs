@@ -20,7 +20,7 @@ use super::atoms::{Atoms, PackedCells};
 use super::code::Code;
 use super::machine::{Machine, Message, Pending};
 use super::monitors::{DEAD, FAULTY};
-use super::reduce::Reduction;
+use super::reduce::messages::Messages;
 use super::step::{Blocked, Fired, Scratch};
 use super::word::is_true;
 
@@ -48,7 +48,7 @@ pub(crate) struct Space<'a> {
     /// Whether initial states are missing, because there are more than the state limit allows.
     pub(crate) is_cut: bool,
     /// The map from states to their representatives, and the initial states before it was applied.
-    pub(crate) reduction: Option<(Reduction, Vec<u64>)>,
+    pub(crate) reduction: Option<(Messages, Vec<u64>)>,
     /// A condition under which a state has no steps.
     pub(crate) ends: Option<&'a Code>,
     atoms: Atoms,
@@ -81,7 +81,7 @@ impl<'a> Space<'a> {
     }
 
     /// Replaces each state by its representative.
-    pub(crate) fn reduce(&mut self, reduction: Reduction) -> Result<(), Unsupported> {
+    pub(crate) fn reduce(&mut self, reduction: Messages) -> Result<(), Unsupported> {
         let machine = self.machine;
         let mut scratch = Scratch::default();
         let mut settled = self.initial();

@@ -2,8 +2,8 @@
 //! and virtual stigmergies.
 //!
 //! [`parser::parse`] turns source text into a syntax tree. [`lower::lower`] turns the tree and the parameter
-//! values into a well-formed [`System`](model::System). [`load`] does both. [`print`](mod@print) and
-//! [`format`](mod@format) produce source text. [`semantics`] implements the published operational rules
+//! values into a well-formed [`System`](model::System). [`load`] does both.
+//! [`semantics`] implements the published operational rules
 //! directly on process terms. It is slow, and serves as the reference against which the engines are checked.
 //!
 //! Transition triples, the packed engine and programs for other verifiers belong to the crates `labs-engine`
@@ -19,12 +19,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 
 pub mod ast;
 pub mod codes;
-pub mod format;
 pub mod lower;
 pub mod model;
 pub mod number;
 pub mod parser;
-pub mod print;
+mod print;
 pub mod semantics;
 pub mod vocabulary;
 

@@ -11,7 +11,7 @@
 //! of a text with errors is therefore a best guess and must not be lowered.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{self, Comment};
+use paramcheck_text::reading::{self};
 
 use crate::ast::{File, Property};
 use crate::vocabulary::Labs;
@@ -36,8 +36,6 @@ use input::{Input, LabsInput};
 pub struct Parsed {
     /// The sections that could be parsed, in source order.
     pub file: File,
-    /// The comments, in source order.
-    pub comments: Vec<Comment>,
     /// The diagnostics, in source order. There are at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS),
     /// plus one that reports that more were omitted.
     pub diagnostics: Vec<Diagnostic>,
@@ -48,7 +46,7 @@ pub fn parse(text: &str) -> Parsed {
     let read = reading::read(Labs, text, |input| {
         reading::items(input, section::section, |input| input.skip_to(Input::begins_section))
     });
-    Parsed { file: File { sections: read.value }, comments: read.comments, diagnostics: read.diagnostics }
+    Parsed { file: File { sections: read.value }, diagnostics: read.diagnostics }
 }
 
 /// Parses a property given outside a file: `NAME = always …`, with an optional trailing `;`. Returns the

@@ -1,49 +1,82 @@
-//! The pretty-printer, which turns a syntax tree into canonical text that parses to the same tree.
-//!
-//! [`print()`] uses only the tree. [`format`](mod@super::format) also uses the source, and preserves
-//! comments, blank lines and the line breaks in lists, blocks and parentheses. The printer keeps the
-//! parentheses of the tree and adds those that precedence requires. It breaks lines longer than 80 columns
-//! where possible.
+//! Prints the formula of an `ltl` property, with parentheses that show how it was parsed.
 
-use crate::ast::{Expr, File};
+use itertools::Itertools;
 
-mod expression;
-mod process;
-mod section;
+use crate::ast::{AgentRef, Expr, ExprKind, Quantifier, Reference};
+use crate::parser::expression::Level;
 
-#[cfg(test)]
-mod tests;
-pub(crate) use paramcheck_text::document::Source;
-use paramcheck_text::document::{Doc, Layout, Print};
-#[cfg(test)]
-pub(crate) use tests::bare_shape;
-
-/// Returns the canonical text of `file`.
-pub fn print(file: &File) -> String {
-    print_with_source(file, Source::default())
+/// Returns the text of an expression. The parser's limits bound the recursion.
+pub(crate) fn one_line(expr: &Expr) -> String {
+    match &expr.kind {
+        ExprKind::Number(number) => number.to_string(),
+        ExprKind::Extern(name) => name.clone(),
+        ExprKind::Truth(truth) => truth.to_string(),
+        ExprKind::Id(of) => format!("id{}", owner(of.as_deref())),
+        ExprKind::Reference(Reference { name, indices, of }) => {
+            let indices = if indices.is_empty() { String::new() } else { format!("[{}]", list(indices)) };
+            format!("{}{indices}{}", name.text, owner(of.as_deref()))
+        }
+        ExprKind::Negative(inner) => format!("-{}", operand(inner, Level::Sign)),
+        ExprKind::Not(inner) => format!("!{}", operand(inner, Level::Negation)),
+        ExprKind::Binary(operator, left, right) => {
+            let [least_left, least_right] = operator.operands();
+            format!("{} {} {}", operand(left, least_left), operator.spelling(), operand(right, least_right))
+        }
+        ExprKind::AnyOf(low, high) => format!("[{}..{}]", one_line(low), one_line(high)),
+        ExprKind::Absolute(inner) => format!("abs({})", one_line(inner)),
+        ExprKind::Extreme { is_max: true, operands } => format!("max({})", list(&operands[..])),
+        ExprKind::Extreme { is_max: false, operands } => format!("min({})", list(&operands[..])),
+        ExprKind::If(parts) => {
+            let [condition, then, otherwise] = parts.each_ref().map(one_line);
+            format!("if {condition} then {then} else {otherwise}")
+        }
+        ExprKind::Foreign(name, arguments) => format!("${name}({})", list(arguments)),
+        ExprKind::Quantified(quantifiers, body) => {
+            format!("{}, {}", quantifiers.iter().map(quantifier).join(", "), one_line(body))
+        }
+        ExprKind::Count { kind, variable, condition } => {
+            format!("count {} {}, {}", kind.text, variable.text, one_line(condition))
+        }
+        ExprKind::Temporal(formula) => formula.map(atom).to_string(),
+        ExprKind::Parenthesized(inner) => format!("({})", one_line(inner)),
+    }
 }
 
-/// Prints `file` with the comments and line breaks of `source`.
-pub(crate) fn print_with_source(file: &File, source: Source<'_>) -> String {
-    let printer = Printer { source };
-    Layout::text(&Doc::group(printer.file(file)).broken(), source)
+/// Prints an operand, in parentheses if its precedence is below `least`.
+fn operand(expr: &Expr, least: Level) -> String {
+    let level = match &expr.kind {
+        ExprKind::Binary(operator, ..) => operator.level(),
+        ExprKind::Not(_) => Level::Negation,
+        ExprKind::Negative(_) => Level::Sign,
+        ExprKind::Quantified(..) | ExprKind::Count { .. } => Level::Logic,
+        _ => Level::Atom,
+    };
+    if level < least { format!("({})", one_line(expr)) } else { one_line(expr) }
 }
 
-/// Returns the canonical text of a property's formula, on one line.
-pub(crate) fn one_line(formula: &Expr) -> String {
-    let source = Source::default();
-    let text = Layout::text(&Printer { source }.condition(formula, expression::Grammar::Plain), source);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+/// Prints an operand of a temporal formula.
+fn atom(expr: &Expr) -> String {
+    match expr.kind {
+        ExprKind::Binary(..) | ExprKind::Quantified(..) => format!("({})", one_line(expr)),
+        _ => one_line(expr),
+    }
 }
 
-/// Converts syntax trees into layout documents.
-#[derive(Clone, Copy)]
-struct Printer<'a> {
-    source: Source<'a>,
+fn list(exprs: &[Expr]) -> String {
+    exprs.iter().map(one_line).join(", ")
 }
 
-impl<'a> Print<'a> for Printer<'a> {
-    fn source(self) -> Source<'a> {
-        self.source
+fn quantifier(Quantifier { is_universal, kind, variable }: &Quantifier) -> String {
+    let word = if *is_universal { "forall" } else { "exists" };
+    format!("{word} {} {}", kind.text, variable.text)
+}
+
+/// Prints ` of y`, if an agent is given.
+fn owner(of: Option<&AgentRef>) -> String {
+    match of {
+        None => String::new(),
+        Some(AgentRef::Party { is_second, .. }) => format!(" of {}", 1 + u8::from(*is_second)),
+        Some(AgentRef::Name(name)) => format!(" of {}", name.text),
+        Some(AgentRef::Agent(agent)) => format!(" of {}", one_line(agent)),
     }
 }

@@ -11,13 +11,11 @@ mod semantics;
 
 use std::sync::Arc;
 
+use paramcheck_dispatch::export;
 use paramcheck_dispatch::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{Choice, Info, Language, LanguageOption, Loaded, Settings};
-use paramcheck_rcheck_model::format::{format, format_to_today};
-use paramcheck_rcheck_model::vocabulary::Syntax;
-use paramcheck_rcheck_model::{parser, published};
-use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_interface::{Choice, Info, Language, Loaded, Settings};
+use paramcheck_rcheck_model::parser;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
@@ -40,22 +38,15 @@ static INFO: Info = Info {
     extensions: &["rcp"],
     has_parameters: true,
     has_replication: true,
-    options: &[
-        paramcheck_dispatch::option(
-            "as-rcheck",
-            &[],
-            "Use the precedence and semantics of the published R-CHECK tool",
-        ),
-        LanguageOption {
-            name: "to",
-            help: "Convert the article's syntax to that of the current tool",
-            values: &["today"],
-            is_for_formatting: true,
-        },
-    ],
+    options: &[paramcheck_dispatch::option(
+        "as-rcheck",
+        &[],
+        "Use the precedence and semantics of the published R-CHECK tool",
+    )],
     engines: &ALL_ENGINES,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
+    graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],
     templates: &[paramcheck_dispatch::template!(
         "team",
         "agents.rcp",
@@ -76,19 +67,6 @@ impl Language for Rcheck {
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, _: &Budget) -> Loaded {
         model::load(source, settings, self.rewriting)
-    }
-
-    fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>> {
-        match settings.option("to") {
-            Some(_) => format_to_today(&source.text, parser_options(settings)),
-            None => format(&source.text, parser_options(settings)),
-        }
-    }
-
-    fn format_warnings(&self, source: &SourceFile, settings: &Settings) -> Vec<Diagnostic> {
-        let file = parser::parse(&source.text, parser_options(settings)).file;
-        let is_current = settings.option("to").is_some() || file.syntax == Syntax::Today;
-        if is_current { published::rejected(&file) } else { Vec::new() }
     }
 
     fn index(&self, source: &SourceFile) -> Index {

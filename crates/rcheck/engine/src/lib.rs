@@ -5,9 +5,8 @@
 //! labeled system, [`Checked`]. A [`Reducer`] searches up to symmetry. The crate `check` checks all results
 //! against the reference semantics in `paramcheck_rcheck_model::semantics`.
 //!
-//! There are three kinds of output: [`triples`] prints the structure automata, [`program`] translates a
-//! system and one property for all writers and back ends, and [`smv`] writes a system with all its properties
-//! in NuSMV's LTL.
+//! There are two kinds of output: [`program`] translates a system and one property for all writers and back
+//! ends, and [`smv`] writes a system with all its properties in NuSMV's LTL.
 
 mod atoms;
 mod code;
@@ -19,7 +18,6 @@ mod reduce;
 pub mod smv;
 mod successors;
 mod symmetry;
-pub mod triples;
 mod values;
 
 pub use atoms::{Checked, NO_VALUE, Property};

@@ -1,7 +1,7 @@
 //! The abstract syntax tree of R-CHECK. Names are unresolved, and guards are not inlined.
 //!
-//! Both syntaxes use the same tree. It keeps the parentheses of the source, so that formatting preserves
-//! them. Consecutive operators of equal precedence form one [`ExprKind::Chain`], so a long conjunction yields
+//! Both syntaxes use the same tree. It keeps the parentheses of the source.
+//! Consecutive operators of equal precedence form one [`ExprKind::Chain`], so a long conjunction yields
 //! a wide tree instead of a deep one.
 
 mod parts;

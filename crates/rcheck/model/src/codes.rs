@@ -51,7 +51,6 @@ pub mod meaning {
         PARSED_DIFFERENTLY = "W1001";
         UNREACHABLE = "W1002";
         NO_INITIAL_STATE = "W1003";
-        TOOL_REJECTS = "W1004";
         OTHER_SEMANTICS = "W1005";
         NONSTANDARD_PRECEDENCE = "W1008";
         SKIPPED = "W1009";

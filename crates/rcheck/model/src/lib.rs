@@ -2,12 +2,11 @@
 //! LTL and LTOL properties.
 //!
 //! [`parser::parse`] turns source text in either syntax into a syntax tree. [`lower::lower`] turns the tree
-//! into a well-typed [`System`](model::System). [`load`] does both. [`print`](mod@print) and
-//! [`format`](mod@format) produce source text, and can convert the article's syntax to the current one.
+//! into a well-typed [`System`](model::System). [`load`] does both.
 //! [`semantics`] implements the published rules directly. It is slow, and serves as the reference against
 //! which the engines are checked. [`constraint`] parses the conditions that a user types in the interpreter.
-//! [`published`] finds properties that the published tool would reject, and [`dialect`] implements the
-//! semantics of that tool's engine. [`roster`] changes the numbers of instances.
+//! [`dialect`] implements the semantics of the published tool's engine.
+//! [`roster`] changes the numbers of instances.
 //!
 //! Transition triples, packed states and programs for other verifiers belong to the crates `rcheck-engine`
 //! and `emulation`.
@@ -35,14 +34,10 @@
 pub mod ast;
 pub mod codes;
 pub mod constraint;
-pub mod convert;
 pub mod dialect;
-pub mod format;
 pub mod lower;
 pub mod model;
 pub mod parser;
-pub mod print;
-pub mod published;
 pub mod roster;
 pub mod semantics;
 pub mod vocabulary;

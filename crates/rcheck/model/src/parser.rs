@@ -11,7 +11,7 @@
 //! with errors is a best guess and must not be lowered.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{self, Comment, Token};
+use paramcheck_text::reading::{self, Token};
 use rustc_hash::FxHashSet;
 
 use crate::ast::File;
@@ -43,8 +43,6 @@ pub struct Options {
 pub struct Parsed {
     /// The items that could be parsed, in source order.
     pub file: File,
-    /// The comments, in source order.
-    pub comments: Vec<Comment>,
     /// The diagnostics, in source order. There are at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS),
     /// plus one that reports that more were omitted.
     pub diagnostics: Vec<Diagnostic>,
@@ -62,11 +60,7 @@ pub fn parse(text: &str, options: Options) -> Parsed {
         let names = expression::Names::new(&instances);
         reading::items(input, |input| item::item(input, names), |input| input.skip_to(Input::begins_item))
     });
-    Parsed {
-        file: File { syntax, items: read.value },
-        comments: read.comments,
-        diagnostics: read.diagnostics,
-    }
+    Parsed { file: File { syntax, items: read.value }, diagnostics: read.diagnostics }
 }
 
 /// Detects the syntax of a file. A file that contains `channels:` uses the article's syntax.

@@ -104,7 +104,6 @@ pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Clai
         (Goal::Safety(violation), Some(proof)) => subject.check_safety(name, violation, proof, budget)?,
         (Goal::Temporal(temporal), Some(proof)) => subject.check_liveness(name, temporal, proof, budget)?,
         (_, None) => return Err(inapplicable("it has no `proof`").into()),
-        (Goal::Marking(_), Some(_)) => return Err(wrong_kind(name).into()),
     }
 
     let proof = document.proof.unwrap_or(document.fault);

@@ -9,7 +9,7 @@
 //! | engines | `all_sizes`, `fixed_sizes` and `foreign` collect results; `conclusion` is the only way to `proved` |
 //! | results | `proofs`, `counterexample`, `unknown` and `warnings`, with `evidence` attached |
 //! | evidence | `semantics` replays traces, `certificate` checks proofs, `crosscheck` compares both sides |
-//! | for people | `advice`, `explain`, `induction`, `pictures`, `editor`, `list`, `grow` |
+//! | for people | `advice`, `explain`, `induction`, `pictures`, `editor`, `list` |
 //! | other tools | `emit` |
 
 mod advice;
@@ -32,7 +32,6 @@ mod fairness;
 mod fixed_sizes;
 mod foreign;
 mod generated;
-mod grow;
 mod imported;
 mod induction;
 mod instance;
@@ -100,6 +99,7 @@ static INFO: Info = Info {
         &net::FORMATS,
     ),
     pictures: pictures::PICTURES,
+    graphs: &net::GRAPHS,
     templates: &[
         paramcheck_dispatch::template!("ring", "ring.rws", "A token ring"),
         paramcheck_dispatch::template!(
@@ -178,7 +178,7 @@ impl Language for Rewriting {
         load_text(source, settings, dialect)
     }
 
-    fn format(&self, source: &SourceFile, _settings: &Settings) -> Result<String, Vec<Diagnostic>> {
+    fn format(&self, source: &SourceFile) -> Result<String, Vec<Diagnostic>> {
         print::format(&source.text)
     }
 

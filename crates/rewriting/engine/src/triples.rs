@@ -2,13 +2,10 @@
 //!
 //! Variable `i` of the structure is slot `i`. A command has one triple for each combination of its choices, which is
 //! disabled where the command has a fault. The encoding is exact, also for opaque and ordered types (see
-//! `numbering`): its states correspond one to one to those of the instance. For export, `numerals` changes the variables,
-//! and `petri` unfolds the triples into a Petri net.
+//! `numbering`): its states correspond one to one to those of the instance. For export, `numerals` changes the variables.
 
-mod cases;
 mod numbering;
 mod numerals;
-mod petri;
 
 use std::collections::BTreeMap;
 
@@ -55,7 +52,6 @@ pub struct Triples {
     fault: Expression,
     /// The change of variables, if they are no longer the slots.
     numerals: Option<Numerals>,
-    sorts: IndexVec<SortId, Numbering>,
 }
 
 impl Triples {
@@ -102,7 +98,7 @@ impl Triples {
         }
         let fault = any(faults.into_iter().unique());
         structure.termination = Some(any([ground::is_terminated(instance, budget)?, fault.clone()]));
-        Ok(Triples { structure, commands: origins, fault, numerals: None, sorts: encoder.sorts })
+        Ok(Triples { structure, commands: origins, fault, numerals: None })
     }
 
     /// Lets the variables hold natural numbers as themselves. They are then no longer the slots of `instance`.

@@ -3,7 +3,6 @@
 //! [`Definitions`] maps names and texts to [`Goal`]s. The engines and both certificate checkers take the meaning of every
 //! property from here.
 
-use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::live::NamedLiveness;
@@ -62,8 +61,6 @@ pub enum Goal {
     Safety(Violation),
     /// A property of runs.
     Temporal(Temporal),
-    /// A single error state of one instance, in a model without variables.
-    Marking(Marking),
 }
 
 /// The states that violate a safety property.
@@ -95,9 +92,7 @@ impl Goal {
             Goal::Temporal(Temporal::Response(response)) => {
                 response.from.iter().chain([&response.to]).collect()
             }
-            Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) | Goal::Marking(_) => {
-                Vec::new()
-            }
+            Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
         }
     }
 }

@@ -144,7 +144,6 @@ impl Row {
             Goal::Temporal(temporal) => {
                 matches!(self.properties, Liveness | All) && temporal.goal().is_some()
             }
-            Goal::Marking(_) => false,
         }
     }
 }

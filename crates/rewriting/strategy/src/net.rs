@@ -13,14 +13,14 @@ use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_engine::export::instance::{decode, encode};
 use paramcheck_rewriting_engine::export::query::query_of_error;
-use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net, find_marking};
-use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
-use paramcheck_rewriting_instance::net::{Marking, Net};
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use crate::protocol::{Found, Searched};
+use crate::protocol::Searched;
 use crate::{Reach, Status, recheck};
 
 /// Searches for a firing sequence to each error. Without errors, it visits all reachable markings.
@@ -74,19 +74,6 @@ pub fn search(
 
 fn undecided() -> Unknown {
     Unknown::new(Reason::Inconclusive, "the error condition is too expensive to evaluate in some states")
-}
-
-/// Searches for a shortest firing sequence to `target`.
-pub fn search_marking(net: &Net, target: &Marking, limits: &Limits<'_>) -> Found<Trace> {
-    match find_marking(net, target, limits) {
-        (_, Some(trace)) if replay(net, &trace).as_ref() == Ok(target) => Ok(Status::Violated(trace)),
-        (_, Some(_)) => Err(Bug::new("the trace to a state does not reach it")),
-        (Reach::Unreached, None) => Ok(Status::Proved(())),
-        (_, None) => Ok(Status::Unknown(match limits.budget.check() {
-            Ok(()) => Unknown::state_limit(limits.max_states),
-            Err(stop) => stop.into(),
-        })),
-    }
 }
 
 /// Decides an error of the instance `net` of the model `name` with another verifier.

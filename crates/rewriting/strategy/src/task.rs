@@ -294,7 +294,7 @@ impl<'a> Task<'a> {
 
     /// Returns the reason why the property is undecided after a run under `budget`.
     pub fn why(&self, budget: &Budget) -> Unknown {
-        if matches!(self.goal, Goal::Temporal(Temporal::Ltl(_)) | Goal::Marking(_)) {
+        if matches!(self.goal, Goal::Temporal(Temporal::Ltl(_))) {
             return only_on_instances();
         } else if let Err(stop) = budget.check() {
             return stop.into();

@@ -144,7 +144,6 @@ impl Reduction {
         Ok(match goal {
             Goal::Safety(violation) => Goal::Safety(self.violation(violation)?),
             Goal::Temporal(temporal) => Goal::Temporal(self.temporal(temporal)?),
-            Goal::Marking(_) => unreachable!("only a model without variables has markings"),
         })
     }
 

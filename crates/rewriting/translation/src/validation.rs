@@ -374,7 +374,6 @@ impl<'a> Validator<'a> {
                 property::Goal::Temporal(temporal) => {
                     monitored.extend(temporal.goal().and_then(|goal| Monitored::new(protocol, name, goal)))
                 }
-                property::Goal::Marking(_) => {}
             }
         }
         self.protocol(

@@ -138,22 +138,15 @@ fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resum
 }
 
 #[test]
-fn one_instance_with_reductions_and_markings() {
+fn one_instance_with_reductions() {
     let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rws", "5")];
-    let options: [&[&str]; 3] = [
-        &["--error", "deadlock", "--reduction", "all"],
-        &["--error", "deadlock", "--reduction", "symmetry"],
-        &["--max-states", "50_000_000_000"],
-    ];
+    let options: [&[&str]; 2] =
+        [&["--error", "deadlock", "--reduction", "all"], &["--max-states", "50_000_000_000"]];
     for ((model, size), options) in scale::every(7, 1, iproduct!(instances, options)) {
         assert!(is_shared(&[&["check", model, "--size", size], options].concat()), "{model} {options:?}");
     }
     let size = scale::count(12, 20).to_string();
     assert!(is_shared(&["check", PHILOSOPHERS, "--size", &size, "--error", "deadlock"]));
-    let call = ["check", "tests/cases/rewriting/lemmas/pipe.rws", "--tree", "Main.1(Buf.1(Buf.2))"];
-    for marking in scale::every(2, 1, ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"]) {
-        assert!(is_shared(&[&call[..], &["--marking", marking]].concat()));
-    }
 }
 
 #[test]
@@ -174,7 +167,7 @@ fn random_systems() {
         shared[1] +=
             usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{extension}"), text + checks)]));
     }
-    scale::assert_enough!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
+    scale::assert_enough!(shared.iter().all(|count| *count > 0), "{shared:?}");
 }
 
 #[test]

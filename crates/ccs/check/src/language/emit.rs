@@ -8,7 +8,6 @@ use paramcheck_ccs_model::{Language, show};
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_emulation::{dot, table};
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
@@ -26,11 +25,7 @@ pub(super) const FORMATS: &[Output] = &[
     export::CHC,
     export::AIGER,
     export::LTS,
-    export::LTS_DOT,
-    export::LTS_REDUCED,
-    export::LTS_REDUCED_DOT,
     export::TRIPLES,
-    export::TRIPLES_DOT,
     Output::new("peers", Needs::Nothing, "The projection of each peer"),
 ];
 
@@ -48,12 +43,9 @@ pub(super) fn emit(
     let name = &model.source.name;
     let structure = || encode(system, budget).map_err(export::not_encoded);
     let text = match format {
-        "triples" => Ok(table::table(&structure()?, budget)?),
-        "triples-dot" => Ok(dot::dot(&structure()?, name, budget)?),
+        "triples" => export::structure(format, name, &structure()?, about, budget),
         "peers" if system.language == Language::Chor => peers(system, budget),
-        _ if export::is_lts(format) => {
-            export::lts(format, &explore(system, about.options.state_limit(), budget).lts, about, budget)
-        }
+        "lts" => export::lts(&explore(system, about.options.state_limit(), budget).lts, about, budget),
         _ if export::is_program(format) => {
             let query = &match export::property(format, about, &model.properties)? {
                 None => export::no_query(),

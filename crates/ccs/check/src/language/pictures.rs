@@ -36,7 +36,7 @@ const MAX_AUTOMATA: usize = 60;
 const MAX_NAME: usize = 16;
 /// The maximum length of a term in a tooltip, in bytes.
 const MAX_TOOLTIP: usize = 400;
-const HELP: &str = "`paramcheck emit FILE --as triples-dot` writes the agents for Graphviz, without a limit";
+const HELP: &str = "`--what triples --as dot` writes the agents for Graphviz, without a limit";
 
 /// Draws the automata of a system. Identical agents are drawn once.
 pub(super) fn draw(

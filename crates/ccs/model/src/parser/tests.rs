@@ -84,7 +84,6 @@ fn ltl_properties_are_parsed() {
     {
         let text = format!("check p = ltl {formula};\n");
         assert_eq!(read(&text, Ccs), text);
-        assert_eq!(crate::format::format(&text, Ccs), Ok(text));
     }
     for formula in ["[[a@[x,y]]] (did check U can check@x)", "[[check]] <<always@y>> !did ltl"] {
         let text = format!("check p = ltl {formula};\n");
@@ -107,7 +106,6 @@ fn checks_of_choreographies_name_actions_by_reserved_words() {
     ] {
         let text = format!("check c = always {words};\n");
         assert_eq!(read(&text, Chor), text);
-        assert_eq!(crate::format::format(&text, Chor), Ok(text));
     }
     assert_eq!(codes("system check@x; check c = always did && did a;", Chor), ["E0308"]);
     // A missing action is still reported, and CCS does not accept reserved words as actions.

@@ -40,7 +40,7 @@ pub(super) fn new<'a>(
 }
 
 /// The maximum length of random runs, from `--max-steps`.
-pub(super) fn run_length(options: &Options<'_>) -> Result<usize, Failure> {
+fn run_length(options: &Options<'_>) -> Result<usize, Failure> {
     options
         .max_steps
         .ok_or_else(|| Failure::invalid("random runs need a maximum length", "add --max-steps N"))
@@ -186,7 +186,7 @@ impl Engine<'_> {
     fn sample(&self, goals: &[Goal<'_>], steps: usize, budget: &Budget) -> Result<Results, NoStart> {
         let properties: Vec<model::Property> = written(goals).cloned().collect();
         let simulated =
-            simulate(&self.model.system, &properties, self.model.rules, steps, false, &self.options, budget)?;
+            simulate(&self.model.system, &properties, self.model.rules, steps, &self.options, budget)?;
         let findings = simulated.properties.into_iter().map(|frequency| Finding {
             details: vec![frequency_detail(&frequency.held, self.options.seed)],
             ..Finding::new(frequency.status)

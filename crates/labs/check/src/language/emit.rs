@@ -4,7 +4,7 @@ use paramcheck_dispatch::export::{
     format, {self},
 };
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_interface::{About, Failure, Output};
 use paramcheck_labs_engine::program::{Goal, cadp};
 use paramcheck_labs_engine::triples::{MAX_TRIPLES, dot, encode, table};
 use paramcheck_labs_engine::{Unsupported, states};
@@ -12,7 +12,7 @@ use paramcheck_reference::Incomplete;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;
 
-use super::{INFO, LabsModel, Meaning, sliver};
+use super::{INFO, LabsModel, Meaning};
 use crate::verdict::NoStart;
 
 /// The default state limit for an exported transition system, which is built with the slow reference
@@ -30,18 +30,7 @@ pub(super) const FORMATS: &[Output] = &[
     format("lnt", &["lnt"], "An LNT module for CADP (untested)"),
     format("mcl", &["mcl"], "One property in MCL, for CADP (untested)"),
     export::TRIPLES,
-    export::TRIPLES_DOT,
     export::LTS,
-    export::LTS_DOT,
-    export::LTS_REDUCED,
-    export::LTS_REDUCED_DOT,
-    format("labs", &["labs"], "The formatted model, with the values of its parameters"),
-    Output { needs: Needs::Trace, ..format("sliver", &[], "A trace as SLiVER prints it") },
-    format(
-        "sliver-simulation",
-        &[],
-        "Random runs as SLiVER prints them; see --simulate, --max-steps, --seed",
-    ),
 ];
 
 pub(super) fn emit(
@@ -54,12 +43,14 @@ pub(super) fn emit(
     if export::is_program(format) {
         return program(model, format, about, budget);
     }
-    if about.options.max_steps.is_some() && format != "sliver-simulation" {
+    if about.options.max_steps.is_some() {
         return Err(Failure::invalid(format!("--max-steps has no effect on `--as {format}`"), "omit it"));
     }
     let text = match format {
-        "triples" => Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?),
-        "triples-dot" => {
+        "triples" if !about.as_dot => {
+            Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?)
+        }
+        "triples" => {
             Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?)
         }
         "lnt" => cadp::lnt(system, &source.text, &source.name, *rules, budget).map_err(not_written),
@@ -69,18 +60,7 @@ pub(super) fn emit(
             }
             _ => Err(export::not_writable("built-in properties have no formula in MCL")),
         },
-        "labs" => {
-            let text = paramcheck_labs_model::format::format(&source.text);
-            let text = text.map_err(|_| Bug::new("a model that was loaded cannot be formatted"))?;
-            let values = system.parameters.iter().map(|(name, value)| format!("# _{name} = {value}\n"));
-            Ok(values.chain([text]).collect())
-        }
-        "sliver" => match about.trace {
-            Some(trace) => sliver::trace(model, trace, budget),
-            None => Err(Failure::invalid("`--as sliver` needs a trace", "add --trace FILE")),
-        },
-        "sliver-simulation" => sliver::simulation(model, about, budget),
-        _ if export::is_lts(format) => {
+        "lts" => {
             let limit = about.options.max_states.unwrap_or(MAX_LTS_STATES);
             let lts = states::states(system, *rules, limit, budget).map_err(|reason| match reason {
                 Unsupported::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
@@ -88,7 +68,7 @@ pub(super) fn emit(
                 Unsupported::Stopped(stop) => stop.into(),
                 _ => export::incomplete(Incomplete::States(limit)),
             })?;
-            export::lts(format, &lts, about, budget)
+            export::lts(&lts, about, budget)
         }
         _ => Err(INFO.no_such_output(format)),
     };

@@ -20,10 +20,8 @@ use super::recheck::{confirm, unroll_lasso};
 use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, within_bound};
 
 /// The values of [`Options::reduction`].
-pub const REDUCTIONS: [Choice; 4] = [
-    Choice { name: "messages", help: "Treat messages that have no effect as already sent (the default)" },
-    Choice { name: "symmetry", help: "Identify states that differ by a permutation of agents" },
-    Choice { name: "all", help: "Apply all reductions" },
+pub const REDUCTIONS: [Choice; 2] = [
+    Choice { name: "all", help: "Treat messages that have no effect as already sent (the default)" },
     Choice { name: "none", help: "Explore every state" },
 ];
 
@@ -77,9 +75,8 @@ struct Search<'a> {
     fault: Option<Faulty>,
 }
 
-pub(super) fn reductions(options: &Options<'_>) -> Reductions {
-    let is = |name| options.reduction.is_some_and(|chosen| chosen == name || chosen == "all");
-    Reductions { messages: options.reduction.is_none() || is("messages"), symmetry: is("symmetry") }
+fn reductions(options: &Options<'_>) -> Reductions {
+    if options.reduction == Some("none") { Reductions::None } else { Reductions::All }
 }
 
 fn limits<'a>(options: &Options<'_>, job: Option<Job<'a>>, budget: &'a Budget) -> Limits<'a> {

@@ -13,19 +13,17 @@ use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::Engine;
 use paramcheck_labs_engine::simulate::{End, Judged, Simulator};
 use paramcheck_labs_model::model::{Modality, Property, System};
-use paramcheck_labs_model::semantics::run::{Ending, Run, Violation as Claimed, replay_all};
+use paramcheck_labs_model::semantics::run::{Ending, Run, Violation as Claimed};
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{run, unknown};
 use super::recheck::{confirm, status};
-use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted};
+use super::{FaultyRun, NoStart, Violation, fitted};
 
 /// The results of a simulation.
 #[derive(Clone, Debug)]
 pub struct Simulated {
-    /// All runs, if they are kept.
-    pub runs: Vec<ReplayedRun>,
     /// The result for each property.
     pub properties: Vec<Frequency>,
     /// The first run with a runtime error.
@@ -43,8 +41,8 @@ pub struct Frequency {
     pub status: Rechecked<Violation>,
 }
 
-/// Generates [`Options::simulate`] random runs, by default one, of at most `steps` steps. [`Simulated::runs`] is
-/// filled if it `keeps_runs`. No property may be [unbounded](Modality::is_unbounded).
+/// Generates [`Options::simulate`] random runs, by default one, of at most `steps` steps. No property may be
+/// [unbounded](Modality::is_unbounded).
 ///
 /// # Errors
 /// There is no initial state, or none was found.
@@ -53,7 +51,6 @@ pub fn simulate(
     properties: &[Property],
     rules: Rules,
     steps: usize,
-    keeps_runs: bool,
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Simulated, NoStart> {
@@ -88,10 +85,8 @@ pub fn simulate(
         Frequency { held, status }
     };
     let properties = properties.iter().enumerate().map(frequency).collect();
-    let kept = if keeps_runs { judged.len() as u64 } else { 0 };
-    let runs = (0..kept).map_while(|number| again.replayed(number)).collect();
 
-    Ok(Simulated { runs, properties, fault, stopped })
+    Ok(Simulated { properties, fault, stopped })
 }
 
 /// The runs in order, up to the first unfinished one, and the reason why that is unfinished.
@@ -170,17 +165,5 @@ impl Again<'_> {
         }
         let End::Fault(label, fault) = &judged.end else { return None };
         FaultyRun::of_step(system, rules, &self.run(number)?.0, label.clone(), *fault, budget).ok()
-    }
-
-    fn replayed(&self, number: u64) -> Option<ReplayedRun> {
-        let (run, end) = self.run(number)?;
-        let ending = match end {
-            End::Bound => Ending::Open,
-            End::Stuck => Ending::Stuck,
-            End::Fault(label, fault) => Ending::Fault(label, fault),
-        };
-        let replayed =
-            replay_all(self.system, self.rules, &run, &ending, &self.budget.for_evidence()).ok()?;
-        Some(ReplayedRun::new(&run, replayed, ending))
     }
 }

@@ -4,7 +4,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
-use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
 use paramcheck_labs_engine::simulate::End;
 use paramcheck_labs_model::model::{Expr, Modality, Property, System};
 use paramcheck_labs_model::number::Width;
@@ -20,14 +19,6 @@ use crate::suite::support::random;
 
 /// The state limit of the reference semantics. Larger systems are skipped.
 const MAX_STATES: usize = 1_500;
-
-/// All combinations of reductions.
-const REDUCTIONS: [Reductions; 4] = [
-    Reductions::NONE,
-    Reductions { messages: true, symmetry: false },
-    Reductions { messages: false, symmetry: true },
-    Reductions { messages: true, symmetry: true },
-];
 
 fn rules(seed: u64) -> Rules {
     let mut rng = random::Chance::new(seed ^ 0x5555);
@@ -56,7 +47,6 @@ fn engine_and_rules_agree_on_random_systems() {
     let mut violated = 0;
     let mut held = 0;
     let mut faults = 0;
-    let mut symmetric = 0;
     let mut nearby = 0;
     let seeds = seeds(60, 60);
     for seed in seeds.clone() {
@@ -99,11 +89,10 @@ fn engine_and_rules_agree_on_random_systems() {
         for property in &system.properties {
             let what = format!("{what}{}", property.name);
             let expected = decide(&system, &space, property, &rules);
-            for reductions in REDUCTIONS {
+            for reductions in [Reductions::None, Reductions::All] {
                 let what = format!("{what}, {reductions:?}");
                 let outcome = engine.decide(property, reductions, &limits);
                 let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));
-                symmetric += u64::from(reductions.symmetry && is_symmetric(&system, property, &rules));
                 match (&expected, &outcome) {
                     (Ok(ReferenceResult::Holds), Outcome::Holds(_)) => held += 1,
                     (Ok(ReferenceResult::Violated(state)), Outcome::Violated(evidence)) => {
@@ -139,7 +128,6 @@ fn engine_and_rules_agree_on_random_systems() {
     }
     assert_enough!(compared * 3 > seeds.count(), "{compared} compared");
     assert_enough!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
-    assert_enough!(symmetric * 10 > compared, "{symmetric} of {compared}");
     assert_enough!(nearby * 4 > compared, "{nearby} paths into closed sets");
 }
 

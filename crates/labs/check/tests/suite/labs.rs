@@ -402,18 +402,13 @@ fn the_seed_determines_a_simulation() {
     );
     let runs = |seed, threads| {
         let options = Options { simulate: Some(200), seed, threads, ..Options::default() };
-        simulate(&system, &system.properties, Rules::default(), 5, true, &options, &Budget::unlimited())
-            .unwrap()
+        simulate(&system, &system.properties, Rules::default(), 5, &options, &Budget::unlimited()).unwrap()
     };
     let one = runs(1, 1);
     let again = runs(1, 3);
     let other = runs(2, 1);
-    let stores = |simulated: &paramcheck_labs_check::verdict::simulate::Simulated| {
-        simulated.runs.iter().map(|run| run.stores.clone()).collect::<Vec<_>>()
-    };
-    assert_eq!(stores(&one), stores(&again));
-    assert_ne!(stores(&one), stores(&other));
-    assert!(one.runs.iter().all(|run| run.ending == Ending::Stuck && run.labels.len() == 2));
+    assert_eq!(one.properties[0].held, again.properties[0].held);
+    assert_ne!(one.properties[0].held, other.properties[0].held);
     // The property holds in one of four runs on average.
     let held = one.properties[0].held.iter().filter(|held| **held).count();
     assert!((20..=80).contains(&held), "{held}");

@@ -3,7 +3,6 @@
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::Options;
 use paramcheck_labs_check::verdict::{Findings, Goal, NoStart};
-use paramcheck_labs_model::format::format;
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
@@ -115,17 +114,18 @@ fn with_pairs(seed: u64) -> String {
 }
 
 /// Compares the verdicts of each pair of properties. `agreed` counts the pairs that are false, and those that are true.
-fn compare_pairs(label: &str, text: &str, rules: Rules, reduction: &str, agreed: &mut [usize; 2]) {
+fn compare_pairs(label: &str, text: &str, rules: Rules, agreed: &mut [usize; 2]) {
     let what = format!("{label}, {rules:?}\n{text}");
     let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
     let system = loaded(text);
-    let printed = loaded(&format(text).expect(&what));
-    assert!(
-        system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
-        "{what}"
-    );
+    for property in &system.properties {
+        if let Modality::Ltl(temporal) = &property.modality {
+            let printed = loaded(&format!("{text} check {{ Printed = ltl {} }}", temporal.text));
+            assert_eq!(printed.properties.last().unwrap().modality, property.modality, "{what}");
+        }
+    }
 
-    let options = Options { max_states: Some(5_000), reduction: Some(reduction), ..Options::default() };
+    let options = Options { max_states: Some(5_000), ..Options::default() };
     let Ok(decision) = decide(&system, &system.properties, rules, &options) else { return };
     for (number, pair) in decision.results.chunks(2).enumerate() {
         let holds = [&pair[0], &pair[1]].map(|result| {
@@ -146,8 +146,7 @@ fn compare_pairs(label: &str, text: &str, rules: Rules, reduction: &str, agreed:
 fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
     let mut agreed = [0, 0];
     for seed in seeds(15, 15) {
-        let reduction = if seed % 2 == 0 { "all" } else { "messages" };
-        compare_pairs(&format!("seed {seed}"), &with_pairs(seed), rules(seed), reduction, &mut agreed);
+        compare_pairs(&format!("seed {seed}"), &with_pairs(seed), rules(seed), &mut agreed);
     }
     assert_enough!(agreed.iter().all(|count| *count > 10), "{agreed:?}");
 }
@@ -160,7 +159,7 @@ fn temporal_formulas_of_past_failures_agree_with_other_modalities() {
         for schedule in [Schedule::Free, Schedule::RoundRobin, Schedule::StrictTurns] {
             for semantics in [Semantics::Paper, Semantics::Sliver] {
                 let rules = Rules { semantics, schedule, width, ..Rules::default() };
-                compare_pairs(&model.name, &model.text, rules, "messages", &mut agreed);
+                compare_pairs(&model.name, &model.text, rules, &mut agreed);
             }
         }
         assert_ne!(agreed, [0, 0], "{}", model.name);

@@ -16,6 +16,7 @@
 //! forever.
 
 use paramcheck_labs_model::model::TupleId;
+use paramcheck_labs_model::semantics::step::Fairness;
 use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -29,8 +30,11 @@ pub(crate) struct Messages {
 }
 
 impl Messages {
-    /// Returns `None` if messages are never pending or a tuple has too many copies for a bit mask.
+    /// Returns `None` under fairness, if messages are never pending, or if a tuple has too many copies for a bit mask.
     pub(crate) fn new(machine: &Machine<'_>) -> Option<Messages> {
+        if machine.rules.fairness != Fairness::None {
+            return None;
+        }
         if machine.rules.is_sync || machine.tuples.is_empty() || machine.tuples.iter().any(Tuple::is_wide) {
             return None;
         }

@@ -1,7 +1,7 @@
 //! Turns a run of a reduced or sliced state space into a run of the whole system.
 //!
 //! Each step is matched by a step of the system whose target has the same representative. Idle messages are
-//! sent before that step. After one round of a cycle, agents may be permuted and sliced cells may have other
+//! sent before that step. After one round of a cycle, sliced cells may have other
 //! values, so the cycle is repeated until a state of the system recurs.
 
 use std::ops::ControlFlow;
@@ -23,7 +23,7 @@ use crate::successors::Space;
 /// The result of a step.
 type Target = Result<Packed, Fault>;
 
-/// The maximum number of repetitions of a cycle. No permutation of a dozen agents has a greater order.
+/// The maximum number of repetitions of a cycle.
 const MAX_ROUNDS: usize = 200;
 
 /// The run of `whole` that a run of `space` represents. `faulty` is a step with a runtime error after its end.
@@ -141,7 +141,7 @@ impl Unfolding<'_> {
         }
         self.send_idle()?;
         self.find_step(|own, target| {
-            // A reduction may permute agents. Without one the agent matters, because the run may have to be fair.
+            // Without a reduction the agent matters, because the run may have to be fair.
             (is_reduced || own == action)
                 && match (target, wanted) {
                     (Ok(state), Ok(wanted)) => {

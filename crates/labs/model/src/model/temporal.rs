@@ -10,7 +10,7 @@ pub struct Temporal {
     /// The formula. Its atoms are numbered in the order of [`Temporal::atoms`].
     pub formula: Formula<Atom>,
     /// The formula on one line, with parentheses that show how it was parsed.
-    pub(crate) text: String,
+    pub text: String,
     /// The distinct conditions, before quantifiers are expanded.
     pub(crate) conditions: Vec<Expr>,
     pub(crate) atoms: Vec<BoundCondition>,

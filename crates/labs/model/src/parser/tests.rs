@@ -1,5 +1,7 @@
 //! Tests of the parser: accepted syntax, precedence and diagnostics.
 
+mod damaged;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -9,7 +11,7 @@ use pretty_assertions::assert_eq;
 
 use super::input::MAX_DEPTH;
 use super::{parse, parse_property};
-use crate::print::print;
+use crate::ast::File;
 
 fn corpus() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/cases/labs")
@@ -99,13 +101,46 @@ fn agent(behavior: &str) -> String {
     )
 }
 
+/// Returns the debug representation of a tree, without spans.
+fn shape(file: &File) -> String {
+    let text = format!("{file:?}");
+    let mut shape = String::new();
+    let mut rest = text.as_str();
+    while let Some(at) = rest.find("Span {") {
+        shape.push_str(&rest[..at]);
+        rest = &rest[at..];
+        rest = &rest[rest.find('}').unwrap() + 1..];
+    }
+    shape + rest
+}
+
+/// Like [`shape`], but also omits parentheses.
+fn bare_shape(file: &File) -> String {
+    const OPEN: &str = "Parenthesized(";
+    let mut text = shape(file);
+    while let Some(at) = text.rfind(OPEN) {
+        let inside = at + OPEN.len();
+        let mut depth = 1;
+        let length = text[inside..]
+            .find(|letter| {
+                depth += i32::from(letter == '(') - i32::from(letter == ')');
+                depth == 0
+            })
+            .unwrap();
+        let operand = text[inside..inside + length].to_owned();
+        let kind = operand.split_once("kind: ").unwrap().1.strip_suffix(" }").unwrap();
+        text.replace_range(at..=inside + length, kind);
+    }
+    text
+}
+
 /// Checks that `text` parses like its fully parenthesized form `explicit`.
 #[track_caller]
 fn means(text: &str, explicit: &str) {
     let bare = |text: &str| {
         let parsed = parse(&agent(text));
         assert_eq!(parsed.diagnostics, [], "{text}");
-        crate::print::bare_shape(&parsed.file)
+        bare_shape(&parsed.file)
     };
     assert_eq!(bare(text), bare(explicit), "{text}");
 }
@@ -154,7 +189,7 @@ fn words_of_sections_are_names_elsewhere() {
          agent A {\n    interface = spawn: 0; link: 0; from: 0\n    \
          Behavior = agent, check <-- 1, 2; spawn = 1 -> link <- 2; always <-- from\n}\n\
          check {\n    P = always always = 2\n    Q = eventually from of 0 = 1 and check = 1\n}\n";
-    assert_eq!(crate::format::format(text).as_deref(), Ok(text));
+    assert_eq!(codes(text), [""; 0]);
 }
 
 #[test]
@@ -166,7 +201,8 @@ fn parts_may_appear_in_any_order() {
     assert_eq!(codes("system { P = x <- 1  spawn = A: 1  extern = _n, _m  environment = x: _n }"), [""; 0]);
     assert_eq!(codes("stigmergy S { a, b: 0, [1, 2] c: undef link = true }"), [""; 0]);
     let text = "agent A { interface = x: {0, 1}; y: [0..3]  Behaviour = Nil }";
-    assert!(print(&parse(text).file).contains("x: [0, 1]; y: 0..3\n\n    Behavior = Nil"));
+    let usual = "agent A { interface = x: [0, 1]; y: 0..3  Behavior = Nil }";
+    assert_eq!(shape(&parse(text).file), shape(&parse(usual).file));
 }
 
 #[test]
@@ -387,10 +423,6 @@ fn long_texts_are_parsed() {
         let found = codes(&text);
         assert_eq!(found.last().copied(), right, "{}", &text[..40]);
         assert!(found.len() <= MAX_DIAGNOSTICS + 1);
-        if right.is_none() {
-            let formatted = crate::format::format(&text).unwrap();
-            assert_eq!(crate::format::format(&formatted).as_deref(), Ok(formatted.as_str()));
-        }
     }
 }
 

@@ -6,8 +6,8 @@ use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::smv::smv;
-use paramcheck_rcheck_engine::triples;
 use paramcheck_reference::Schedule;
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 
 use super::INFO;
@@ -22,19 +22,14 @@ pub(super) const RWS: Output = Output {
 };
 
 pub(super) const FORMATS: &[Output] = &[
-    Output { help: "A model for NuSMV with every SPEC, or the selected ones", ..export::SMV },
-    Output { name: "smv-sequential", ..export::SMV },
+    Output { help: "A model for NuSMV with every SPEC, or the selected properties", ..export::SMV },
     export::PROMELA,
     export::C,
     export::C_STANDALONE,
     export::CHC,
     export::AIGER,
     export::TRIPLES,
-    export::TRIPLES_DOT,
     export::LTS,
-    export::LTS_DOT,
-    export::LTS_REDUCED,
-    export::LTS_REDUCED_DOT,
     RWS,
 ];
 
@@ -47,22 +42,10 @@ pub(super) fn emit(
     let system = &model.system;
     let source = &model.source;
     let text = match format {
-        "triples" => Ok(triples::table(system, &source.text, budget)?),
-        "triples-dot" => Ok(triples::dot(system, &source.text, &source.name, budget)?),
-        "smv" if about.properties.is_empty() => {
-            smv(system, &Vec::from_iter(0..system.specs.len())).map_err(export::not_writable)
+        "smv" if let Some(specs) = selected_specs(model, about) => {
+            smv(system, &specs).map_err(export::not_writable)
         }
-        "smv" => {
-            let specs = about.properties.iter().map(|id| match model.goals[*id] {
-                Goal::Spec(position, _) => Ok(position),
-                _ => Err(Failure::invalid(
-                    "`--as smv` selects only among the SPECs",
-                    "use `--as smv-sequential`",
-                )),
-            });
-            smv(system, &specs.collect::<Result<Vec<_>, _>>()?).map_err(export::not_writable)
-        }
-        "smv-sequential" | "promela" | "c" | "c-standalone" | "chc" | "aiger" => {
+        "smv" | "promela" | "c" | "c-standalone" | "chc" | "aiger" => {
             let goal =
                 export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
             let engine = started(system, &about.options, budget)?;
@@ -70,19 +53,13 @@ pub(super) fn emit(
             let Sequential { structure, query, .. } =
                 &Sequential::with_integers(&engine, goal, integers, budget).map_err(not_programmed)?;
             let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
-            return export::program(
-                format.trim_end_matches("-sequential"),
-                &program,
-                Shape::Loop,
-                about.engine,
-                budget,
-            );
+            return export::program(format, &program, Shape::Loop, about.engine, budget);
         }
         "rws" => Err(Failure::unsupported(
             "`--as rws` translates a system with any number of agents",
             "add TYPE=any for an agent type",
         )),
-        _ if export::is_lts(format) => {
+        "triples" | "lts" => {
             let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
             export::structure(
                 format,
@@ -95,6 +72,20 @@ pub(super) fn emit(
         _ => Err(INFO.no_such_output(format)),
     };
     text.map(Vec::from)
+}
+
+/// The positions of the selected SPECs, or else of all, if the direct translation to SMV can express them. It has
+/// neither built-in properties nor fairness.
+fn selected_specs(model: &RcheckModel, about: &About<'_>) -> Option<Vec<usize>> {
+    let mut positions = Vec::new();
+    for (id, goal) in model.goals.enumerate() {
+        let is_default = about.properties.is_empty() && matches!(goal, Goal::Spec(..));
+        if is_default || about.properties.contains(&id) {
+            let Goal::Spec(position, Fairness::None) = goal else { return None };
+            positions.push(*position);
+        }
+    }
+    Some(positions)
 }
 
 fn not_programmed(reason: NotProgrammed) -> Failure {

@@ -21,8 +21,8 @@ use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Choice, Crosscheck, Defined, Explanation, Extent, Failure,
-    Family, Grown, Growth, Instances, Kind, Language, Model, Options, Property, PropertyId, Scope, Selection,
-    Settings, StateSpace, Status, Summary, WithSimulator,
+    Family, Instances, Kind, Language, Model, Options, Property, PropertyId, Scope, Selection, Settings,
+    StateSpace, Status, Summary, WithSimulator,
 };
 use paramcheck_rcheck_model::codes::meaning::{BAD_COUNT, NOT_REPLICABLE};
 use paramcheck_rcheck_model::model::{InstanceId, System};
@@ -315,9 +315,7 @@ impl Model for Agents {
             self.property(id).name,
             self.summary().title
         );
-        let formatted = self
-            .rewriting
-            .format(&SourceFile::new("translation", format!("{header}\n\n{text}")), &Settings::default());
+        let formatted = self.rewriting.format(&SourceFile::new("translation", format!("{header}\n\n{text}")));
         formatted.map(Vec::from).map_err(|errors| rejected(&errors))
     }
 
@@ -353,10 +351,6 @@ impl Family for Agents {
 
     fn instances(&self, _: &Selection, _: usize, _: &Budget) -> Result<Instances, Failure> {
         Err(self.needs_numbers("an R-CHECK system has no rewriting trees to list"))
-    }
-
-    fn grow(&self, _: &Growth, _: &Budget) -> Result<Grown, Failure> {
-        Err(self.needs_numbers("an R-CHECK system has no rewriting rules"))
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {

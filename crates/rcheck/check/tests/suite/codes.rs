@@ -30,7 +30,6 @@ fn each_code_is_caused_by_its_wrong_example_only() {
         meaning::BAD_COUNT.id,
         meaning::NOT_REPLICABLE.id,
         meaning::SKIPPED.id,
-        meaning::TOOL_REJECTS.id,
         meaning::OTHER_SEMANTICS.id,
     ];
     let all = syntax::ALL.iter().chain(meaning::ALL).filter(|code| !others.contains(&code.id));

@@ -1,7 +1,6 @@
 //! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
 
 use paramcheck_expected::Expectation;
-use paramcheck_rcheck_model::format::format_to_today;
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::parser::Options;
@@ -11,7 +10,6 @@ use paramcheck_rcheck_model::semantics::property::value;
 use paramcheck_rcheck_model::vocabulary::Syntax;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::corpus::Entry;
-use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 
 fn explored(system: &System) -> Space {
@@ -75,20 +73,4 @@ fn the_corpus_has_the_expected_results() {
             .sum::<usize>()
     });
     assert_eq!(verdicts, [118 + 118 + 108, 3 * 17, 4]);
-}
-
-#[test]
-fn conversion_preserves_semantics() {
-    let text = include_str!("../../../../../tests/cases/rcheck/models/allocation-seed.rcp");
-    let today = format_to_today(text, Options::default()).unwrap();
-    let [before, after] = [text, today.as_str()].map(|text| load(text, Options::default()));
-    assert!(!after.diagnostics.iter().any(Diagnostic::is_error), "{today}\n{:#?}", after.diagnostics);
-    let [before, after] = [before, after].map(|loaded| loaded.system.unwrap());
-    let spaces = [&before, &after].map(explored);
-    assert_eq!(spaces[0].states.as_slice(), spaces[1].states.as_slice());
-    assert_eq!(spaces[0].transitions, spaces[1].transitions);
-    for (one, other) in before.specs.iter().zip(&after.specs) {
-        assert_eq!(one.formula, other.formula, "{}", one.text);
-    }
-    assert_eq!(after.specs.len(), 5);
 }

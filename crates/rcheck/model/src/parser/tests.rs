@@ -1,9 +1,10 @@
 //! Tests of the parser: precedence, both syntaxes, and limits.
 
+mod damaged;
+
 use pretty_assertions::assert_eq;
 
 use super::{MAX_DEPTH, Options, parse};
-use crate::print::print;
 
 const OURS: Options = Options { as_rcheck: false };
 
@@ -76,16 +77,20 @@ fn prefix_operators_take_one_comparison_in_the_article_syntax() {
 
 #[test]
 fn a_hyphen_after_an_instance_forms_a_qualified_name() {
-    let with = |spec: &str| {
-        let text = format!("system = A(one, g(two, 1))\nSPEC {spec}");
-        print(&parse(&text, OURS).file)
-    };
-    assert!(with("one-x - one-y < 2").ends_with("SPEC one-x - one-y < 2;\n"));
+    let qualified = |spec: &str| shown(spec, "system = A(one, g(two, 1))\n").matches("Qualified(").count();
+    assert_eq!(qualified("one-x - one-y < 2"), 2);
     // `two` is an argument, not an instance.
-    assert!(with("two - x").ends_with("SPEC two - x;\n"));
+    assert_eq!(qualified("two - x"), 0);
     // Without spaces, this is a qualified name. Lowering reports the unknown instance.
-    assert!(with("two-x").ends_with("SPEC two-x;\n"));
-    assert!(with("forall two : A . two - x").ends_with("SPEC forall two : A . two-x;\n"));
+    assert_eq!(qualified("two-x"), 1);
+    assert_eq!(qualified("forall two : A . two - x"), 1);
+}
+
+#[test]
+fn the_published_tool_groups_differently() {
+    let theirs = parse("SPEC a | b & c -> d -> e U f", Options { as_rcheck: true });
+    let tree = format!("{:?}", without_spans(&format!("{:?}", theirs.file.items.last())));
+    assert_eq!(tree, shown("((((a | b) & c) -> d) -> e) U f", ""));
 }
 
 #[test]

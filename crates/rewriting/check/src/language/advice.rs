@@ -127,8 +127,7 @@ impl Advisor<'_> {
         )
     }
 
-    /// Advice to draw a potential counterexample if it is spurious, and otherwise to check whether it is
-    /// reachable.
+    /// Advice to draw a potential counterexample if it is spurious, and otherwise to check its instance.
     fn inspect(
         &self,
         PotentialCounterexample { tree, net, marking, reach }: &PotentialCounterexample,
@@ -143,10 +142,6 @@ impl Advisor<'_> {
                 &[&state[..], &["-o", "state.svg"]].concat(),
             );
         }
-        let command = ["check"].iter().chain(&state).chain(&["-p", "marking"]).map(|&word| word.to_owned());
-        Advice {
-            command: command.collect(),
-            ..without_command("check whether the potential counterexample is reachable")
-        }
+        self.with_command("check the instance of the potential counterexample", "check", &["--tree", &tree])
     }
 }

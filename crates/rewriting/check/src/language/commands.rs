@@ -5,8 +5,8 @@ use std::sync::OnceLock;
 use paramcheck_dispatch::verifiers::engine_names;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
-    About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family, Grown,
-    Growth, Instances, Kind, Model, Options, Property, Selection, StateSpace, Summary, WithSimulator,
+    About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family,
+    Instances, Kind, Model, Options, Property, Selection, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_rewriting_model::statistics::Statistics;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -18,12 +18,12 @@ use super::conclusion::{Concluder, Engine};
 use super::engines::{DIRECT, MONA, tuning};
 use super::fixed_sizes::FixedSizes;
 use super::foreign::Foreign;
-use super::instance::Selected;
+use super::instance::{Selected, parse_marking};
 use super::model::RewritingModel;
 use super::semantics::Reference;
 use super::title::title;
 use super::{
-    advice, certificate, crosscheck, emit, explain, explore, grow, imported, instance, list, pictures,
+    advice, certificate, crosscheck, emit, explain, explore, instance, list, pictures,
 };
 
 impl Model for RewritingModel {
@@ -118,8 +118,12 @@ impl Family for RewritingModel {
         let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
         let mut selected = self.resolve(selection, budget)?;
         if let Some(text) = marking {
+            if self.plain.is_none() {
+                let help = "reach the state with `paramcheck step`, save the run, and pass it with --trace";
+                return Err(Failure::unsupported("--marking does not apply to a model with variables", help));
+            }
             let mut instance = selected.one(&self.core.system, budget)?.into_owned();
-            instance.marking = Some(model.add_marking(&instance.net, text)?);
+            instance.marking = Some(parse_marking(&self.core.system, &instance.net, text)?);
             selected = Selected::One(Box::new(instance));
         }
         model.selected = Some(selected);
@@ -132,16 +136,6 @@ impl Family for RewritingModel {
 
     fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
         list::list(&self.core, self.plain.is_none().then_some(&*self.protocol), selection, limit, budget)
-    }
-
-    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        // The rules of an imported model come from the shape in its translation.
-        let text = if self.dialect.is_imported {
-            &imported::translation(&self.core.source)?
-        } else {
-            &self.core.source.text
-        };
-        grow::grow(&self.core.system.without_bounds(), text, partial, budget)
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {

@@ -37,9 +37,8 @@ pub(super) fn result(
         (Run::Lasso(lasso), Goal::Temporal(temporal)) => {
             return refuted(model, property, temporal, &instance()?, lasso, budget);
         }
-        (Run::Firings(firings), Goal::Marking(_)) => model.violated_on_net(property, None, &net, &firings)?,
         (Run::Firings(firings), Goal::Safety(violation)) => {
-            model.violated_on_net(property, Some(&net_error(property, violation)), &net, &firings)?
+            model.violated_on_net(property, &net_error(property, violation), &net, &firings)?
         }
         (Run::Steps(steps), Goal::Safety(violation)) => {
             let instance = &instance()?;

@@ -282,7 +282,6 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
             _ if results.iter().all(|result| result.property.name != name) => {}
             Goal::Safety(violation) if model.plain.is_some() => errors.push(net_error(property, violation)),
             Goal::Temporal(_) if model.plain.is_some() => {}
-            Goal::Marking(_) => {}
             Goal::Safety(violation) => {
                 properties.safety.push(Safety::new(&model.protocol, name, violation.goal(), budget))
             }

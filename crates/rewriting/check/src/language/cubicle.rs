@@ -6,10 +6,8 @@ use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Set
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
-use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::{SourceFile, Span};
+use paramcheck_text::source::SourceFile;
 
 use super::Dialect;
 use super::model::RewritingModel;
@@ -60,10 +58,5 @@ impl Language for Cubicle {
             Box::new(model) as Box<dyn Model>
         });
         Loaded { model, diagnostics, ..Loaded::default() }
-    }
-
-    fn format(&self, _source: &SourceFile, _settings: &Settings) -> Result<String, Vec<Diagnostic>> {
-        let error = Diagnostic::new(&UNSUPPORTED, "Cubicle files cannot be formatted", Span::default(), "");
-        Err(vec![error.help("`emit FILE --as rws` prints the file as a formatted rewriting system")])
     }
 }

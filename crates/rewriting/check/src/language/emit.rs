@@ -1,8 +1,9 @@
-//! Export to the formats of other tools. Formulas of a model with variables go through its product.
+//! Export to the formats of other tools. Formulas and Petri nets of a model with variables go through its product.
 
 pub(super) mod expanded;
 pub(super) mod formula;
 pub(super) mod net;
+mod product;
 mod programs;
 
 use std::sync::Arc;
@@ -26,7 +27,7 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let text = if net::FORMATS.iter().any(|output| output.name == format) {
+    let text = if net::FORMATS.iter().chain(&net::GRAPHS).any(|output| output.name == format) {
         return of_instance(model, format, about, budget);
     } else if model.selected.is_some() {
         let message = format!("`--as {format}` does not apply to instances");

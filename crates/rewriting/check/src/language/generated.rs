@@ -28,7 +28,7 @@ impl Language for Generated {
         load_text(source, settings, dialect)
     }
 
-    fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>> {
-        Rewriting.format(source, settings)
+    fn format(&self, source: &SourceFile) -> Result<String, Vec<Diagnostic>> {
+        Rewriting.format(source)
     }
 }

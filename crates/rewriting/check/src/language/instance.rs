@@ -6,6 +6,6 @@ mod per_type;
 mod rules;
 mod select;
 
-pub(super) use marking::Target;
+pub(super) use marking::parse_marking;
 pub(super) use rules::WrittenRules;
 pub(super) use select::{Instance, Selected, not_unfolded, scope, sizes, too_large};

@@ -1,8 +1,6 @@
 //! The properties of a model as the commands see them: their order and their inclusion.
 
-use paramcheck_interface::{Bug, Defined, Failure, Inclusion, Kind, Property, PropertyId};
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
+use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_model::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
@@ -15,7 +13,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::instance::{Selected, Target};
+use super::instance::Selected;
 use super::model::RewritingModel;
 use super::words::no_component;
 
@@ -52,15 +50,9 @@ impl RewritingModel {
         if let Err(error) = self.abstraction.admit(&text.text) {
             return Defined { property: None, diagnostics: vec![error] };
         }
-        let lowered = match self.lower_marking(&text.text) {
-            Some(target) => Ok((marking_property(target), Vec::new())),
-            None => self
-                .definitions()
-                .define(&text.text, kind.map(keyword))
-                .map(|(definition, warnings)| (split(definition), warnings)),
-        };
+        let lowered = self.definitions().define(&text.text, kind.map(keyword));
         let ((property, goal), diagnostics) = match lowered {
-            Ok(lowered) => lowered,
+            Ok((definition, warnings)) => (split(definition), warnings),
             Err(diagnostics) => return Defined { property: None, diagnostics },
         };
         if !self.preserves(&goal) {
@@ -93,7 +85,7 @@ impl RewritingModel {
         let is_approximated = self.protocol.numbers.are_approximated();
         match goal {
             Goal::Safety(_) => !is_approximated || !goal.conditions().into_iter().any(has_deadlock),
-            Goal::Temporal(_) | Goal::Marking(_) => !is_approximated && !self.abstraction.has_dense_integers,
+            Goal::Temporal(_) => !is_approximated && !self.abstraction.has_dense_integers,
         }
     }
 
@@ -103,22 +95,6 @@ impl RewritingModel {
             self.goals.remove(position);
             self.properties.remove(position);
         }
-    }
-
-    /// Adds the error condition `marking`, which holds in one state of `net`. Returns that state.
-    pub(super) fn add_marking(&mut self, net: &Net, text: &str) -> Result<Marking, Failure> {
-        if self.plain.is_none() {
-            let help = "describe the state with an error condition, as in `--error 'e = exists p in Proc: p.locked'`";
-            return Err(Failure::unsupported("--marking does not apply to a model with variables", help));
-        }
-        let mut name = "marking".to_owned();
-        while self.find(&name).is_some() {
-            name.push('_');
-        }
-        let target = Target::parse(&self.core.system, net, &name, text)?;
-        let (property, goal) = marking_property(target.clone());
-        self.add(property, goal);
-        Ok(target.marking)
     }
 
     /// Whether `property` is the built-in `fault`. In a model without variables, that name is free.
@@ -152,21 +128,6 @@ impl RewritingModel {
         let entry = self.properties.get(id.index()).zip(self.goals.get(id.index()));
         entry.ok_or_else(|| Bug::new(format!("the model has no property number {}", id.index())))
     }
-
-    /// Lowers `name = Phil#1=eat, …`, if `text` has that form and one net is selected.
-    fn lower_marking(&self, text: &str) -> Option<Target> {
-        let (Some(Selected::One(instance)), Some(_)) = (&self.selected, &self.plain) else { return None };
-        let (name, states) = text.split_once('=')?;
-        let name = name.trim();
-        if name.is_empty() || name.contains(char::is_whitespace) || states.trim().is_empty() {
-            return None;
-        }
-        Target::parse(&self.core.system, &instance.net, name, states).ok()
-    }
-}
-
-fn marking_property(target: Target) -> (Property, Goal) {
-    (Property::new(target.name, Kind::Error, target.text, Inclusion::Default), Goal::Marking(target.marking))
 }
 
 /// Separates the description of a property from its meaning.

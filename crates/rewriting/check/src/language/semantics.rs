@@ -71,7 +71,7 @@ pub(super) struct Reference<'a> {
     interpreter: Interpreter<'a>,
     entries: Vec<Entry>,
     /// The source positions of a model without variables, whose protocol has none.
-    rules: Option<WrittenRules<'a>>,
+    rules: Option<WrittenRules>,
 }
 
 impl<'a> Reference<'a> {
@@ -119,7 +119,6 @@ impl<'a> Reference<'a> {
         match goal {
             Goal::Safety(violation) => Ok(violates(&self.interpreter, violation, state)?
                 && !is_doubtful(&self.interpreter, violation, state)?),
-            Goal::Marking(target) => Ok(self.instance.marking(state) == *target),
             Goal::Temporal(_) => Ok(false),
         }
     }
@@ -371,7 +370,7 @@ impl RewritingModel {
     pub(super) fn violated_on_net(
         &self,
         property: &Property,
-        error: Option<&NamedError>,
+        error: &NamedError,
         net: &Net,
         sequence: &FiringSequence,
     ) -> Decided {
@@ -396,7 +395,7 @@ impl RewritingModel {
         } else {
             End::Deadlock
         };
-        let witnesses = error.map_or_else(Vec::new, |error| reference.net_witnesses(&error.formula, &last));
+        let witnesses = reference.net_witnesses(&error.formula, &last);
         let scope = reference.scope(property, &run.initial);
         let trace = Trace { witnesses, ..reference.record(property, run, end)? };
         Ok(CheckResult::new(property.clone(), scope, trace.into()))
@@ -601,7 +600,7 @@ impl Semantics for Reference<'_> {
             (Goal::Temporal(temporal), [name]) => {
                 Ok(self.judge_temporal(temporal, run, Some(name))? == Truth::Violated)
             }
-            (Goal::Safety(Violation::Fault) | Goal::Temporal(_) | Goal::Marking(_), _) => Ok(false),
+            (Goal::Safety(Violation::Fault) | Goal::Temporal(_), _) => Ok(false),
         }
     }
 

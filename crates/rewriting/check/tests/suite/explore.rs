@@ -6,15 +6,14 @@ use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Goal, Wide};
-use paramcheck_rewriting_engine::nets::system::Reach as Reached;
 use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
 use paramcheck_rewriting_engine::nets::system::search::{
-    ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed, find_marking,
+    ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed,
 };
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
+use paramcheck_rewriting_instance::marking::{ErrorCheck, evaluate};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::StateId;
@@ -138,7 +137,6 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     }
     compare_distances(net, &plain, name);
     compare_directed(system, net, &plain, &expected, name);
-    compare_markings(net, &plain, name);
     // An error counts as unreachable only if all states were explored, never after a limit.
     for max_states in [1, 2, plain.distances.len() - 1, plain.distances.len()] {
         for (error, (_, _, nearest)) in errors.iter().zip(&expected) {
@@ -198,27 +196,6 @@ fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach
         if cut.path.is_none() && cut.incomplete.is_none() {
             assert!(nearest.is_none() && cut.states <= few.max(1), "{name}");
         }
-    }
-}
-
-/// A marking is reached, by a shortest path, if and only if the reference explorer visits it.
-fn compare_markings(net: &Net, plain: &Plain, name: &str) {
-    let unlimited = Budget::unlimited();
-    let limits = Limits::new(&unlimited);
-    for (number, (marking, distance)) in plain.distances.iter().take(5).enumerate() {
-        let mut target: Marking = marking.iter().map(|&state| StateId::new(state)).collect();
-        let (reach, trace) = find_marking(net, &target, &limits);
-        let trace = trace.unwrap_or_else(|| panic!("{name}: {marking:?}"));
-        assert_eq!((reach, trace.steps.len()), (Reached::Reached, *distance), "{name}");
-        assert_eq!(replay(net, &trace).as_ref().ok(), Some(&target), "{name}");
-        // Another marking, which may or may not be reached.
-        let component = net.components().indices().nth(number % net.components().len()).expect("below");
-        let count = net.components()[component].state_count;
-        target[component] = StateId::new((target[component].index() + 1) % count);
-        let is_seen = plain.distances.contains_key(&numbers(&target));
-        let (reach, trace) = find_marking(net, &target, &limits);
-        assert_eq!((reach == Reached::Reached, trace.is_some()), (is_seen, is_seen), "{name}");
-        assert!(is_seen || reach == Reached::Unreached, "{name}");
     }
 }
 

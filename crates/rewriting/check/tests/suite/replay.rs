@@ -221,16 +221,12 @@ fn a_trace_from_an_unreachable_state_is_no_counterexample() {
     let text = case_text("../../../examples/ring.rs");
     let budget = Budget::unlimited();
     let ring = model(&text, &Settings::default());
-    let select =
-        |marking| ring.family().unwrap().select(&Selection::Sizes(3..=3), Some(marking), &budget).unwrap();
-    let mut marked = select("Node#1=busy, Node#2=busy");
-    assert_eq!(check(&mut *marked, "marking").verdict(), Verdict::Proved);
+    let marking = Some("Node#1=busy, Node#2=busy");
+    let marked = ring.family().unwrap().select(&Selection::Sizes(3..=3), marking, &budget).unwrap();
     let two_tokens = marked.properties().iter().find(|property| property.name == "two_tokens");
     let saved =
         paramcheck_driver::with_simulator(&*marked, &budget, |simulator| simulator.save(two_tokens, &budget));
     let trace = saved.unwrap().unwrap();
     assert_eq!(replayed(&text, &trace), None);
     assert!(matches!(replay_on(&*marked, &trace, &budget).unwrap().truth, Some(Truth::NotViolated(_))));
-    let reached = check(&mut *select("Node#1=idle, Node#2=busy, Node#3=idle"), "marking");
-    assert!(is_counterexample(&text, reached.trace().unwrap()));
 }

@@ -1,7 +1,7 @@
 //! Exports of an instance as a Petri net ([`pnml`](fn@pnml)), or for Spin ([`promela`]), NuSMV ([`smv`]) or
 //! Graphviz ([`dot`](fn@dot)).
 //!
-//! Each function turns an [`Instance`] or a [`PetriNet`] into one text, whose length is linear in the net and its error
+//! Each function turns an [`Instance`] into one text, whose length is linear in the net and its error
 //! conditions. Quantified interactions are the exception: `some` is written once per possible participant,
 //! and Petri nets expand every choice.
 //!
@@ -34,14 +34,12 @@ use crate::export::instance::quantified_interaction::parties;
 use crate::export::query::{NoCondition, query_of_error};
 
 mod dot;
-pub(crate) mod petri;
 mod pnml;
 
 pub use dot::dot;
-pub use petri::PetriNet;
 pub use pnml::pnml;
 
-/// The maximum number of transitions to which quantified interactions, or steps with variables, are expanded.
+/// The maximum number of transitions to which quantified interactions are expanded in a Petri net.
 pub const MAX_EXPANDED: usize = 100_000;
 
 /// The reason why an instance cannot be exported.

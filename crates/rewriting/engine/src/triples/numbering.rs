@@ -11,7 +11,6 @@
 
 use itertools::Itertools;
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::VariableId;
 use paramcheck_emulation::expression::terms::{at_most, choose, equal, is, less, number, plus, variable};
 use paramcheck_emulation::triple::{Counter, Location, LocationId, OfferId, Triple};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId};
@@ -52,20 +51,6 @@ impl Numbering {
     /// The number of values, without `none`.
     pub(super) fn count(&self) -> i64 {
         self.spacing() * self.slots.len() as i64 + self.chosen
-    }
-
-    /// Iterates over the variables that hold its values.
-    pub(super) fn variables(&self) -> impl Iterator<Item = VariableId> {
-        self.slots.iter().copied().map(slot_variable)
-    }
-
-    /// Returns the values that a slot can have in the normal form, ascending and without `none`.
-    pub(super) fn normal_values(&self, slot: SlotId) -> Vec<i64> {
-        if self.is_ordered {
-            (0..self.slots.len() as i64).map(|rank| self.spacing() * rank + self.chosen).collect()
-        } else {
-            (0..self.slots.partition_point(|other| *other <= slot) as i64).collect()
-        }
     }
 
     /// Returns the initial values of a slot that starts with `any`. If no slot has several, they are in normal form.

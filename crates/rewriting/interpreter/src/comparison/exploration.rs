@@ -68,7 +68,7 @@ fn evaluate<'a>(
             _ if violated.contains(name) => false,
             Goal::Safety(Violation::Fault) => steps.iter().any(|step| step.targets.is_none()),
             Goal::Safety(Violation::Condition(_)) => Scope::new(interpreter, state, None).violates(name)?,
-            Goal::Marking(_) | Goal::Temporal(_) => false,
+            Goal::Temporal(_) => false,
         };
         if is_new_violation {
             violated.insert(name.to_owned());

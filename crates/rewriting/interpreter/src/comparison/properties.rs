@@ -22,7 +22,6 @@ impl<'a> Pair<'a> {
         let agrees = match property {
             // Runtime errors are compared with the steps.
             Goal::Safety(Violation::Fault) => true,
-            Goal::Marking(_) => return Err(undefined("marking", name).into()),
             Goal::Temporal(Temporal::Ltl(ltl)) => self.agrees_on_atoms(ltl, &mut scope, state)?,
             Goal::Safety(Violation::Condition(error)) => {
                 self.agrees_on_error(name, error, &mut scope, state)?

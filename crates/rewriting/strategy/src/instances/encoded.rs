@@ -26,8 +26,7 @@ use crate::{Status, net, protocol};
 /// The values of `--reduction`.
 pub const REDUCTIONS: &[Choice] = &[
     Choice { name: "none", help: "visit every reachable state" },
-    Choice { name: "symmetry", help: "identify states that differ by a permutation of symmetric components" },
-    Choice { name: "all", help: "every reduction that is sound for the properties" },
+    Choice { name: "all", help: "merge symmetric states; in LAbS, skip messages that have no effect" },
 ];
 
 /// The number of states up to which a check uses no symmetry by default, so that it reports their exact number.
@@ -289,7 +288,7 @@ pub fn search_limits<'a>(options: &Options<'a>, net: &Net, budget: &'a Budget) -
 
 /// Returns the reduction that the user has chosen.
 pub fn reduction(options: &Options<'_>) -> Reduction {
-    if matches!(options.reduction, Some("symmetry" | "all")) { Reduction::Symmetry } else { Reduction::None }
+    if options.reduction == Some("all") { Reduction::Symmetry } else { Reduction::None }
 }
 
 /// Notifies the other processes of the cluster that this process will not join their next search.

@@ -18,6 +18,7 @@ use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::source::Span;
 
 use super::encoded::{reduction, search_limits, withdraw};
+use crate::Status;
 use crate::instances::encoded::{Encoded, Prepared, Run, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
 use crate::instances::starts::Starts;
@@ -26,7 +27,6 @@ use crate::protocol::bounds::has_all_runs;
 use crate::protocol::temporal::check;
 use crate::protocol::{Found, Searched};
 use crate::subject::{Invalid, Subject, obligations};
-use crate::{Status, net};
 
 /// The number of states that preparing an instance counts as, in addition to one per command and slot.
 const INSTANCE_COST: usize = 100;
@@ -319,16 +319,6 @@ impl Sweep<'_> {
         if let Some(searched) = &searched {
             totals.add(searched, encoded);
         }
-        for query in queries.iter_mut().filter(|query| query.is_open()) {
-            if let Goal::Marking(target) = query.goal {
-                let found = net::search_marking(net, target, limits);
-                query.record(
-                    found.and_then(|found| found.try_map(|run| Ok(Violated::new(net, Run::Firings(run))))),
-                    net,
-                );
-                query.tally.is_incomplete = true;
-            }
-        }
 
         let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));
         self.check_temporal(
@@ -408,7 +398,7 @@ impl Sweep<'_> {
                 (Goal::Temporal(temporal), Ok(commands)) => {
                     self.find_lasso(query, temporal, commands, limits, totals)?
                 }
-                (Goal::Safety(_) | Goal::Marking(_), _) => unreachable!("the properties are temporal"),
+                (Goal::Safety(_), _) => unreachable!("the properties are temporal"),
             };
             query.record(found, encoded.net);
         }

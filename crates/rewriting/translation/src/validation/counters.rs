@@ -107,7 +107,7 @@ impl Comparison<'_> {
             let names = match goal {
                 Goal::Safety(_) => &[][..],
                 Goal::Temporal(Temporal::Response(response)) => &response.locals,
-                Goal::Temporal(_) | Goal::Marking(_) => continue,
+                Goal::Temporal(_) => continue,
             };
             let Ok(image) = self.reduction.goal(goal) else { continue };
 

@@ -161,7 +161,7 @@ fn random_systems_have_the_same_results() {
         let text = with_ltl(seed);
         let system = load(&text);
         let max_steps = Some(seed as usize % 7);
-        let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
+        let reduction = Some(if seed % 2 == 0 { "all" } else { "none" });
         let options = Options { max_states: Some(500), max_steps, reduction, ..Options::default() };
         let counted = count(&system, Rules::default(), &options, &Budget::unlimited());
         let is_small = counted.is_ok_and(|counted| counted.incomplete.is_none());

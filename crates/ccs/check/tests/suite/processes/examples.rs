@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use paramcheck_ccs_check::verdict::schedule;
-use paramcheck_ccs_model::format::format;
 use paramcheck_ccs_model::load;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::corpus::Entry;
@@ -30,11 +29,7 @@ fn check_folder(name: &str) {
             };
             assert_eq!(found, result.outcome.verdict.name(), "{file}: {}", check.name);
         }
-        // The example can be formatted without losing comments.
-        let formatted = format(text, language_of(path)).unwrap();
-        let comments = |text: &str| text.lines().filter(|line| line.trim_start().starts_with("//")).count();
-        assert!(comments(text) > 0, "{file}: without a comment");
-        assert_eq!(comments(&formatted), comments(text));
+        assert!(text.starts_with("//"), "{file}: without a comment");
     }
 }
 

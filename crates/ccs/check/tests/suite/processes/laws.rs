@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use paramcheck_ccs_model::Language::{Ccs, Chor};
-use paramcheck_ccs_model::format::format;
 use paramcheck_ccs_model::print::print;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load, parser};
@@ -153,7 +152,6 @@ fn printing_and_reading_are_inverse() {
             "{text}\n{printed}"
         );
         assert_eq!(print(&again.model), printed);
-        assert_eq!(format(&text, language).unwrap(), printed, "no comments, no blank lines");
         // The parentheses removed were redundant.
         let one = load(&text, language);
         let other = load(&printed, language);

@@ -4,7 +4,6 @@
 use std::path::Path;
 
 use paramcheck_ccs_check::{CCS, CHOREOGRAPHY};
-use paramcheck_ccs_model::format::format;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_driver::codes::explanation;
 use paramcheck_interface::{Language as _, Settings};
@@ -332,8 +331,5 @@ fn check_total(text: &str, language: Language) {
     let file = SourceFile::new("model", text);
     for diagnostic in &loaded.diagnostics {
         render(&file, diagnostic);
-    }
-    if let Ok(formatted) = format(text, language) {
-        assert_eq!(format(&formatted, language).unwrap(), formatted);
     }
 }

@@ -214,7 +214,7 @@ fn bounded(
     let engine = Engine::new(system, rules, &Budget::unlimited()).expect("it fits");
     let budget = Budget::unlimited();
     let outcome =
-        engine.decide(property, Reductions::NONE, &Limits { depth: Some(steps), ..Limits::new(&budget) });
+        engine.decide(property, Reductions::None, &Limits { depth: Some(steps), ..Limits::new(&budget) });
     let is_violated = match outcome {
         Ok(Outcome::Violated(_)) => true,
         Ok(Outcome::Holds(_) | Outcome::Within(..)) => false,

@@ -4,7 +4,7 @@ use paramcheck_dispatch::export;
 use paramcheck_driver::text::plural;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_interface::{About, Failure, Output, Property};
+use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_engine::export::emit;
 use paramcheck_rewriting_engine::export::emit::{MAX_EXPANDED, NotEmitted};
@@ -22,9 +22,8 @@ use crate::language::model::Core;
 const MAX_WRITTEN: usize = 1_000_000;
 
 /// The output formats of an instance.
-pub(in crate::language) const FORMATS: [Output; 14] = [
+pub(in crate::language) const FORMATS: [Output; 9] = [
     export::format("pnml", &["pnml", "xml"], "The Petri net, in PNML"),
-    export::format("dot", &["dot", "gv"], "The Petri net, for Graphviz"),
     Output { help: "A model for Spin, with the error conditions", ..export::PROMELA },
     Output { help: "A model for NuSMV, with the error conditions", ..export::SMV },
     export::C,
@@ -32,11 +31,14 @@ pub(in crate::language) const FORMATS: [Output; 14] = [
     export::CHC,
     export::AIGER,
     export::TRIPLES,
-    export::TRIPLES_DOT,
     export::LTS,
-    export::LTS_DOT,
-    export::LTS_REDUCED,
-    export::LTS_REDUCED_DOT,
+];
+
+/// The pictures of an instance for Graphviz.
+pub(in crate::language) const GRAPHS: [Output; 3] = [
+    Output::new("net", Needs::Instance, "the Petri net of an instance (needs --as dot)"),
+    export::TRIPLES_GRAPH,
+    export::LTS_GRAPH,
 ];
 
 /// Implements [`paramcheck_interface::Model::emit`] for one instance.
@@ -58,8 +60,8 @@ pub(in crate::language) fn emit(
     let explain = |reason| not_emitted(&subject, reason);
     let structure = || encode(system, net).map_err(export::not_encoded);
     let text = match format {
-        "pnml" => subject.petri_net().map(|net| emit::pnml(&net)).map_err(explain),
-        "dot" => subject.petri_net().map(|net| emit::dot(&net)).map_err(explain),
+        "pnml" => emit::pnml(&subject).map_err(explain),
+        "net" => emit::dot(&subject).map_err(explain),
         "promela" => emit::promela(&subject).map_err(explain),
         "smv" => emit::smv(&subject).map_err(explain),
         _ if export::is_program(format) => {

@@ -1,5 +1,5 @@
-//! Export of one instance of a protocol through its triples: as a sequential program, a table, a Petri net or
-//! a state space.
+//! Export of one instance of a protocol through its triples: as a sequential program, a table or a state space.
+//! Petri nets are left to [`product`].
 
 use itertools::Itertools;
 use paramcheck_dispatch::export;
@@ -11,23 +11,22 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::{Lts, Transition};
-use paramcheck_rewriting_engine::export::emit::{dot, pnml};
 use paramcheck_rewriting_engine::ground;
 use paramcheck_rewriting_engine::ground::Command;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
+use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 use paramcheck_rewriting_strategy::subject::Invalid;
-use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::net::not_safety;
+use super::product;
 use crate::language::model::{RewritingModel, not_built};
 use crate::language::sizes::of_net;
 
@@ -45,10 +44,10 @@ pub(super) fn emit(
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
-    // Comparisons use this export, and different models can have equivalent over-approximations.
-    if export::is_lts(format) && model.protocol.numbers.are_approximated() {
+    // Different models can have equivalent over-approximations.
+    if format == export::LTS.name && model.protocol.numbers.are_approximated() {
         return Err(Failure::unsupported(
-            "the state space of a file with unbounded numbers cannot be exported or compared",
+            "the state space of a file with unbounded numbers cannot be exported",
             "ordered values over-approximate its numbers; `emit --as rws` prints that translation",
         ));
     }
@@ -68,6 +67,10 @@ pub(super) fn emit(
         return Err(model.failure(Invalid::InitialFault(None)));
     }
 
+    if matches!(format, "pnml" | "net") {
+        return product::emit(model, &unfolded.tree, format, about, budget);
+    }
+
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
     let line =
@@ -75,29 +78,20 @@ pub(super) fn emit(
     triples.structure.notes.insert_str(0, &line);
 
     // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
-    let is_net = matches!(format, "pnml" | "dot");
     let may_exceed =
         format!("{}({})", export::MAY_EXCEED, system.bounds_text(&system.bounds(&unfolded.tree)));
-    if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| is_net || export::is_lts(format)) {
+    if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| format == export::LTS.name) {
         let open = ground::error_condition(instance, open, budget).map_err(not_built)?;
         triples.add_loop(may_exceed.clone(), open.if_live);
     }
 
-    if is_net {
-        let origins = origins(model, instance, &commands, &triples);
-        let heading = net_heading(model, &line);
-        let net = triples
-            .petri_net(instance, heading, &origins, about.options.max_states, budget)
-            .map_err(no_net)?;
-        let net = net.ok_or_else(|| model.no_initial_state(&of_net(system, instance.net)))?;
-        return Ok(Vec::from(if format == "dot" { dot(&net) } else { pnml(&net) }));
-    } else if export::is_lts(format) {
+    if format == export::LTS.name {
         triples.check_enumerable().map_err(not_built)?;
         let mut lts = export::state_space(&triples.structure, about, budget);
         if model.protocol.passive.has_free_start && lts.incomplete.is_none() {
             lts = with_root_loop(&lts, may_exceed);
         }
-        return export::lts(format, &lts, about, budget).map(Vec::from);
+        return export::lts(&lts, about, budget).map(Vec::from);
     }
 
     let triples = triples.with_numerals(instance);
@@ -145,34 +139,6 @@ fn with_root_loop(lts: &Lts, label: String) -> Lts {
         result.push(lts.is_terminated(state), steps.chain((state == 0).then_some(Transition::new(label, 0))));
     }
     result
-}
-
-/// Returns the header of a Petri net, with the ways in which it differs from the model.
-fn net_heading(model: &RewritingModel, instance_line: &str) -> String {
-    let protocol = &model.protocol;
-    let mut text = format!(
-        "model:     {}, system {}\n{instance_line}",
-        model.core.source.name,
-        model.core.system.name()
-    );
-    if protocol.passive.open.is_some() {
-        text += "bounds:    a loop `may_exceed` is enabled wherever they may hide a step\n";
-    }
-    if protocol.passive.has_free_start {
-        text += "omitted:   the initial states and values of a `param` that exceed the bounds\n";
-    }
-    if protocol.numbers.are_approximated() {
-        text += "numbers:   ordered values over-approximate them, so only proofs of safety carry over\n";
-    }
-    text + "faults:    a step with a runtime error is disabled\n"
-}
-
-fn no_net(reason: NotBuilt) -> Failure {
-    if let NotBuilt::Stopped(stop) = reason {
-        return stop.into();
-    }
-    let help = "select a smaller instance, or use `--as promela` or `--as smv`";
-    Failure::input(&NOT_WRITABLE, reason.to_string(), help)
 }
 
 /// The safety properties that are checked if none is selected.
@@ -237,7 +203,6 @@ fn origins(
         Some(Origin::Interaction(id)) => {
             system.rules[instance.net.tree().nodes[instance.interactions[id].node].rule].label.clone()
         }
-        None if structure.triples[id].label().is_some() => "the bounds may hide a step".to_owned(),
         None => RENUMBERING.to_owned(),
     };
     structure.triples.indices().map(origin).collect()

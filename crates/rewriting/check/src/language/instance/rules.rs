@@ -1,44 +1,33 @@
-//! The source text of the rules of a rewriting system. A `System` has no source positions, so the text is
-//! parsed again. The rules of a shape are printed, and have the positions of the parts of the shape.
+//! The source positions of the rules of a rewriting system. A `System` has none, so the text is
+//! parsed again. The rules of a shape have the positions of the parts of the shape.
 
 use std::iter::repeat_n;
 
-use itertools::Itertools;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{InteractionId, Rule};
-use paramcheck_rewriting_syntax::ast::{self, Body, ComponentItem, Interaction, Item, Model, Transition};
-use paramcheck_rewriting_syntax::{parse, print};
+use paramcheck_rewriting_syntax::ast::{Body, ComponentItem, Interaction, Item, Transition};
+use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::index::Idx;
-use paramcheck_text::line;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 /// The rules in a source text, by label.
-pub(in crate::language) struct WrittenRules<'a> {
-    text: &'a str,
-    rules: FxHashMap<String, WrittenRule>,
+pub(in crate::language) struct WrittenRules {
+    rules: FxHashMap<String, Body>,
     /// The number of interactions of each link.
     link_sizes: FxHashMap<String, usize>,
     /// The internal transitions, by component type and target state.
     internal: FxHashMap<(String, String), Vec<Transition>>,
 }
 
-struct WrittenRule {
-    head: String,
-    body: Body,
-    /// The text of the whole rule, if a shape has generated it.
-    printed: Option<String>,
-}
-
-impl<'a> WrittenRules<'a> {
-    pub(in crate::language) fn new(text: &'a str) -> Self {
+impl WrittenRules {
+    pub(in crate::language) fn new(text: &str) -> Self {
         let mut counts: FxHashMap<String, usize> = FxHashMap::default();
         let mut rules = FxHashMap::default();
         let mut link_sizes = FxHashMap::default();
         let mut internal: FxHashMap<_, Vec<_>> = FxHashMap::default();
         let written = parse(text).model;
         let items = expand_shape(&written).unwrap_or(written).items;
-        let has_shape = items.iter().any(|item| matches!(item, Item::Shape(_)));
         for item in items {
             if let Item::Link(link) = &item {
                 link_sizes.insert(link.name.text.clone(), link.interactions.len());
@@ -51,31 +40,15 @@ impl<'a> WrittenRules<'a> {
                     }
                 }
             }
-            let Item::Rule(mut rule) = item else { continue };
-            let name = rule.head.text.clone();
-            let head =
-                format!("{name}({})", rule.parameters.iter().map(|parameter| &parameter.text).join(", "));
+            let Item::Rule(rule) = item else { continue };
+            let name = rule.head.text;
             let count = counts.entry(name.clone()).or_default();
-            for body in std::mem::take(&mut rule.bodies) {
-                let printed = has_shape.then(|| {
-                    let alone = Item::Rule(ast::Rule { bodies: vec![body.clone()], ..rule.clone() });
-                    print::print(&Model { items: vec![alone] }).trim_end_matches([';', '\n']).to_owned()
-                });
+            for body in rule.bodies {
                 *count += 1;
-                rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body, printed });
+                rules.insert(format!("{name}.{count}"), body);
             }
         }
-        WrittenRules { text, rules, link_sizes, internal }
-    }
-
-    /// The text of a rule, with its head and its original line breaks.
-    pub(in crate::language) fn text(&self, rule: &Rule) -> Option<String> {
-        let WrittenRule { head, body, printed } = self.rules.get(&rule.label)?;
-        if printed.is_some() {
-            return printed.clone();
-        }
-        let body = self.text.get(body.span.start..body.span.end)?;
-        Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
+        WrittenRules { rules, link_sizes, internal }
     }
 
     /// The source position of an internal transition.
@@ -92,7 +65,7 @@ impl<'a> WrittenRules<'a> {
     /// The source position of an interaction, or of the use of the link that inserts it. Falls back to the
     /// position of the rule if nested links or duplicates change the number of interactions.
     pub(in crate::language) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
-        let body = &self.rules.get(&rule.label)?.body;
+        let body = self.rules.get(&rule.label)?;
         let count = |written: &Interaction| {
             written.single().and_then(|atom| self.link_sizes.get(&atom.name.text)).copied().unwrap_or(1)
         };

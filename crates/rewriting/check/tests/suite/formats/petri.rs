@@ -124,54 +124,33 @@ fn expected(explored: &Explored) -> PlaceTransitionNet {
     result
 }
 
-/// The size of a reachability graph, without the markings in which an initial value is yet to be chosen.
-#[derive(Debug, Default)]
-pub(crate) struct Reachable {
-    pub(crate) markings: usize,
-    /// The number of edges with each name.
-    pub(crate) edges: BTreeMap<String, usize>,
-}
-
-/// Plays the token game.
-pub(crate) fn reachable(net: &PlaceTransitionNet) -> Reachable {
-    let mut result = Reachable::default();
+/// The number of reachable markings, computed by playing the token game.
+pub(crate) fn reachable(net: &PlaceTransitionNet) -> usize {
     let initial: Vec<u32> = net.places.iter().map(|(_, tokens)| *tokens).collect();
     let mut found = BTreeSet::from([initial.clone()]);
     let mut open = vec![initial];
     while let Some(marking) = open.pop() {
         for unit in &net.units {
-            assert_eq!(unit.iter().map(|&place| marking[place]).sum::<u32>(), 1, "one token in each unit");
+            assert_eq!(unit.iter().map(|&place| marking[place]).sum::<u32>(), 1, "a component in one state");
         }
-
-        let mut edges = BTreeSet::new();
-        for (name, before, after) in &net.transitions {
+        for (_, before, after) in &net.transitions {
             if before.iter().all(|&place| marking[place] > 0) {
                 let mut next = marking.clone();
                 before.iter().for_each(|&place| next[place] -= 1);
                 after.iter().for_each(|&place| next[place] += 1);
                 if found.insert(next.clone()) {
-                    open.push(next.clone());
+                    open.push(next);
                 }
-                edges.insert((name, next));
             }
         }
-
-        if net.places.iter().zip(&marking).any(|((name, _), tokens)| *tokens > 0 && name.ends_with('?')) {
-            assert!(!edges.is_empty(), "a choice of initial values is stuck");
-            continue;
-        }
-        result.markings += 1;
-        for (name, _) in edges {
-            *result.edges.entry(name.clone()).or_default() += 1;
-        }
     }
-    result
+    found.len()
 }
 
 pub(super) fn check(explored: &Explored) {
-    let net = read(&pnml(&explored.instance().petri_net().unwrap()));
+    let net = read(&pnml(&explored.instance()).unwrap());
     pretty_assertions::assert_eq!(net, expected(explored), "{}", explored.name);
-    assert_eq!(reachable(&net).markings, explored.states, "{}", explored.name);
+    assert_eq!(reachable(&net), explored.states, "{}", explored.name);
 }
 
 #[test]

@@ -223,9 +223,16 @@ fn traces_pictures_and_exports_show_numbers_and_sequences() {
                 .unwrap(),
         );
     }
-    for format in ["promela", "smv", "triples", "triples-dot", "lts", "lts-dot"] {
+    for graph in ["triples", "lts"] {
+        let about = About { as_dot: true, ..About::default() };
+        let bytes = bounded(text, 1).emit(graph, &about, &Budget::unlimited()).unwrap();
+        let output = String::from_utf8(bytes).unwrap();
+        assert!(output.contains("Term=1,nat=1") || graph == "triples", "{output}");
+        outputs.push(output);
+    }
+    for format in ["promela", "smv", "triples", "lts"] {
         let output = emit(&*bounded(text, 1), format);
-        assert!(output.contains("Term=1,nat=1") || format == "triples-dot", "{format}: {output}");
+        assert!(output.contains("Term=1,nat=1"), "{format}: {output}");
         outputs.push(output);
     }
     outputs.iter().for_each(|output| assert_decoded(output));
@@ -262,11 +269,6 @@ fn the_root_of_a_state_space_shows_that_initial_states_are_omitted() {
         let lts = emit(&*bounded(text, 2), "lts");
         let loops: Vec<_> = lts.lines().filter(|line| line.contains("may_exceed")).collect();
         assert_eq!(loops, ["(0, \"may_exceed(nat=2)\", 0)"], "{text}");
-        for format in ["pnml", "dot"] {
-            let net = emit(&*bounded(text, 2), format);
-            assert!(net.contains("nat up to 2") && net.contains("omitted:   the initial states"), "{net}");
-            assert_decoded(&net);
-        }
     }
     assert!(!emit(&*bounded(&countdown.replace("any", "2"), 2), "lts").contains("may_exceed"));
 }

@@ -148,7 +148,7 @@ fn orders(text: &str, size: usize) -> Vec<usize> {
 fn count_orbits(text: &str, size: usize) -> String {
     let model = sized(&*load(&source(text)), size..=size).unwrap();
     let mut states = String::new();
-    let options = Options { reduction: Some("symmetry"), ..Options::default() };
+    let options = Options { reduction: Some("all"), ..Options::default() };
     model.explore(&options, &Budget::unlimited(), &mut |space| states = space.states).unwrap();
     states
 }

@@ -1,20 +1,30 @@
-//! The Petri net of an instance for Graphviz, with one cluster per component or variable.
+//! The Petri net of an instance for Graphviz, with one cluster per component.
 //!
 //! Places are circles, initial tokens are dots, and transitions are boxes. The drawing is readable only for
 //! small instances.
 
+use paramcheck_rewriting_instance::net::NetTransitionId;
 use paramcheck_text::dot::Graph;
+use paramcheck_text::index::Idx;
 
-use super::PetriNet;
+use crate::export::emit::{Instance, NotEmitted};
 
 /// Writes the net in DOT.
-pub fn dot(net: &PetriNet) -> String {
-    let heading = format!(
-        "{}\nCircles are {}, dots mark the initial states, and boxes are transitions.\n  \
-         fdp -Tsvg FILE -o net.svg   (keeps neighbors close; use dot for a layered layout)\n",
-        net.heading, net.place_noun
-    );
-    let mut graph = Graph::directed(&net.name, &heading);
+///
+/// # Errors
+/// The quantified interactions have too many choices.
+pub fn dot(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+    let net = instance.expanded()?;
+    Ok(write(&Instance { net: &net, ..*instance }))
+}
+
+fn write(instance: &Instance<'_>) -> String {
+    let Instance { system, net, .. } = *instance;
+    let preorder = instance.preorder();
+    let heading = instance.heading()
+        + "\nCircles are component states, dots mark the initial states, and boxes are transitions.\n  \
+         fdp -Tsvg FILE -o net.svg   (keeps neighbors close; use dot for a layered layout)\n";
+    let mut graph = Graph::directed(system.name(), &heading);
     let fonts = [("fontname", "Helvetica"), ("fontsize", "12")];
     graph.defaults(
         "graph",
@@ -22,16 +32,13 @@ pub fn dot(net: &PetriNet) -> String {
     );
     graph.defaults("node", &[("fontname", "Helvetica"), ("fontsize", "10")]);
     graph.defaults("edge", &[("arrowsize", "0.7")]);
-
-    // The number of each unit's first place.
-    let mut first = vec![1];
-    for (index, unit) in net.units.iter().enumerate() {
-        first.push(first[index] + unit.places.len());
+    for (id, component) in net.components().enumerate() {
+        let origin = instance.component_origin(component, &preorder);
         graph.begin_cluster(
-            index + 1,
+            id.index() + 1,
             &[
-                ("label", &unit.name),
-                ("tooltip", &unit.origin),
+                ("label", &component.name),
+                ("tooltip", &origin),
                 ("style", "rounded,filled"),
                 ("color", "gray60"),
                 ("fillcolor", "gray95"),
@@ -48,14 +55,13 @@ pub fn dot(net: &PetriNet) -> String {
                 ("fillcolor", "white"),
             ],
         );
-        for (position, place) in unit.places.iter().enumerate() {
-            let token = if position == unit.initial { "\n●" } else { "" };
-            let label = format!("{}{token}", place.label);
-            graph.node(format_args!("p{}", first[index] + position), &[("label", &label)]);
+        for (state, definition) in system.types[component.component_type].states.enumerate() {
+            let token = if state == component.initial { "\n●" } else { "" };
+            let label = format!("{}{token}", definition.name);
+            graph.node(format_args!("p{}", net.place(id, state).index() + 1), &[("label", &label)]);
         }
         graph.end_cluster();
     }
-
     graph.defaults(
         "node",
         &[
@@ -66,11 +72,14 @@ pub fn dot(net: &PetriNet) -> String {
             ("fillcolor", "lightblue"),
         ],
     );
-    for (index, transition) in net.transitions.iter().enumerate() {
-        let number = format!("t{}", index + 1);
-        graph.node(&number, &[("label", &transition.label), ("tooltip", &transition.origin)]);
+    for (id, transition) in net.transitions().enumerate() {
+        let number = format!("t{}", id.index() + 1);
+        let label = label(instance, id);
+        let origin = instance.origin(id, &preorder);
+        graph.node(&number, &[("label", &label), ("tooltip", &origin)]);
         for m in &transition.moves {
-            let [from, to] = [m.from, m.to].map(|position| format!("p{}", first[m.unit] + position));
+            let [from, to] =
+                [m.from, m.to].map(|state| format!("p{}", net.place(m.component, state).index() + 1));
             if from == to {
                 graph.edge(from, &number, &[("dir", "both")]);
             } else {
@@ -80,4 +89,14 @@ pub fn dot(net: &PetriNet) -> String {
         }
     }
     graph.finish()
+}
+
+/// Lists the ports of a transition; the edges show their components. Internal transitions have no ports.
+fn label(instance: &Instance<'_>, transition: NetTransitionId) -> String {
+    let Instance { system, net, .. } = *instance;
+    let ports = net.transitions()[transition].moves.iter().filter_map(|m| {
+        let component_type = &system.types[net.components()[m.component].component_type];
+        Some(system.ports[component_type.transitions[m.transition].port?].as_str())
+    });
+    itertools::join(ports, " ")
 }

@@ -233,28 +233,6 @@ fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<T
     Some(Trace { steps: steps.collect::<Option<_>>()?, markings })
 }
 
-/// Searches breadth first for `target`, a marking of `net`. Returns whether it is reached, and a shortest trace. The
-/// name of a cluster's job must determine `net`.
-pub fn find_marking(net: &Net, target: &Marking, limits: &Limits<'_>) -> (Reach, Option<Trace>) {
-    let layout = Layout::of_net(net);
-    let found = with_width!(layout.words(), S => to_marking::<S>(net, &layout, target, limits));
-    let mut found = found.unwrap_or_else(|stop| NetExploration::withdrawn(stop, 1, limits));
-    (found.reach(0), found.errors[0].trace.take())
-}
-
-fn to_marking<S: State>(
-    net: &Net,
-    layout: &Layout,
-    target: &Marking,
-    limits: &Limits<'_>,
-) -> Result<NetExploration, Stop> {
-    let system = NetSystem::<S>::new(net, layout, limits.budget)?.within(limits.max_states);
-    let target: S = layout.pack(target);
-    let job = limits.job.map(|job| job.part(("marking", target.words())));
-    let goals = [Goal::new(move |state: &S, _| Some(*state == target))];
-    Ok(run(&system, &goals, 1, &Limits { job, ..*limits }))
-}
-
 /// Searches `net`, an instance of `system`, for a reachable marking in `error`. Markings that seem nearer to
 /// `target` are expanded first (see `distance`). The search uses symmetry reduction.
 ///
