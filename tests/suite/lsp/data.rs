@@ -48,7 +48,7 @@ component Hub {
 }
 link next§2(x, y);
 system line Hub[idle§2, level§2 = true], many Node[level§1 = N] by next§2;
-action pass(h: Hub, p§5: Node, k§2: {early, late}) <put(p§5)> when next§2(h, p§5) & p§5.state in {idle§1} {
+action pass(h: Hub, p§5: Node, k§2: {early, late}) when next§2(h, p§5) & p§5.state in {idle§1} {
     let via = p§5.peer[p§5];
     if via != none { via.level§2 := k§2 == late; } else { mode := urgent; }
     for q§2 in Node { q§2.level§1 := (p§5).level§1; }

@@ -320,7 +320,7 @@ impl Subject<'_> {
             name,
             text: temporal.text(),
             violation: &product.violation,
-            granted: &product.fairness(protocol, &self.granted()),
+            granted: &product.fairness(&self.granted()),
         };
         live::check_claim(&claim, limits, budget)
     }

@@ -160,7 +160,7 @@ fn round<'a>(translator: &mut Translator<'a>, file: &'a [Declaration]) -> Result
             DeclarationKind::Transition(transition) => {
                 let name = ident(actions.take(&unreserved(&transition.name.text)), transition.name.span);
                 let behavior = translator.behavior(&name.text, transition)?;
-                Item::Action(data::Action { name, ports: Vec::new(), behavior, span: *span })
+                Item::Action(data::Action { name, behavior, span: *span })
             }
             _ => return Ok(()),
         };

@@ -247,7 +247,6 @@ impl Grounder<'_> {
     ) -> Result<(), NotBuilt> {
         self.start(arguments.len())?;
         let mut references = arguments.iter().copied();
-        let mut bound = Vec::new();
         for parameter in &action.parameters {
             let own = parameter.ty.component().and_then(|_| references.next());
             let value = match own {
@@ -255,19 +254,10 @@ impl Grounder<'_> {
                 None => self.choose(Values::of(self.instance, &parameter.ty), TRUE),
             };
             self.bind(parameter.id, value);
-            bound.push(own);
-        }
-        let participants = action.ports.iter().filter_map(|&(port, parameter)| {
-            Some(Participant { component: bound[parameter.index()]?, port })
-        });
-        let participants = participants.collect_vec();
-        if !participants.iter().map(|participant| participant.component).all_unique() {
-            return Ok(());
         }
         let mut command = Command::new(Some(origin), arguments);
         let guard = self.term(&action.body.guard)?;
         if guard.fault != FALSE {
-            // A fault in the action's guard does not wait for the participants.
             let guard = logic::conjuncts(guard.fault.clone());
             commands.push(Command { guard, fault: TRUE, choices: self.choices.clone(), ..command.clone() });
         }
@@ -275,13 +265,10 @@ impl Grounder<'_> {
         if command.guard.contains(&FALSE) {
             return Ok(());
         }
-        let locals = self.locals.clone();
-        let chosen = self.participants(&participants, &mut command)?;
-        self.locals = locals;
         let (effects, fault) = self.block(&action.body.block, &TRUE)?;
         command.effects.extend(effects);
         command.add_fault(fault);
-        self.finish(command, &chosen, commands)
+        self.finish(command, &[], commands)
     }
 
     /// Adds `command`, once for each choice of the transitions that `each` distinguishes.

@@ -55,7 +55,7 @@ impl<'a> Interpreter<'a> {
             }
         }
         for participants in &self.architecture.interactions {
-            steps.synchronize(&Label { participants: participants.clone(), ..Label::default() }, None)?;
+            steps.synchronize(&Label { participants: participants.clone(), ..Label::default() })?;
         }
         Ok(steps.found)
     }
@@ -108,18 +108,12 @@ impl<'a, 's> Steps<'a, 's> {
         for arguments in self.arguments(&label.parameters)? {
             label.arguments = arguments;
             let mut scope = self.scope(None, &label);
-
-            label.participants.clear();
-            for atom in &action.ports {
-                let component = scope.named(text(&atom.arguments[0]))?.component()?;
-                label.participants.push(Participant { component, port: text(&atom.name) });
-            }
-            if !label.participants.iter().map(|participant| participant.component).all_unique() {
-                continue;
-            }
-
             match unless_fault(scope.all_hold(&action.behavior.guard))? {
-                Some(true) => self.synchronize(&label, action.behavior.block.as_ref())?,
+                Some(true) => {
+                    let mut writes = Vec::new();
+                    let outcome = scope.run(action.behavior.block.as_ref(), &mut writes);
+                    self.add(&label, outcome.map(|()| writes))?;
+                }
                 Some(false) => {}
                 None => self.add(&label, Err(Halt::Fault))?,
             }
@@ -143,7 +137,7 @@ impl<'a, 's> Steps<'a, 's> {
     }
 
     /// Adds a step for each choice of the participants' transitions.
-    fn synchronize(&mut self, label: &Label<'a>, block: Option<&'a Block>) -> Outcome<()> {
+    fn synchronize(&mut self, label: &Label<'a>) -> Outcome<()> {
         let mut options = Vec::new();
         for &Participant { component, port } in &label.participants {
             let mut scope = Scope::new(self.interpreter, self.state, Some(component));
@@ -157,25 +151,19 @@ impl<'a, 's> Steps<'a, 's> {
         }
 
         for transitions in limited(options.into_iter().multi_cartesian_product())? {
-            self.add(label, self.writes(label, &transitions, block))?;
+            self.add(label, self.writes(label, &transitions))?;
         }
         Ok(())
     }
 
-    /// Runs the blocks of the participants, and then that of the action.
-    fn writes(
-        &self,
-        label: &Label<'a>,
-        transitions: &[&Transition<'a>],
-        block: Option<&'a Block>,
-    ) -> Outcome<Vec<Write<'a>>> {
+    /// Runs the blocks of the participants.
+    fn writes(&self, label: &Label<'a>, transitions: &[&Transition<'a>]) -> Outcome<Vec<Write<'a>>> {
         let mut writes = Vec::new();
         for (&Participant { component, .. }, transition) in label.participants.iter().zip(transitions) {
             writes.extend(
                 Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?,
             );
         }
-        self.scope(None, label).run(block, &mut writes)?;
         Ok(writes)
     }
 

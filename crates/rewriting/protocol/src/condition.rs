@@ -65,7 +65,7 @@ impl Condition {
 pub struct StepKind {
     /// The action; `None` for the interactions.
     pub action: Option<ActionId>,
-    /// A condition on the parameters that is necessary for a step without a fault. For an action without ports, it is
+    /// A condition on the parameters that is necessary for a step without a fault. For an action, it is
     /// also sufficient.
     pub fires: Condition,
     /// The variables that the action's block assigns.
@@ -98,15 +98,11 @@ impl StepKind {
         let bindings = &mut bindings(&action.parameters, &values(&names));
         let guard = rewriter.copy(&action.body.guard, bindings, Time::Now)?;
         let body = all([rewriter.holds(&guard)?, rewriter.completes(&action.body.block, bindings)?]);
-        let on_ports = protocol
-            .port_transitions
-            .iter()
-            .filter(|transition| action.ports.iter().any(|(port, _)| *port == transition.port));
         Ok(StepKind {
             action: Some(id),
             fires: Condition { names, body },
             assigned: assigned([&action.body]),
-            assigned_by_ports: assigned(on_ports.map(|transition| &transition.body)),
+            assigned_by_ports: BTreeSet::new(),
         })
     }
 

@@ -12,20 +12,14 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashSet;
 
 use crate::codes;
-use crate::lower::architecture::{ports, states};
+use crate::lower::architecture::states;
 use crate::lower::items;
 use crate::model::{Expr, Initial, Protocol, Statement};
 
 /// Adapts the warnings about the architecture of `model` to the protocol, which also has actions and `final when`.
 pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Diagnostic> {
-    let used: FxHashSet<_> =
-        items!(model, Action).flat_map(|action| &action.ports).map(|port| &port.name.text).collect();
-    let ports = items!(model, Component).flat_map(ports);
-    let unused: FxHashSet<_> =
-        ports.filter(|port| !used.contains(&port.text)).map(|port| port.span).collect();
     let has_final_condition = items!(model, Final).next().is_some();
     report.retain(|warning| match warning.code {
-        code if *code == warnings::PORT_NEVER_USED => unused.contains(&warning.span()),
         code if *code == warnings::NEVER_FINAL => !has_final_condition,
         code => *code != warnings::VACUOUS_LEADS_TO,
     });

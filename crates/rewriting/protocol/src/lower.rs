@@ -33,7 +33,6 @@ mod sets;
 pub(crate) mod statement;
 mod steps;
 mod temporal;
-mod transfers;
 mod types;
 mod value;
 

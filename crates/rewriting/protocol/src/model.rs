@@ -181,8 +181,6 @@ pub struct Action {
     pub arrow: Option<Arrow>,
     /// The parameters. Their ids are their positions.
     pub parameters: Vec<Local>,
-    /// The ports, each with the parameter that takes a transition on it.
-    pub ports: Vec<(PortId, LocalId)>,
     /// The guard and the block.
     pub body: Body,
     /// The position of the declaration.

@@ -19,7 +19,7 @@ pub use entries::Entry;
 use evaluate::{Evaluator, Write};
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
@@ -88,7 +88,7 @@ pub struct Step {
     pub origin: Origin,
     /// The value of each parameter of an action.
     pub arguments: Vec<i64>,
-    /// The participants, each with the transition that it takes. Empty if the action's guard has a fault.
+    /// The participants, each with the transition that it takes. Empty for an action.
     pub moves: Vec<(Participant, PortTransitionId)>,
     /// The next state, or the fault that prevents the step from firing.
     pub target: Result<State, Fault>,
@@ -362,13 +362,6 @@ impl<'a> Interpreter<'a> {
             for sum in sums {
                 arguments.to_mut().push(self.sum(sum, chosen, state)?);
             }
-            let participant = |&(port, parameter): &(_, crate::model::LocalId)| {
-                Some(Participant { component: component(arguments[parameter.index()])?, port })
-            };
-            let participants = action.ports.iter().filter_map(participant).collect_vec();
-            if !participants.iter().map(|participant| participant.component).all_unique() {
-                return Ok(());
-            }
             let attempt = Attempt {
                 origin: Origin::Action(id),
                 arguments: &arguments,
@@ -377,7 +370,7 @@ impl<'a> Interpreter<'a> {
                 known,
                 guide,
             };
-            self.attempt(&attempt, &participants, steps)
+            self.attempt(&attempt, &[], steps)
         })
     }
 
@@ -484,7 +477,7 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
-    /// Returns the assignments of the ports' transitions, then those of the action.
+    /// Returns the assignments of an interaction's transitions, or those of an action.
     fn writes(
         &self,
         attempt: &Attempt<'_>,

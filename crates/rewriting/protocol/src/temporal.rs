@@ -134,8 +134,8 @@ pub enum Assumption {
 /// The subject of a fairness condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Unit {
-    /// An action with its component parameters, and the transitions that `each` distinguishes.
-    Action(ActionId, Vec<ComponentId>, Divided),
+    /// An action with its component parameters.
+    Action(ActionId, Vec<ComponentId>),
     /// An interaction of the rule at a node of the rewriting tree, and the transitions that `each` distinguishes.
     Interaction(usize, InteractionId, Divided),
     /// The members of a union in which one component takes part, at a node or else as actions.
@@ -144,7 +144,7 @@ pub enum Unit {
     Component(ComponentId),
 }
 
-/// The participants that divide an action, each with its transition.
+/// The participants that divide an interaction, each with its transition.
 pub type Divided = Vec<Option<(ComponentId, PortTransitionId)>>;
 
 impl Protocol {
@@ -153,47 +153,19 @@ impl Protocol {
         let declared = self.fairness.named.get(&Subject::Port(owner, port));
         declared.unwrap_or(&self.fairness.otherwise).grouping == Grouping::Each
     }
-
-    /// Whether `each` divides an action by the transition on one of its ports. A union is never divided.
-    pub fn divides(&self, id: ActionId, owner: TypeId, port: PortId) -> bool {
-        let is_named = |subject| self.fairness.named.contains_key(&subject);
-        self.is_divided(owner, port)
-            && (is_named(Subject::Port(owner, port)) || !self.subjects(id).any(is_named))
-            && self.fairness.union_of(Subject::Action(id.index())).is_none()
-    }
-
-    /// Returns the subjects of an action: the action itself, and the ports that it uses.
-    pub fn subjects(&self, id: ActionId) -> impl Iterator<Item = Subject> {
-        let action = &self.actions[id];
-        let ports = action.ports.iter().filter_map(|(port, own)| {
-            Some(Subject::Port(action.parameters[own.index()].ty.component()?, *port))
-        });
-        ports.chain([Subject::Action(id.index())])
-    }
 }
 
 /// Returns the action of a step, with its fairness.
 pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
-    let protocol = instance.protocol;
     let system = &instance.protocol.architecture;
-    let divided = |count, divides: &dyn Fn(TypeId, PortId) -> bool| {
-        let all = label.participants.iter().zip(&label.transitions).take(count);
-        all.map(|(own, transition)| {
-            Some(own.component)
-                .zip(*transition)
-                .filter(|_| divides(instance.type_of(own.component), own.port))
-        })
-        .collect()
-    };
     match label.origin {
         Origin::Action(id) => {
-            let divides = |ty, port| protocol.divides(id, ty, port);
             let actors = label.actors(instance);
             let unit = match fairness.union_of(Subject::Action(id.index())).zip(actors.first()) {
                 Some((union, first)) => Unit::Union(union, *first, None),
-                None => Unit::Action(id, actors, divided(usize::MAX, &divides)),
+                None => Unit::Action(id, actors),
             };
-            (unit, fairness.of(protocol.subjects(id)))
+            (unit, fairness.of([Subject::Action(id.index())]))
         }
         Origin::Interaction(id) => {
             let own = &instance.interactions[id];
@@ -208,11 +180,20 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
             let count = written.participants.len() + written.picked().count();
             let unit = match class.union {
                 Some((union, variable)) => Unit::Union(union, named(variable), Some(own.node)),
-                None => Unit::Interaction(
-                    own.node,
-                    own.written,
-                    divided(count, &|ty, port| fairness.divides(class, ty, port)),
-                ),
+                None => {
+                    let mut divided = Divided::new();
+                    for (participant, transition) in
+                        label.participants.iter().zip(&label.transitions).take(count)
+                    {
+                        let divides = fairness.divides(
+                            class,
+                            instance.type_of(participant.component),
+                            participant.port,
+                        );
+                        divided.push(divides.then_some(participant.component).zip(*transition));
+                    }
+                    Unit::Interaction(own.node, own.written, divided)
+                }
             };
             (unit, class.strength)
         }

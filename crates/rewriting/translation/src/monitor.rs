@@ -51,7 +51,7 @@ fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairActio
             components.truncate(1);
             members = protocol.actions.indices().filter(|other| union(*other) == union(id)).collect();
         }
-        if members[0] != id || members.iter().any(|member| !protocol.actions[*member].ports.is_empty()) {
+        if members[0] != id {
             continue;
         }
         let mut rewriter = Rewriter::new(protocol);
@@ -123,7 +123,7 @@ pub struct Monitor {
     pub goes_on: Condition,
     /// The kinds of steps: the actions in their order, and then the interactions, if there are any.
     pub steps: Vec<StepKind>,
-    /// The fair actions without ports, and then the liveness lemmas.
+    /// The fair actions, and then the liveness lemmas.
     pub actions: Vec<FairAction>,
     /// Whether only infinite runs violate the property.
     pub is_termination: bool,
@@ -230,7 +230,7 @@ impl Monitor {
         action
             .members
             .iter()
-            .map(|id| granted.of(self.protocol.subjects(*id)))
+            .map(|id| granted.of([Subject::Action(id.index())]))
             .fold(Strength::Strong, Strength::min)
     }
 

@@ -282,7 +282,6 @@ impl<'a> Builder<'a> {
             name: format!("{from} -> {}", ty.states[edges.to].name),
             arrow: (!self.layout.is_regrouped).then(|| self.arrow(host, &edges)),
             parameters: (!is_shared).then(|| local(0, host)).into_iter().collect(),
-            ports: Vec::new(),
             body: self.body(host, &[edges]),
             span: Span::default(),
         }

@@ -336,7 +336,6 @@ impl Known<'_> {
                 name: format!("probe {lemma}"),
                 arrow: None,
                 parameters,
-                ports: Vec::new(),
                 body: Body { guard, block: Vec::new() },
                 span: Span::default(),
             });

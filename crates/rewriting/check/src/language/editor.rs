@@ -262,8 +262,6 @@ impl<'a> Indexer<'a> {
             Item::Action(action) => {
                 self.builder.declare(ACTION, "", &action.name, action.span);
                 self.behavior(&action.behavior);
-                self.global(PORT, action.ports.iter().map(|port| &port.name));
-                self.variables(action.ports.iter().flat_map(|port| &port.arguments));
             }
             Item::Safety(safety) => {
                 self.builder.declare(kind_of(safety), "", &safety.name, safety.span);

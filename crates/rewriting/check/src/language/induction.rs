@@ -166,10 +166,8 @@ impl Reporter<'_> {
         for (position, (_, reason)) in unmet.iter().enumerate() {
             let need = match reason {
                 _ if unmet[..position].iter().any(|(_, earlier)| earlier == reason) => continue,
-                Unmet::Source => continue,
-                Unmet::Ports if instance.protocol.actions[action].ports.is_empty() => continue,
+                Unmet::Source | Unmet::Nothing => continue,
                 Unmet::Conjunct(span) => self.quoted(*span),
-                Unmet::Ports => "distinct participants that can take their ports".to_owned(),
             };
             let alike = unmet.iter().filter(|(_, other)| other == reason).collect_vec();
             let name = |arguments| instance.origin_name(Some(self.state), Origin::Action(action), arguments);

@@ -172,8 +172,8 @@ fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
         ),
         (
             counters,
-            "component P { states a, c; init a; var s: seq of nat = []; a -go-> c { s += 1; } } system P;
-            action f(p: P) <go(p)> { x := head(p.s) + 1; } action g(p: P) { p.s += y; }",
+            "component P { states a, c; init a; var s: seq of nat = []; a -go-> c { s += 1; } } link each(p) = <go(p)>;
+            system P by each; action f(p: P) { x := head(p.s) + 1; } action g(p: P) { p.s += y; }",
         ),
     ];
     for (common, case) in cases {
@@ -248,9 +248,11 @@ fn the_corpus_keeps_its_meaning() {
 #[test]
 fn each_kind_of_mismatch_is_found() {
     let right = "type Id ordered; var last: Id = any; var seen: set of P = {};
-        component P { states a, b; init a; final b; var n: 0..1 = any; a -go-> b { n := 0; } }
+        component P { states a, b; init a; final b; var n: 0..1 = any; }
         link next(x, y); system line many P by next;
-        action step(p: P, i: Id) <go(p)> when i > last { assert #seen < 2; seen += p; last := i; }
+        action step(p: P, i: Id) when p.state == a & i > last {
+          assert #seen < 2; seen += p; last := i; p.state := b; p.n := 0;
+        }
         invariant chain = forall p in P: !next+(p, p);
         live moves = a ~> b; live joins = forall p in P: p.n == 1 ~> p in seen;
         // LTL: often = G F #b >= 1";

@@ -41,11 +41,6 @@ impl Edge<'_> {
         self.source = canonical(self.source);
         self.target = has_target.then(|| self.source.split_off(length + arguments));
         self.arguments = self.source.split_off(length);
-
-        // The guard of an action can have a runtime error before any component takes part.
-        if !has_target && self.action.is_some() {
-            self.participants.clear();
-        }
         self
     }
 }

@@ -50,7 +50,7 @@ pub(crate) fn states(component: &Component) -> impl Iterator<Item = &Ident> {
 }
 
 /// Returns the port of each transition of a component type that has one.
-pub(crate) fn ports(component: &Component) -> impl Iterator<Item = &Ident> {
+fn ports(component: &Component) -> impl Iterator<Item = &Ident> {
     component.items.iter().filter_map(|item| match item {
         ComponentItem::Transition(transition) => transition.port.as_ref(),
         ComponentItem::Guard(guard) => Some(&guard.port),

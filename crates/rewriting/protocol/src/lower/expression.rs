@@ -94,8 +94,6 @@ pub(super) struct Scope<'a> {
     pub(super) bindings: Vec<Binding>,
     /// The places that the block has assigned so far.
     pub(super) written: Vec<Place>,
-    /// The places that the ports of an action may assign before its block.
-    pub(super) written_by_ports: Vec<Place>,
     /// The names that `let` has bound to a number that may be negative.
     pub(super) signed: Vec<LocalId>,
     /// The name of the safety property that is being lowered.
@@ -119,7 +117,6 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             written: Vec::new(),
-            written_by_ports: Vec::new(),
             signed: Vec::new(),
             property: None,
             warnings: Vec::new(),

@@ -383,6 +383,6 @@ fn not_an_array(name: &str, span: Span) -> Diagnostic {
 
 pub(super) fn not_local(span: Span) -> Diagnostic {
     let message = "a transition with a port can use only the variables of its own component";
-    let help = "move this to an action with the port, as in `action step(p: Proc) <port(p)> when … { … }`";
+    let help = "use a transition without a port, or an action, as in `action step(p: Proc) when p.state == idle & … { … }`";
     Diagnostic::new(&codes::PORT_NOT_LOCAL, message, span, "").help(help)
 }

@@ -430,7 +430,7 @@ impl<'a> Scope<'a> {
     /// Whether `source` is the variable `target`, and no earlier assignment of the step can have changed it.
     fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
         let cells = &self.elements(target).cells;
-        let mut earlier = self.written.iter().chain(&self.written_by_ports);
+        let mut earlier = self.written.iter();
         matches!(source, Form::Stored(place) if is_same_place(place, target))
             && earlier.all(|place| place.variable != target.variable && !cells.contains(&place.variable))
     }
@@ -477,7 +477,7 @@ impl<'a> Scope<'a> {
                     && is_same_place(other, &Place { variable: other.variable, ..place.clone() })
             })
         } else if let Some(length) = self.protocol.length_of(place.variable) {
-            self.written.iter().chain(&self.written_by_ports).find(|other| other.variable == length)
+            self.written.iter().find(|other| other.variable == length)
         } else {
             None
         };

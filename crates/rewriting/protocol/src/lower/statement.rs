@@ -21,9 +21,6 @@ use crate::model::{
 /// The maximum number of assignments on one path through a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
 
-pub(super) const PORT_HELP: &str =
-    "the block of a port runs first; move its assignment to the end of the action's block";
-
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
@@ -62,8 +59,7 @@ impl<'a> Scope<'a> {
         variables.into_iter().try_for_each(|variable| {
             let whole = Place { variable, owner: None, indices: Vec::new(), span };
             let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
-            self.check_read(&whole, &self.written_by_ports, || PORT_HELP.to_owned())?;
-            self.check_read(&whole, &self.written, || help.to_owned())
+            self.check_read(&whole, || help.to_owned())
         })
     }
 
@@ -308,24 +304,6 @@ impl<'a> Scope<'a> {
         )
     }
 
-    /// Records the assignments in the `block` of a transition that `participant` may take before an action's block.
-    pub(super) fn add_port_assignments(&mut self, participant: &Local, block: &[Statement]) {
-        Statement::visit(block, &mut |statement| {
-            let Statement::Assign { place, .. } = statement else { return };
-            if self.protocol.is_state(place.variable) {
-                return;
-            }
-
-            // Only a constant index means the same in the action. Any other stands for all elements.
-            let mut place = place.clone();
-            let constants =
-                place.indices.iter().take_while(|index| matches!(index.kind, ExprKind::Constant(_))).count();
-            place.indices.truncate(constants);
-            place.owner = Some(Box::new(Expr::local(participant, place.span)));
-            self.written_by_ports.push(place);
-        });
-    }
-
     /// Rejects a read of `place` if the block has already assigned it.
     pub(super) fn check_unwritten(&self, place: &Place) -> Lowering<()> {
         let name = &self.protocol.variables[place.variable].name;
@@ -336,12 +314,12 @@ impl<'a> Scope<'a> {
                 name.replace("[]", "").replace('.', "_")
             )
         };
-        self.check_read(place, &self.written, help)
+        self.check_read(place, help)
     }
 
-    /// Rejects a read of `place` if it is one of the `assigned` places.
-    fn check_read(&self, place: &Place, assigned: &[Place], help: impl FnOnce() -> String) -> Lowering<()> {
-        let Some(written) = assigned.iter().find(|written| is_same_place(written, place)) else {
+    /// Rejects a read of `place` with this `help` if the block has assigned it.
+    fn check_read(&self, place: &Place, help: impl FnOnce() -> String) -> Lowering<()> {
+        let Some(written) = self.written.iter().find(|written| is_same_place(written, place)) else {
             return Ok(());
         };
 

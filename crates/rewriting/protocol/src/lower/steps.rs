@@ -27,8 +27,8 @@ use super::{Global, did_you_mean, history, items};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{
-    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,
-    Protocol, Safety, SafetyKind, Statement, States, Type, VariableId,
+    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, Place, PortTransition, Protocol,
+    Safety, SafetyKind, Statement, States, Type, VariableId,
 };
 
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
@@ -60,13 +60,6 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     let mut lowerer =
         Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
 
-    // Transitions with ports come first, because the block of an action must know what they assign.
-    for (owner, component) in declarations.architecture.types.indices().zip_eq(items!(model, Component)) {
-        for item in component.items.iter().filter(|item| has_port(item)) {
-            report.extend(lowerer.statement(owner, item).err());
-        }
-    }
-
     let mut types = declarations.architecture.types.indices();
     for item in &model.items {
         let Item::Component(component) = item else {
@@ -75,7 +68,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         };
         let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
         lowerer.states(owner, component, report);
-        for item in component.items.iter().filter(|item| !has_port(item)) {
+        for item in &component.items {
             report.extend(lowerer.statement(owner, item).err());
         }
     }
@@ -106,10 +99,6 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     }
     lowerer.protocol.properties.sort_by_key(|property| property.span);
     report.extend(lowerer.scope.warnings);
-}
-
-fn has_port(item: &ComponentItem) -> bool {
-    matches!(item, ComponentItem::Guard(_) | ComponentItem::Transition(ast::Transition { port: Some(_), .. }))
 }
 
 /// Returns the disjunction of the `final when` conditions, if there are any.
@@ -464,25 +453,14 @@ impl<'a> Lowerer<'a> {
         Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
     }
 
-    /// Lowers a guard, and a block that follows the transitions of some parameters on these `ports`.
-    fn body(&mut self, behavior: &Behavior, ports: &[(PortId, &Local)], span: Span) -> Lowering<Body> {
+    /// Lowers a guard and a block.
+    fn body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
         let guard = match &behavior.guard {
             Some(guard) => self.scope.condition(guard)?,
             None => Expr::constant(1, Type::BOOL, span),
         };
-
-        for &(port, participant) in ports {
-            let Some(owner) = participant.ty.component() else { unreachable!("only components have ports") };
-            for (_, transition) in self.protocol.transitions_on(owner, port) {
-                self.scope.add_port_assignments(participant, &transition.body.block);
-            }
-        }
         let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
-        let body = Body { guard, block: block.unwrap_or_default() };
-
-        let participants = ports.iter().map(|(_, participant)| *participant).collect_vec();
-        self.scope.check_transfers(&body, &participants)?;
-        Ok(body)
+        Ok(Body { guard, block: block.unwrap_or_default() })
     }
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
@@ -496,12 +474,12 @@ impl<'a> Lowerer<'a> {
                 first.names[0].span,
                 "",
             );
-            return Err(error.help("declare an action with this port and these parameters"));
+            return Err(error.help("remove the port, or declare an action with these parameters"));
         }
         let context = if port.is_some() { Context::Port } else { Context::Step };
         let mut locals = vec![self.scope.enter_component(context, owner, span)];
         locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
-        let Body { guard, mut block } = self.body(behavior, &[], span)?;
+        let Body { guard, mut block } = self.body(behavior, span)?;
 
         let states = self.states_of(owner, span)?;
         let declarations = self.scope.protocol;
@@ -539,14 +517,7 @@ impl<'a> Lowerer<'a> {
             StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
         };
         let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
-        self.add_action(Action {
-            name,
-            arrow: Some(arrow),
-            parameters: locals,
-            ports: Vec::new(),
-            body,
-            span,
-        });
+        self.add_action(Action { name, arrow: Some(arrow), parameters: locals, body, span });
         Ok(())
     }
 
@@ -556,55 +527,8 @@ impl<'a> Lowerer<'a> {
             return Err(defined_twice("action", name, first));
         }
         let parameters = parameters(&mut self.scope, &behavior.parameters)?;
-        let mut ports: Vec<(PortId, LocalId)> = Vec::new();
-        for atom in &action.ports {
-            let (port, parameter) = self.port(atom, &parameters)?;
-            if ports.iter().any(|(_, earlier)| *earlier == parameter) {
-                let message = format!("`{}` has two ports in this action", atom.arguments[0].text);
-                return Err(Diagnostic::new(&errors::REPEATED_VARIABLE, message, atom.span, "")
-                    .help("a component takes one transition per step"));
-            }
-            ports.push((port, parameter));
-        }
-
-        let participants = ports.iter().map(|(port, id)| (*port, &parameters[id.index()])).collect_vec();
-        let body = self.body(behavior, &participants, *span)?;
-        self.add_action(Action {
-            name: name.text.clone(),
-            arrow: None,
-            parameters,
-            ports,
-            body,
-            span: *span,
-        });
+        let body = self.body(behavior, *span)?;
+        self.add_action(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span });
         Ok(())
-    }
-
-    fn port(&self, atom: &ast::PortAtom, parameters: &[Local]) -> Lowering<(PortId, LocalId)> {
-        let argument = &atom.arguments[0];
-        let parameter = parameters.iter().find(|parameter| parameter.name == argument.text);
-        let Some((parameter, owner)) =
-            parameter.and_then(|parameter| Some((parameter.id, parameter.ty.component()?)))
-        else {
-            let message = format!("`{}` is not a component parameter of this action", argument.text);
-            let help = format!("add a parameter such as `{}: Proc`", argument.text);
-            return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, argument.span, "").help(help));
-        };
-        let system = &self.scope.protocol.architecture;
-        let has_port = |port: &PortId| system.types[owner].transitions_on(*port).next().is_some();
-        match self.ports.get(atom.name.text.as_str()).copied().filter(has_port) {
-            Some(port) => Ok((port, parameter)),
-            None => {
-                let message = format!("`{}` has no port `{}`", system.types[owner].name, atom.name.text);
-                let own = system
-                    .ports
-                    .enumerate()
-                    .filter(|(port, _)| has_port(port))
-                    .map(|(_, name)| name.as_str());
-                let help = did_you_mean(&atom.name.text, own)
-                    .unwrap_or_else(|| "add a transition with this port".to_owned());
-                Err(Diagnostic::new(&errors::PORT_OF_OTHER_TYPE, message, atom.span, "").help(help))
-            }
-        }
     }
 }

@@ -18,7 +18,6 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 use super::expression::{Context, Lowering, Scope};
 use super::types::unbounded_range;
@@ -34,38 +33,7 @@ pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diag
     let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
     let declarations = Declarations::new(model, resolve, report);
     report.extend(unresolved.into_iter().chain(declarations.check(&protocol.architecture)));
-    report.extend(check_unions(protocol, &declarations.fairness).err());
     declarations.fairness
-}
-
-/// Checks that each union of actions is one action with one strength, whatever ports its members use.
-fn check_unions(protocol: &Protocol, fairness: &Fairness) -> Lowering<()> {
-    let mut strengths = BTreeMap::new();
-    for (id, action) in protocol.actions.enumerate() {
-        let error = |problem: &str, help: &str| {
-            Err(Diagnostic::new(&errors::BAD_ACTION, format!("`{}` {problem}", action.name), action.span, "")
-                .help(help))
-        };
-        let union = fairness.union_of(Subject::Action(id.index()));
-        if protocol
-            .subjects(id)
-            .filter_map(|subject| fairness.union_of(subject))
-            .any(|other| Some(other) != union)
-        {
-            return error(
-                "uses a port of a union that it does not belong to",
-                "unite the actions instead of their ports",
-            );
-        }
-        let strength = fairness.of(protocol.subjects(id));
-        if union.is_some_and(|union| *strengths.entry(union).or_insert(strength) != strength) {
-            return error(
-                "differs in fairness from another action of its union",
-                "do not declare another fairness for the ports that these actions use",
-            );
-        }
-    }
-    Ok(())
 }
 
 /// Returns the subjects of an item other than `*`.
@@ -289,11 +257,8 @@ pub fn lower_ltl(
             written::Owner::Component(own) => Owner::Component(component(own)?),
         };
         let selector = selector(protocol, owner, &port.name)?;
-        if let Selector::Port(_, selected) = selector
-            && let Some(action) = action_named(protocol, &port.name.text)
-            && protocol.actions[action].ports.iter().all(|(used, _)| *used != selected)
-        {
-            let message = format!("`{}` is both a port and an action that does not use it", port.name.text);
+        if matches!(selector, Selector::Port(..)) && action_named(protocol, &port.name.text).is_some() {
+            let message = format!("`{}` is both a port and an action", port.name.text);
             return Err(Diagnostic::new(&HIDDEN_NAME, message, port.name.span, "ambiguous")
                 .help("rename one of them"));
         }

@@ -15,8 +15,8 @@ pub enum Unmet {
     Source,
     /// This conjunct of the guard is false.
     Conjunct(Span),
-    /// The guard holds, but the participants cannot all take their ports.
-    Ports,
+    /// The guard holds.
+    Nothing,
 }
 
 /// Returns the conjuncts of a guard as they are written.
@@ -42,7 +42,7 @@ impl Interpreter<'_> {
         };
         let mut all = Vec::new();
         self.choose(&types, &self.known(state), &mut |arguments, _| {
-            let mut unmet = Unmet::Ports;
+            let mut unmet = Unmet::Nothing;
             for (position, conjunct) in conjuncts.iter().enumerate() {
                 if self.holds_for(conjunct, arguments, state)? != Ok(true) {
                     let is_source = position == 0 && action.arrow.is_some();

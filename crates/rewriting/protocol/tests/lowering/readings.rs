@@ -18,65 +18,10 @@ pub(crate) fn assert_codes(common: &str, cases: &[(&str, &str)]) {
 }
 
 #[test]
-fn the_block_of_an_action_cannot_update_or_assert_what_its_ports_assign() {
-    let component = "component P {
-          states a, b; init a;
-          var n, kept, row[0..1], cell[0..1]: 0..3 = 0; var s: set of 0..1 = any; var r: R = any; var peer: P = any;
-          a -go-> b { n += 1; s := {}; r.x := true; }
-          b -go-> a { for i in 0..1 { row[i] := 1; } if kept == 0 { cell[0] := 1; } }
-        }";
-    for (expected, body) in [
-        ("E1107", "{ p.n += 1; }"),
-        ("E1107", "{ p.s := p.s + {1}; }"),
-        ("E1107", "{ let old = p.n; if q.n == 0 { p.n := old; } }"),
-        ("E1107", "{ if #p.s == 0 { p.s += 1; } }"),
-        ("E1107", "{ p.r := {x: !p.r.x, y: true}; }"),
-        ("E1107", "{ p.row[1] += 1; }"),
-        ("E1107", "{ p.cell[0] += 1; }"),
-        ("E1107", "{ p.row[0] := p.row[1] + 1; }"),
-        ("E1107", "{ p.n := value(p); }"),
-        ("E1107", "{ for j in P { j.n += 1; } }"),
-        ("E1107", "{ for j in P { j.n := p.n + 1; } }"),
-        ("E1107", "{ let e = p; e.n := p.n + 1; }"),
-        ("E1107", "{ let old = p.n; q.peer.n := old; }"),
-        ("E1107", "{ p.n := q.peer.n; }"),
-        ("E1107", "{ q.n += 1; }"),
-        ("E1107", "{ p.cell[p.kept] += 1; }"),
-        ("E1107", "{ p.n := if exists j in P: j.n > 0 then 1 else 0; }"),
-        ("E1107", "when p != q | p.kept == 0 { q.n := p.n; }"),
-        ("E1107", "when p != q { q.peer.n := p.n; }"),
-        ("E1107", "{ if p != q { q.kept := 1; } else { q.n += 1; } }"),
-        ("E1107", "{ if p != q { q.kept := 1; } q.n += 1; }"),
-        ("", "{ if p == q { q.kept := 1; } else { q.n += 1; } }"),
-        ("", "{ for j in P { if j != p { j.n += 1; } } }"),
-        ("", "when p.peer != p { let e = p.peer; e.n := p.n; }"),
-        ("", "{ p.n := if forall j in P: j != p => j.n > 0 then 1 else 0; }"),
-        ("", "{ for j in P { j.cell[1] += 1; } }"),
-        ("E1107", "{ if p.n == 1 { assert false; } }"),
-        ("", "when p != q { q.n := p.n; q.r := p.r; q.kept := #p.s; }"),
-        ("E1107", "{ assert forall j in P: j.n == 0; }"),
-        ("", "when p.n == 0 { p.n := p.kept; p.s += 1; }"),
-        ("", "{ assert p.state == a & p.r.y; q.n := p.cell[1]; }"),
-    ] {
-        let action = format!("action step(q, p: P) <go(p)> {body}");
-        assert_codes(
-            "type R = {x, y: bool}; def value(p: P) = p.n; system many P;",
-            &[(expected, &format!("{component} {action}")), (expected, &format!("{action} {component}"))],
-        );
-    }
-}
-
-#[test]
-fn participants_differ_from_each_other_and_from_the_other_components() {
-    assert_codes(
-        "component P { states a; init a; var n: 0..3 = 0; a -go-> a { n += 1; } } system many P;",
-        &[
-            ("", "action f(p, q: P) <go(p) go(q)> { q.n := p.n; }"),
-            ("E1107", "action f(p, q: P) <go(p) go(q)> { let old = q.n; q.n := p.n; p.n := old; }"),
-            ("", "action f(p: P) <go(p)> { for j in other P { j.n := j.n + p.n; } }"),
-            ("", "action f(p: P) <go(p)> { if count(j in other P: j.n > 0) > 1 { p.n := 0; } }"),
-        ],
-    );
+fn an_action_with_ports_is_rejected_with_the_spelling_to_use() {
+    let found =
+        load("component P { states a; init a; a -go-> a; } system P; action f(p: P) <go(p)>;").diagnostics;
+    assert!(found[0].help.as_ref().is_some_and(|help| help.contains("d.state := full")), "{found:?}");
 }
 
 #[test]

@@ -124,9 +124,7 @@ impl LiveView<'_> {
 
     /// Returns a fairness level in terms of the system.
     pub(crate) fn fairness(&self, level: &Fairness) -> Fairness {
-        self.product
-            .as_ref()
-            .map_or_else(|| level.clone(), |product| product.fairness(self.subject.protocol, level))
+        self.product.as_ref().map_or_else(|| level.clone(), |product| product.fairness(level))
     }
 
     /// Returns a fairness level in terms of the model's instances.

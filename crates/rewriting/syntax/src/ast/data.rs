@@ -8,7 +8,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::structure::Relation;
-use super::{CountTerm, ErrorExpression, PortAtom, StateSet};
+use super::{CountTerm, ErrorExpression, StateSet};
 
 /// An expression. The parser bounds its depth.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -312,13 +312,11 @@ pub struct Behavior {
     pub block: Option<Block>,
 }
 
-/// `action move(c, d: Cell) <put(c) get(d)> when … { … }`
+/// `action move(c, d: Cell) when … { … }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Action {
     /// The name.
     pub name: Ident,
-    /// The ports, each without a qualifier and with one argument.
-    pub ports: Vec<PortAtom>,
     /// The parameters, guard and block.
     pub behavior: Behavior,
     /// The span of the item.

@@ -254,7 +254,7 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     Ok((input, Interaction { atoms, quantified, span: input.span_from(start) }))
 }
 
-pub(super) fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
+fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     let start = input.peek().span;
     let (input, (qualifier, name)) = qualified("a port with its variable, such as `out(x)`").parse(input)?;
     if let Some(owner) = qualifier.as_ref().filter(|_| !input.at(Symbol::LeftParen)) {

@@ -8,7 +8,6 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::body::port_atom;
 use super::expression::{
     begins_count, begins_quantifier, begins_record, binder, expression, target, type_of, within_limit,
 };
@@ -20,7 +19,7 @@ use crate::ast::data::{
     ModelParameters, NamedValue, Parameters, Part, Safety, SafetyKind, Shape, Statement, StatementKind,
     Topology, TypeBody, TypeDefinition, Variables,
 };
-use crate::ast::{Item, PortAtom, StateSet};
+use crate::ast::{Item, StateSet};
 use crate::codes;
 use crate::vocabulary::{Symbol, TokenKind};
 
@@ -292,26 +291,17 @@ fn is_semicolon_for_comma(input: Input<'_>) -> bool {
 fn action(start: Input<'_>) -> ParseResult<'_, Action> {
     let (input, name) = name("a name for the action").parse(start.advance())?;
     let (input, parameters) = parameter_list(input)?;
-    let (input, ports) = if input.at(Symbol::LeftAngle) { ports(input)? } else { (input, Vec::new()) };
+    if input.at(Symbol::LeftAngle) {
+        let help = "test and assign the states instead: \
+            `action move(c, d: Cell) when c.state == full & d.state == empty { c.state := empty; d.state := full; }`";
+        return input.fail(
+            input.diagnose(&codes::MALFORMED_TRANSITION, "an action cannot have ports", "").help(help),
+        );
+    }
     let (input, behavior) = guard_and_block(parameters, input)?;
     let span = input.span_from(start.peek().span);
     let input = if behavior.block.is_none() { semicolon(input)?.0 } else { input };
-    Ok((input, Action { name, ports, behavior, span }))
-}
-
-/// Parses `<put(c) get(d)>`.
-fn ports(start: Input<'_>) -> ParseResult<'_, Vec<PortAtom>> {
-    let mut input = start.advance();
-    let mut ports = Vec::new();
-    while ports.is_empty() || input.kind() == TokenKind::Name && !input.at_word("when") {
-        let (rest, port) = port_atom(input)?;
-        if port.qualifier.is_some() || port.arguments.len() != 1 {
-            return input.expected("a port with one parameter, such as `put(c)`");
-        }
-        ports.push(port);
-        input = rest;
-    }
-    Ok((input.close(start.peek().span, Symbol::RightAngle)?.0, ports))
+    Ok((input, Action { name, behavior, span }))
 }
 
 /// Parses the optional `with`, `when` and block after a transition.

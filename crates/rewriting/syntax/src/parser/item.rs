@@ -368,8 +368,8 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
     }
     let missing = malformed("missing arrow after the port", input.gap(), &label);
     if input.at(Symbol::LeftParen) || input.at(Symbol::Not) || input.at(Symbol::Optional) {
-        let help = "ports carry no data and have no direction; move data with an action that has ports: \
-            `action send(p, q: Node) <out(p) in(q)> { q.value := p.value; }`";
+        let help = "ports carry no data and have no direction; move data with an action: \
+            `action send(p, q: Node) { q.value := p.value; }`";
         let message = format!("unexpected {} after the port", input.found());
         return input.fail(malformed(message, input.peek().span, &label).help(help));
     }

@@ -360,9 +360,7 @@ impl<'a> Printer<'a> {
     /// Lays out an action.
     pub(super) fn action(&mut self, action: &Action) -> Doc {
         let parameters = self.parameters(&action.behavior.parameters, ");".len());
-        let mut head = vec![text(format!("action {}(", action.name.text)), parameters, text(")")];
-        let ports = pieces::enclosed("<", action.ports.iter().map(pieces::port), ">");
-        head.extend(ports.into_iter().map(|port| indented(self.filled(port.at, 1, |_| text(port.text)))));
+        let head = vec![text(format!("action {}(", action.name.text)), parameters, text(")")];
         self.guarded(head, action.behavior.guard.as_ref(), action.behavior.block.as_ref())
     }
 

@@ -254,11 +254,6 @@ fn port_atom(atom: &PortAtom) -> String {
     }
 }
 
-/// Returns the piece of a port in an action.
-pub(super) fn port(atom: &PortAtom) -> Piece {
-    Piece::new(atom.span.start, port_atom(atom))
-}
-
 /// Splits `name[states, x = value]` into pieces that are to be separated by commas.
 fn with_start(mut name: Piece, states: &Option<StateSet>, values: &[NamedValue]) -> Segment {
     let mut values = values.iter().map(|NamedValue { name, value }| {
@@ -272,7 +267,7 @@ fn with_start(mut name: Piece, states: &Option<StateSet>, values: &[NamedValue])
 }
 
 /// Adds `open` to the first piece and `close` to the last.
-pub(super) fn enclosed(open: &str, pieces: impl IntoIterator<Item = Piece>, close: &str) -> Segment {
+fn enclosed(open: &str, pieces: impl IntoIterator<Item = Piece>, close: &str) -> Segment {
     let mut pieces = pieces.into_iter().collect_vec();
     if let Some(first) = pieces.first_mut() {
         first.text.insert_str(0, open);

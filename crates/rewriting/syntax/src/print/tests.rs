@@ -146,7 +146,7 @@ link child(p, c);
 system tree Node[idle, root = true, right = M, granted = M, wanted = M],
     many Node by child;
 
-action give(p, c: Node) <send(p) receive(c)>
+action give(p, c: Node)
     when child(p, c) & c.wanted > c.granted & c.down == empty & !c.answered
         & p.right >= c.wanted
         & forall d in other Node: child(p, d) => compatible(c.wanted, d.granted)

@@ -51,8 +51,6 @@ pub(super) struct Anchor {
 pub(super) struct Premises {
     /// The participant of each component parameter, if the splitter keeps them.
     pub(super) arguments: Vec<usize>,
-    /// The transition on each port by which `each` divides the action, if the splitter keeps arguments.
-    pub(super) transitions: Vec<PortTransitionId>,
     /// A link that holds for these participants.
     pub(super) link: Option<(LinkId, Vec<usize>)>,
     pub(super) anchor: Option<Anchor>,

@@ -606,32 +606,18 @@ impl<'r, 'a> Run<'r, 'a> {
         require(!rows.is_empty())
     }
 
-    /// Takes a transition of each of these components on its port. A fault counts only if all of them are ready.
-    fn take_ports(&mut self, takers: &[Taker]) -> Running<()> {
-        let protocol = self.splitter.layout.protocol;
-        let mut blocks = Vec::new();
-        for &Taker { who, ref transitions } in takers {
-            let PortTransition { arrow, body, .. } =
-                &protocol.port_transitions[transitions[self.choose(transitions.len())?]];
-            self.require_source(who, arrow)?;
-            self.locals.insert(LocalId::new(0), who as i64);
-            blocks.push(match self.require_guard(&body.guard) {
-                Err(Exit::Fault) => Err(Exit::Fault),
-                result => Ok(result.map(|()| (who, &body.block))?),
-            });
-        }
-        blocks.into_iter().try_for_each(|ready| {
-            let (who, block) = ready?;
-            self.locals.insert(LocalId::new(0), who as i64);
-            self.execute(block)
-        })
-    }
-
     /// Takes one of these transitions of one component.
     pub(super) fn port(&mut self, ty: TypeId, transitions: &[PortTransitionId]) -> Running<()> {
-        let takers = [Taker { who: self.name(ty)?, transitions: transitions.to_vec() }];
-        self.take_ports(&takers)?;
-        self.test_certainty(|run| run.can_take(&takers[0]))
+        let protocol = self.splitter.layout.protocol;
+        let who = self.name(ty)?;
+        let PortTransition { arrow, body, .. } =
+            &protocol.port_transitions[transitions[self.choose(transitions.len())?]];
+
+        self.require_source(who, arrow)?;
+        self.locals.insert(LocalId::new(0), who as i64);
+        self.require_guard(&body.guard)?;
+        self.execute(&body.block)?;
+        self.test_certainty(|run| run.can_take(who, transitions))
     }
 
     /// Chooses a value for each parameter.
@@ -653,26 +639,11 @@ impl<'r, 'a> Run<'r, 'a> {
         let protocol = self.splitter.layout.protocol;
         let action = &protocol.actions[id];
         self.choose_arguments(&action.parameters)?;
-        let arguments = self.locals.clone();
-        let mut takers = Vec::new();
-        for (port, parameter) in &action.ports {
-            let who = arguments[parameter] as usize;
-            let ty = self.named[who].ty;
-            let mut transitions = protocol.transitions_on(ty, *port).map(|(own, _)| own).collect_vec();
-            if self.splitter.keeps_arguments && protocol.divides(id, ty, *port) {
-                transitions = vec![transitions[self.choose(transitions.len())?]];
-                self.premises.transitions.push(transitions[0]);
-            }
-            takers.push(Taker { who, transitions });
-        }
-        require(takers.iter().map(|taker| taker.who).all_unique())?;
         if let Some(arrow) = &action.arrow {
-            self.require_source(arguments[&LocalId::new(0)] as usize, arrow)?;
+            self.require_source(self.locals[&LocalId::new(0)] as usize, arrow)?;
         }
         self.require_guard(&action.body.guard)?;
-        self.take_ports(&takers)?;
-        self.locals = arguments;
-        self.test_certainty(|run| run.can_act(id, &takers))?;
+        self.test_certainty(|run| run.can_act(id))?;
         self.execute(&action.body.block)
     }
 
@@ -691,13 +662,6 @@ impl<'r, 'a> Run<'r, 'a> {
         layout.protocol.initial.iter().try_for_each(|condition| self.satisfy(condition, true))?;
         self.write(SHARED, &layout.cells[layout.shared][STARTED], Some(1))
     }
-}
-
-/// A participant that takes a transition on a port.
-pub(super) struct Taker {
-    pub(super) who: usize,
-    /// The transitions that it can choose from.
-    pub(super) transitions: Vec<PortTransitionId>,
 }
 
 /// Returns the operator that gives the same result on swapped operands.

@@ -13,6 +13,7 @@ use paramcheck_rewriting_model::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_rewriting_model::live::violation::{Exclusion, Violation, places};
 use paramcheck_rewriting_model::live::{Fairness, Places, Strength};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoding;
@@ -188,8 +189,8 @@ impl LiveProduct {
         self.origins.iter().map(name).collect()
     }
 
-    /// Returns fairness assumptions for the product that follow from the assumptions `granted` for `protocol`.
-    pub fn fairness(&self, protocol: &Protocol, granted: &Fairness) -> Fairness {
+    /// Returns fairness assumptions for the product that follow from the assumptions `granted` for the protocol.
+    pub fn fairness(&self, granted: &Fairness) -> Fairness {
         // Strong fairness to each part of an interaction implies strong fairness to the whole, but weak fairness does not.
         let is_divided =
             granted.named.values().chain([&granted.otherwise]).any(|own| own.grouping == Grouping::Each);
@@ -204,7 +205,7 @@ impl LiveProduct {
         };
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
         let strength = |origin: &Origin| {
-            let each = origin.actions.iter().map(|&id| granted.of(protocol.subjects(id)));
+            let each = origin.actions.iter().map(|&id| granted.of([Subject::Action(id.index())]));
             each.chain((!origin.is_whole).then_some(Strength::Progress)).fold(Strength::Strong, Strength::min)
         };
         let actions = self.origins.iter().enumerate().map(|(number, origin)| {

@@ -16,10 +16,10 @@ use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_text::index::Idx;
 
 use super::cone::can_fault;
-use super::evaluate::{Exit, Run, Running, Taker};
+use super::evaluate::{Exit, Run, Running};
 use super::layout::Cell;
 use paramcheck_rewriting_protocol::model::{
-    ActionId, Body, Domain, Expr, LocalId, NONE, Protocol, Type, VariableId,
+    ActionId, Body, Domain, Expr, LocalId, NONE, PortTransitionId, Protocol, Type, VariableId,
 };
 
 /// The maximum number of valuations for which one case is tested.
@@ -146,15 +146,16 @@ impl Run<'_, '_> {
     }
 
     /// Whether some transition of a component on a port [can fire](Run::can_fire).
-    pub(super) fn can_take(&mut self, taker: &Taker) -> Running<bool> {
+    pub(super) fn can_take(&mut self, who: usize, transitions: &[PortTransitionId]) -> Running<bool> {
         let written = &self.splitter.layout.protocol.port_transitions;
-        (taker.transitions.iter())
-            .map(|id| self.can_fire(&written[*id].body, Some(taker.who)))
+        transitions
+            .iter()
+            .map(|id| self.can_fire(&written[*id].body, Some(who)))
             .process_results(|mut all| all.contains(&true))
     }
 
     /// Whether an action [can fire](Run::can_fire) with the current arguments, or else another member of its union.
-    pub(super) fn can_act(&mut self, id: ActionId, takers: &[Taker]) -> Running<bool> {
+    pub(super) fn can_act(&mut self, id: ActionId) -> Running<bool> {
         let protocol = self.splitter.layout.protocol;
         let arguments = self.locals.clone();
         // Such a value always exists, so a guard that asks only for a new or a greater one holds.
@@ -164,9 +165,6 @@ impl Run<'_, '_> {
             self.locals.insert(parameter.id, FRESH + parameter.id.index() as i64);
         }
         let mut fires = self.can_fire(&protocol.actions[id].body, None)?;
-        for taker in takers {
-            fires = fires && self.can_take(taker)?;
-        }
 
         // The members of a union have only their first component parameter in common.
         let union_of = |id: ActionId| protocol.fairness.union_of(Subject::Action(id.index()));
@@ -175,8 +173,7 @@ impl Run<'_, '_> {
         if let (Some(union), Some(common)) = (union_of(id), common) {
             let component = arguments[&common.id] as usize;
             for (other, action) in protocol.actions.enumerate() {
-                let needs_no_choice = action.ports.is_empty()
-                    && matches!(&action.parameters[..], [only] if only.ty == common.ty);
+                let needs_no_choice = matches!(&action.parameters[..], [only] if only.ty == common.ty);
                 if !fires && union_of(other) == Some(union) && needs_no_choice {
                     fires = self.can_fire(&action.body, Some(component))?;
                 }

@@ -202,12 +202,12 @@ impl<'a> Builder<'a> {
         for (id, cases) in protocol.actions.indices().zip(&behavior.actions) {
             let union = protocol.fairness.union_of(Subject::Action(id.index()));
             for case in &cases.regular {
-                let key = union.ok_or((id, &case.premises.arguments, &case.premises.transitions));
+                let key = union.ok_or((id, &case.premises.arguments));
                 groups.entry(key).or_default().push((id, case));
             }
         }
         for (key, cases) in groups {
-            let parameters = key.map_or_else(|(_, arguments, _)| arguments.iter().unique().count(), |_| 1);
+            let parameters = key.map_or_else(|(_, arguments)| arguments.iter().unique().count(), |_| 1);
             let placed = cases
                 .iter()
                 .map(|(_, case)| (&case.premises.link, self.named_by_rule(case)))

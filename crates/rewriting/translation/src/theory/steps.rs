@@ -206,30 +206,7 @@ impl Translation<'_> {
             self.locals.insert(local.id, only(term.clone()));
         }
         let guard = self.condition(&action.body.guard)?;
-
-        // The guard is evaluated only if the parameters with ports are distinct.
-        let mut parties = Vec::new();
-        let mut names = Vec::new();
-        for &(port, local) in &action.ports {
-            let ty = action.parameters[local.index()].ty.component();
-            let (&Term::Element(name), Some(ty)) = (&terms[local.index()], ty) else {
-                unreachable!("only components have ports")
-            };
-            parties.push(Party { port, ty, members: Members::One(name) });
-            names.push(name);
-        }
-        let distinct =
-            Formula::all(names.into_iter().array_combinations().map(|[x, y]| Formula::same(x, y, false)));
-        let holds = Formula::all([distinct.clone(), guard.holds]);
-        let fault = Formula::all([distinct.clone(), guard.fault]);
-        let enabled = Formula::all([distinct, enabled]);
-        Ok(Draft {
-            name: action.name.clone(),
-            parameters,
-            guard: Condition { holds, fault },
-            enabled,
-            parties,
-        })
+        Ok(Draft { name: action.name.clone(), parameters, guard, enabled, parties: Vec::new() })
     }
 
     /// Completes a step with the transitions of its parties and with `block`, whose parameters are bound.
@@ -258,7 +235,6 @@ impl Translation<'_> {
             faults.push(party.quantified(false, other, self.union(&transitions.faults)));
         }
 
-        // The block comes last, so its assignments override those of the ports.
         let in_block = self.fault(block)?;
         self.block(block, &[], &mut updates)?;
         fires.extend([guard.fault.negated(), in_block.negated()]);

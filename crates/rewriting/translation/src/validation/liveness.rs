@@ -25,7 +25,7 @@ pub(super) fn compare(
 ) -> Compared {
     let product = &projected.product;
     let instance = samples.interpreter.instance;
-    let fairness = product.fairness(instance.protocol, granted);
+    let fairness = product.fairness(granted);
     let (system, forbidden) = excluded(&product.system, &product.violation.forbidden);
     let image = Image::new(&system, &product.encoding, samples, budget)?;
     let net = &image.net;

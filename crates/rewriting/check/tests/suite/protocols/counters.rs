@@ -93,8 +93,7 @@ fn a_certificate_does_not_carry_over_to_a_counter_that_saturates_or_overflows() 
 
 #[test]
 fn the_reduction_declines_what_it_cannot_follow() {
-    let port =
-        "component U { states s; init s; var m: 0..3 = 0; s -p-> s when m == 0; } action f(u: U) <p(u)>;";
+    let port = "component U { states s; init s; var m: 0..3 = 0; s -p-> s when m == 0; }";
     for (items, equation, reason) in [
         ("action f(t: T) { t.holds := any; }", None, "depends on `any`"),
         ("var m: 0..#T = 0;", None, "has no equation"),

@@ -99,22 +99,6 @@ fn other_leaves_out_self_parameters_and_outer_names_but_not_let() {
 }
 
 #[test]
-fn ports_run_before_the_block_of_their_action() {
-    let text = "
-        component P {
-          states a, b; init a; final a, b;
-          var x, y: 0..3 = 0;
-          a -go-> b { x := 1; y := 1; }
-        }
-        action step(p, q: P) <go(p) go(q)> { p.x := 2; q.y := 3; }
-        system many P;
-        invariant pairs = #b != 1 & #b != 3;
-        invariant values = forall p in P: p.state == b => p.x == 2 & p.y == 1 | p.x == 1 & p.y == 3;
-        error reached = #b == 4;";
-    assert_meaning(text, &[]);
-}
-
-#[test]
 fn a_fault_in_a_port_counts_only_if_the_partners_are_ready() {
     let model = |partner: &str| {
         format!(

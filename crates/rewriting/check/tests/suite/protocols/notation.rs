@@ -211,8 +211,8 @@ fn the_translations_of_assertions_sets_and_final_when_are_valid() {
          component P { states idle, busy; init idle; var on: bool = any;
            idle -> busy when #busy == 0 { if on { assert n < 1; } n += 1; s += self; }
            busy -go-> idle { assert on; } }
-         action reset(p: P) <go(p)> { for j in s { assert j.on; } s := {p}; }
-         system many P; final when n == 2 & s != {};
+         action reset(p: P) { for j in s { assert j.on; } s := {p}; }
+         link each(p) = <go(p)>; system many P by each; final when n == 2 & s != {};
          error stuck = deadlock & n > 0; invariant runs = deadlock | s == {};",
     );
     let translations = validate(&protocol, &mut Random::new(0), u64::MAX).translations;

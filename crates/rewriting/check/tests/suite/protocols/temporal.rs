@@ -242,7 +242,8 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
         }
         _ => {}
     }
-    for (port, _) in protocol.actions.iter().flat_map(|action| &action.ports).unique_by(|(port, _)| *port) {
+    let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
+    for (port, _) in interactions.flat_map(|own| &own.participants).unique_by(|(port, _)| *port) {
         if random.chance(40) {
             text += &format!("fair {} each {};\n", random.pick(&["weak", "strong"]), system.ports[*port]);
         }
@@ -326,7 +327,7 @@ fn proofs_for_all_sizes_hold_on_instances() {
 }
 
 fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
-    let granted = &product.fairness(protocol, &protocol.fairness);
+    let granted = &product.fairness(&protocol.fairness);
     let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
     let budget = Budget::unlimited().with_work(400);
@@ -350,7 +351,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         (actions("action go(p: P) when p.x < 2 { p.state := b; } action spin(p: P) { }"), false),
         (actions("action go(p: P) when p.x < 2 { p.state := b; }"), false),
         (
-            "a -go-> b when x < 2; a -go-> a; } system many P; action run(p: P) <go(p)> { } fair strong each go;".to_owned(),
+            "a -go-> b when x < 2; a -go-> a; } link run(p) = <go(p)>; system many P by run; fair strong each go;".to_owned(),
             false,
         ),
         (actions("action go(p: P) when p.x < 2 | p.x > 1 { p.state := b; } action spin(p: P) { }"), true),
@@ -440,7 +441,7 @@ fn large_counters_and_references_do_not_prevent_a_proof() {
 fn each_divides_a_port_with_variables() {
     let systems = [
         "S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());",
-        "action flip(c: Coin) <toss(c)> { } system many Coin;",
+        "link flip(c) = <toss(c)>; system many Coin by flip;",
     ];
     let assumptions = [
         ("strong each toss", Verdict::Proved),
@@ -552,26 +553,6 @@ fn only_one_forall_extends_over_both_sides() {
 }
 
 #[test]
-fn a_union_is_rejected_unless_it_is_one_action_with_one_strength() {
-    let model = "component P { states s, t; init s; s -p-> t; s -q-> s; } system many P; live it = s ~> t;
-        action a(x: P) <p(x)> { } action b(x: P) <q(x)> { }";
-    for (fairness, is_valid) in [
-        ("fair weak a | b;", true),
-        ("fair strong a | b; fair weak p;", true),
-        ("fair weak p | q;", false),
-        ("fair weak a | b; unfair p;", false),
-        ("fair weak a | b; fair strong q;", false),
-    ] {
-        let diagnostics = super::try_load(&source(&format!("{model} {fairness}"))).diagnostics;
-        assert_eq!(
-            diagnostics.iter().all(|diagnostic| diagnostic.code.id != "E0245"),
-            is_valid,
-            "{fairness}"
-        );
-    }
-}
-
-#[test]
 fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
     let text = "var x: 0..1 = 1; var done: bool = false; component P { } system many P;
         action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";
@@ -582,7 +563,7 @@ fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
 
 #[test]
 fn a_port_does_not_hide_an_action_from_ltl() {
-    let text = "component P { states s, u; init s; u -go-> s; } system many P; action go(x: P) { } action z(x: P) <go(x)> { }";
+    let text = "component P { states s, u; init s; u -go-> s; } link z(x) = <go(x)>; system many P by z; action go(x: P) { }";
     let defined = load(&source(text)).define(&source("ltl it = G !did go"), None);
     assert_eq!(defined.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect_vec(), ["E1102"]);
 }

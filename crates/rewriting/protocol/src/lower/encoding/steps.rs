@@ -18,12 +18,13 @@ pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
     let mut cut = Vec::new();
     let mut open = Vec::new();
 
-    // A step with ports also depends on its partners, so its own guard does not suffice for `cut`.
     for action in protocol.actions.iter_mut() {
         let lacking = step(&ideal, &action.parameters, &mut action.body, action.span)?;
-        cut.extend(action.ports.is_empty().then_some(lacking.surely));
+        cut.push(lacking.surely);
         open.push(lacking.possibly);
     }
+
+    // A transition with a port also depends on its partners, so its own guard does not suffice for `cut`.
     for transition in protocol.port_transitions.iter_mut() {
         let ty = Domain::Component(transition.arrow.owner).into();
         let own = Local { id: LocalId::new(0), name: "self".to_owned(), ty };

@@ -19,7 +19,7 @@ const GRAMMAR: &Grammar = &[
            component A {\n  states a0, a1; init a0; $final\n  var s: set of 0..1 = {};\n  var n: 0..1 = 0;\n  \
            a0 -give-> a1 { $own }\n  $source -take-> a1 { $own }\n}\ncomponent B { $second }\n\
            link edge(x, y)$edge;\nsystem $shape by edge;\n\
-           action first(p: A) $port { $block }\naction second(p, q: A) $ports when $guard { $block }\n\
+           action first(p: A) $when { $block }\naction second(p, q: A) when $states $guard { $block }\n\
            $termination\nerror placed = $arrangement;\ninvariant holds = forall p in A: $condition;\n\
            live ends = forall p in A: ($condition) ~> ($condition);\n"],
     ),
@@ -44,8 +44,8 @@ const GRAMMAR: &Grammar = &[
             "tree B, many A",
         ],
     ),
-    ("port", &["<give(p)>", "<take(p)>", "<give(p)> when $condition", "when $condition"]),
-    ("ports", &["<give(p) take(q)>", "<take(p)>", "<give(q)>", ""]),
+    ("when", &["", "when p.state == a0", "when p.state == a0 & $condition", "when $condition"]),
+    ("states", &["p.state == q.state &", "p.state == a0 &", "q.state == a0 &", ""]),
     ("guard", &["edge(p, q)", "edge+(q, p)", "p above q", "p != q & $condition"]),
     ("termination", &["", "", "final when forall p in A: $condition;"]),
     (

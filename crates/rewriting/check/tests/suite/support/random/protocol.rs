@@ -11,8 +11,6 @@ mod spelling;
 mod thresholds;
 mod whole;
 
-use std::collections::BTreeMap;
-
 use expression::{Local, Scope};
 use itertools::Itertools;
 pub(crate) use limits::Limit;
@@ -81,7 +79,6 @@ fn template(seed: u64, fragment: Fragment) -> String {
         has_notation: fragment == Fragment::Notation,
         has_union: is_whole && random.chance(50),
         actions: Vec::new(),
-        port_assignments: BTreeMap::new(),
         is_relational: fragment == Fragment::Relational || is_whole && random.chance(40),
         is_risky: random.chance(35),
         has_ports: states[0] > 0 && random.chance(45),
@@ -189,7 +186,6 @@ struct Generator {
     /// The actions so far, each with the type of its first component parameter.
     actions: Vec<(String, Option<usize>)>,
     /// The places that the transitions assign, without `self.`, by their type and their port.
-    port_assignments: BTreeMap<(usize, String), Vec<String>>,
     is_relational: bool,
     /// Whether values may leave their types, and references may be followed without a test for `none`.
     is_risky: bool,
@@ -370,10 +366,6 @@ impl Generator {
             (port.is_none() && self.random.chance(30)).then(|| format!(" with {}", self.any_parameter()));
         let guard = self.guard(Vec::new(), 40);
         let block = if self.random.chance(75) { format!(" {}", self.block(2)) } else { ";".to_owned() };
-        if let Some(port) = port {
-            let places = self.scope.written.iter().map(|place| place.trim_start_matches("self.").to_owned());
-            self.port_assignments.entry((kind, port.to_owned())).or_default().extend(places);
-        }
         format!("{sources} {arrow} {target}{}{guard}{block}", with.unwrap_or_default())
     }
 
@@ -397,18 +389,6 @@ impl Generator {
         let names = self.scope.locals.iter().map(|local| local.name.clone()).collect_vec();
         parameters.extend(self.random.chance(35).then(|| self.any_parameter()));
 
-        let mut ports = Vec::new();
-        let mut assigned = Vec::new();
-        for (name, &kind) in names.iter().zip(kinds) {
-            if self.has_ports && self.states[kind] > 0 && self.random.chance(55) {
-                let port = *self.random.pick(&["give", "take"]);
-                ports.push(format!("{port}({name})"));
-                let places = &self.port_assignments[&(kind, port.to_owned())];
-                assigned.extend(places.iter().map(|place| place.split('[').next().unwrap().to_owned()));
-            }
-        }
-        let ports = if ports.is_empty() { String::new() } else { format!(" <{}>", ports.join(" ")) };
-
         let related = match &names[..] {
             [x, y] if self.topology != Topology::Clique && self.random.chance(50) => {
                 vec![format!("edge({x}, {y})")]
@@ -418,10 +398,9 @@ impl Generator {
         };
         let name = self.name("act");
         let guard = self.guard(related, 65);
-        self.scope.written_by_ports = assigned;
         self.actions.push((name.clone(), kinds.first().copied()));
         let parameters = if self.is_whole { self.permutable(parameters) } else { parameters.join(", ") };
-        format!("action {name}({parameters}){ports}{guard} {}", self.block(2))
+        format!("action {name}({parameters}){guard} {}", self.block(2))
     }
 
     /// Returns the name of a component type, sometimes with initial values.

@@ -7,8 +7,8 @@ use paramcheck_rewriting_syntax::ast::data::{
 };
 use paramcheck_rewriting_syntax::ast::structure::Relation;
 use paramcheck_rewriting_syntax::ast::{
-    Atom, Body, Component, ComponentItem, ErrorExpression, Guard, Item, Model, PortAtom, Rule, StateSet,
-    Transition, Wsks,
+    Atom, Body, Component, ComponentItem, ErrorExpression, Guard, Item, Model, Rule, StateSet, Transition,
+    Wsks,
 };
 use paramcheck_text::reading::Ident;
 use proptest::collection::vec;
@@ -304,12 +304,6 @@ pub(super) fn model() -> BoxedStrategy<Model> {
     let behavior = (parameters(), option::of(expression.clone()), option::of(block(&expression)))
         .prop_map(|(parameters, guard, block)| Behavior { parameters, guard, block })
         .boxed();
-    let port = (name(), name()).prop_map(move |(name, of)| PortAtom {
-        qualifier: None,
-        name,
-        arguments: vec![of],
-        span,
-    });
     let fields = (names(), domain(), any::<bool>()).prop_map(|(names, domain, is_optional)| Fields {
         names,
         domain,
@@ -334,8 +328,8 @@ pub(super) fn model() -> BoxedStrategy<Model> {
             .prop_map(move |(name, parameters, body)| Item::Definition(Definition { name, parameters, body, span })),
         2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant]), name(), expression.clone(), vec(name(), 0..3))
             .prop_map(move |(kind, name, body, hints)| Item::Safety(Safety { kind, name, body, hints, span })),
-        3 => (name(), vec(port, 0..4), behavior)
-            .prop_map(move |(name, ports, behavior)| Item::Action(Action { name, ports, behavior, span })),
+        3 => (name(), behavior)
+            .prop_map(move |(name, behavior)| Item::Action(Action { name, behavior, span })),
     ];
     (name(), expression, vec(item, 0..5))
         .prop_map(move |(name, body, items)| {

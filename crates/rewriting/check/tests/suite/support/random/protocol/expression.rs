@@ -28,8 +28,6 @@ pub(super) struct Scope {
     pub(super) loops: Vec<Local>,
     /// The places that the block has assigned.
     pub(super) written: Vec<String>,
-    /// The variables that the ports of the action assign.
-    pub(super) written_by_ports: Vec<String>,
 }
 
 /// Whether a value may be `none`.
@@ -87,9 +85,7 @@ impl Generator {
     }
 
     fn read(&mut self, variable: &Variable, depth: usize) -> Option<String> {
-        self.place(variable, &[], depth).filter(|place| {
-            !self.scope.written.contains(place) && !self.scope.written_by_ports.contains(&variable.name)
-        })
+        self.place(variable, &[], depth).filter(|place| !self.scope.written.contains(place))
     }
 
     /// A local name or a constant.
@@ -246,12 +242,7 @@ impl Generator {
                 (!self.scope.written.contains(&format!("{owner}.state"))).then_some(test)
             }
             3..=4 if !self.scope.is_port => self.relation(),
-            5 if !self.scope.is_port
-                && self.scope.written.is_empty()
-                && self.scope.written_by_ports.is_empty() =>
-            {
-                self.call()
-            }
+            5 if !self.scope.is_port && self.scope.written.is_empty() => self.call(),
             6 if self.scope.is_property && self.states[kind] > 0 => Some(match self.random.below(4) {
                 0 => "deadlock".to_owned(),
                 1 => format!("#{} + #{} == TOP", self.state(kind), self.state(kind)),
