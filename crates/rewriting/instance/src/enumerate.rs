@@ -30,12 +30,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::structure::Signature;
 
-mod even;
+mod balanced;
 mod sizes;
 #[cfg(test)]
 mod tests;
 
-pub use even::{NotEven, most_even};
+pub use balanced::balanced_tree;
 use sizes::{SizeSet, Sizes};
 
 /// The rewriting trees of `system` with exactly `size` components and no idle rounds, in a fixed order (rules

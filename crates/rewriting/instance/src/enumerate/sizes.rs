@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use fixedbitset::FixedBitSet;
 use paramcheck_rewriting_model::rule::{PredicateId, RuleId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::{define_index, graph};
 
 /// A set of sizes up to a bound.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,21 +154,16 @@ impl Sizes {
     }
 }
 
-define_index! {
-    /// A strongly connected component of the call graph of predicates.
-    pub(super) struct SccId;
-}
-
 /// The call graph of the predicates.
-pub(super) struct Calls {
+struct Calls {
     /// The groups of mutually recursive predicates, callees before callers.
-    pub(super) components: IndexVec<SccId, Vec<PredicateId>>,
+    components: Vec<Vec<PredicateId>>,
     /// For each predicate, the rules that call it from within its own group.
-    pub(super) again: IndexVec<PredicateId, Vec<RuleId>>,
+    again: IndexVec<PredicateId, Vec<RuleId>>,
 }
 
 impl Calls {
-    pub(super) fn new(system: &System) -> Self {
+    fn new(system: &System) -> Self {
         let callees =
             |&rule: &RuleId| system.rules[rule].predicate_atoms().map(|call| call.predicate.index() as u32);
         let successors: Vec<Vec<u32>> = system
@@ -191,6 +186,6 @@ impl Calls {
                 }
             }
         }
-        Calls { components: components.into_iter().collect(), again }
+        Calls { components, again }
     }
 }

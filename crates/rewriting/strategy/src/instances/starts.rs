@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use paramcheck_rewriting_certificate::premise::Start;
-use paramcheck_rewriting_instance::enumerate::most_even;
+use paramcheck_rewriting_instance::enumerate::balanced_tree;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -94,7 +94,7 @@ impl Starts {
                 let next = if tried < TRIED_PER_SIZE {
                     instances.next(budget).ok().flatten().map(Cow::into_owned)
                 } else {
-                    let balanced = most_even(system, size, budget).ok().flatten();
+                    let balanced = balanced_tree(system, size, budget).ok().flatten();
                     balanced.and_then(|tree| try_unfold(system, &tree, MAX_TRANSITIONS, budget).ok())
                 };
                 if next.is_none_or(|net| self.probe(subject, &net, budget).is_err()) {

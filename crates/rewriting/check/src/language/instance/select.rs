@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use paramcheck_driver::text::{grouped, plural, with_bounds};
 use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
 use paramcheck_rewriting_instance::enumerate::{
-    NotEven, most_even, nearest_sizes, smallest_size, smallest_tree, trees_within,
+    balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_within,
 };
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
@@ -305,12 +305,11 @@ pub(super) fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
     }
 }
 
-/// The most balanced tree of a size, or the first tree if balancing is too expensive.
+/// A balanced tree of a size. If there is none, [`numbered`] reports the nearest sizes.
 fn balanced(system: &System, size: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
-    match most_even(system, size, budget) {
-        Ok(Some(tree)) => Ok(tree),
-        Ok(None) | Err(NotEven::TooExpensive) => numbered(system, size, 1, budget),
-        Err(NotEven::Stopped(stop)) => Err(stop.into()),
+    match balanced_tree(system, size, budget)? {
+        Some(tree) => Ok(tree),
+        None => numbered(system, size, 1, budget),
     }
 }
 
