@@ -223,9 +223,13 @@ impl<'a> Interpreter<'a> {
             if !types.is_empty() {
                 self.arrays.insert(Variable { owner, name }, types.clone());
             }
+
+            // An infinite array starts with a constant, which its elements beyond the bounds keep.
+            let is_constant = matches!(initial.kind, Kind::Number(0))
+                || types.iter().any(|ty| matches!(ty, Type::Natural(_) | Type::Data(_)));
             for indices in tuples(&types, self.architecture.universe(0), &[])? {
                 let place = self.add(Variable { owner, name }, indices, ty.clone());
-                if bound.is_some() && !matches!(initial.kind, Kind::Number(0)) {
+                if bound.is_some() && !is_constant {
                     self.counters.push((place.clone(), initial));
                     self.initial.push(Write { place, effect: Effect::Any });
                     continue;

@@ -45,6 +45,16 @@ fn assert_verdicts(text: &str, property: &str, expected: &[Verdict]) {
 }
 
 #[test]
+fn a_removal_from_a_set_beyond_the_bound_is_cut() {
+    let text = "component P { states idle, waiting, done; init idle;
+          idle -> waiting { allowed[x + 1] -= self; } waiting -> done when self in allowed[x + 1]; }
+        system P; var x: nat = 1; var allowed[nat]: set of P = P;
+        error overtaken = #done > 0; live served = waiting ~> done;";
+    assert_verdicts(text, "overtaken", &[Proved, Proved]);
+    assert_verdicts(text, "served", &[Unknown, Violated]);
+}
+
+#[test]
 fn every_engine_reports_only_real_deadlocks() {
     let jumping = "var x: nat = 0; var n: 0..3 = 0; action jump(t: nat) when n < 3 & t == x + 1 { x := t; }";
     let cases = [

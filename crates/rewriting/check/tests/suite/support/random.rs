@@ -14,6 +14,7 @@ use std::fmt::Write as _;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 
+pub(crate) mod arrays;
 pub(crate) mod combination;
 pub(crate) mod idioms;
 pub(crate) mod live;

@@ -266,25 +266,31 @@ impl Encoder<'_> {
         value: Option<&Expr>,
         cuts: &mut Vec<Expr>,
     ) -> Lowering<Statement> {
-        let (place, is_beyond) = self.place(target)?;
+        let (place, _) = self.place(target)?;
         let assignment =
             Statement::Assign { place, value: value.map(|value| self.expression(value)).transpose()? };
 
-        // A set has no member beyond the bound, so removing one has no effect.
+        // No set has a member beyond the bound, so removing one has no effect. But in an array of sets, a set beyond the
+        // bound can have members.
         let is_removal =
             self.protocol.is_set(target.variable) && value.is_some_and(|value| build::is(value, false));
-        if is_removal && !build::is(&is_beyond, false) {
-            let faults = self.evaluating(&Expr::read(target.clone(), Type::BOOL))?;
-            return Ok(Statement::If(is_beyond, Vec::from_iter(faults), vec![assignment]));
-        }
+        let kept = if is_removal { self.protocol.dimensions(target.variable) } else { target.indices.len() };
+        let (indices, removed) = target.indices.split_at(kept);
+        let excesses: Vec<_> = removed.iter().map(|field| self.exceeds(field)).try_collect()?;
+        let is_ignored = build::any(excesses);
 
-        for number in target.indices.iter().chain(value) {
+        for number in indices.iter().chain(value) {
             let exceeds = self.exceeds(number)?;
             if !build::is(&exceeds, false) {
-                let evaluation = self.evaluation(number)?;
-                cuts.push(build::all([self.holds(evaluation, target.span)?, exceeds]));
+                let conditions = build::all([build::not(is_ignored.clone()), self.evaluation(number)?]);
+                cuts.push(build::all([self.holds(conditions, target.span)?, exceeds]));
             }
         }
-        Ok(assignment)
+
+        if build::is(&is_ignored, false) {
+            return Ok(assignment);
+        }
+        let faults = self.evaluating(&Expr::read(target.clone(), Type::BOOL))?;
+        Ok(Statement::If(is_ignored, Vec::from_iter(faults), vec![assignment]))
     }
 }
