@@ -53,9 +53,7 @@ impl<'a> Pair<'a> {
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
 
-        // A step that is cut need not report its runtime error, since a greater bound does.
-        let is_open = self.is_open(state)?;
-        if let Some(edge) = required.difference(&lowered).find(|edge| edge.target.is_some() || !is_open) {
+        if let Some(edge) = required.difference(&lowered).next() {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
         }
         if let Some(edge) = lowered.difference(&required).find(|edge| !optional.contains(edge)) {

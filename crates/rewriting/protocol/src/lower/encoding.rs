@@ -2,7 +2,8 @@
 //!
 //! A state *fits* an instance if the instance has all values that the state stores, and if the elements at all other
 //! indices have their initial value. In such a state, with local names that fit, an encoded expression has the value and
-//! the faults of the ideal one. A step whose result would not fit is *cut*: its encoded guard is false.
+//! the faults of the ideal one. A step whose result would not fit is *cut*: its encoded guard is false,
+//! unless its block has one of the `faults` of the ideal block.
 //!
 //! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
 //! the help of `facts`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
@@ -10,6 +11,7 @@
 mod beyond;
 mod confinement;
 mod facts;
+mod faults;
 mod numbers;
 mod steps;
 

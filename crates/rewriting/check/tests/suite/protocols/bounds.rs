@@ -55,6 +55,25 @@ fn a_removal_from_a_set_beyond_the_bound_is_cut() {
 }
 
 #[test]
+fn a_bound_hides_no_runtime_error() {
+    let variables =
+        "var x: nat = 1; var y: nat = 0; var n: 0..1 = 1; var q: seq of nat = []; var m[nat]: 0..1 = 1;";
+    for block in [
+        "assert x < 1; x += 1;",
+        "x += 1; assert n == 0;",
+        "x += 1; n += 1;",
+        "x += 1; y -= 1;",
+        "x += 1; y := head(q);",
+        "m[x + 1] += 1;",
+        "for k <= x { m[k] += 1; } x += 1;",
+    ] {
+        let text = format!("{variables} action go() {{ {block} }}");
+        assert_verdicts(&text, "fault", &[Violated, Violated]);
+        assert_decoded(&format!("{:?}", decide(&mut *bounded(&text, 1), "fault").trace().unwrap().end));
+    }
+}
+
+#[test]
 fn every_engine_reports_only_real_deadlocks() {
     let jumping = "var x: nat = 0; var n: 0..3 = 0; action jump(t: nat) when n < 3 & t == x + 1 { x := t; }";
     let cases = [

@@ -53,7 +53,7 @@ fn offset(ideal: &Expr) -> Option<(&Expr, i64)> {
 }
 
 /// Whether an ideal natural number is evidently not negative. Its `let` names have been expanded.
-fn is_nonnegative(number: &Expr) -> bool {
+pub(super) fn is_nonnegative(number: &Expr) -> bool {
     match &number.kind {
         ExprKind::Local(_) | ExprKind::Read(_) | ExprKind::Constant(0..) => true,
         ExprKind::If(parts) => parts[1..].iter().all(is_nonnegative),

@@ -50,7 +50,8 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     confinement::check_block(protocol, &body.block, span)?;
 
     let guard = encoder.expression(&body.guard)?;
-    let Encoded { block, cut } = encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
+    let Encoded { mut block, cut } =
+        encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
 
     // A quantifier cannot range over the opaque and ordered types that are not passive.
     let sorted = parameters.iter().filter(|own| own.ty.sort().is_some()).map(|own| own.id).collect_vec();
@@ -94,7 +95,13 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     body.guard = if build::is(&cut, false) {
         guard
     } else {
-        Expr::all(vec![guard, Expr { span, ..build::not(cut) }], body.guard.span)
+        // A step that would be cut stays enabled if it has a fault, which its block then reports first.
+        let tests = encoder.assuming(&body.guard, true, |encoder| encoder.fault_tests(&body.block))?;
+        let is_disabled = build::all([cut.clone(), encoder.passes(&tests, span)?]);
+        if !tests.is_empty() {
+            block.insert(0, Statement::If(cut, tests, Vec::new()));
+        }
+        Expr::all(vec![guard, Expr { span, ..build::not(is_disabled) }], body.guard.span)
     };
     body.block = block;
     let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
@@ -144,14 +151,9 @@ struct Encoded {
 impl Encoder<'_> {
     /// Returns the condition that an encoded condition of the step at `span` is true and has no fault.
     fn holds(&mut self, condition: Expr, span: Span) -> Lowering<Expr> {
-        let protocol = self.protocol;
         let mut parts = Vec::new();
         for conjunct in condition.conjuncts() {
-            let mut limit = |part| {
-                let part = Expr { span, ..part };
-                self.charge(&part).map(|()| part)
-            };
-            parts.extend([protocol.is_defined(conjunct, &mut limit)?, conjunct.clone()]);
+            parts.extend([self.is_defined(conjunct, span)?, conjunct.clone()]);
         }
         Ok(build::all(parts))
     }
@@ -254,7 +256,7 @@ impl Encoder<'_> {
     }
 
     /// Returns a statement that has only the faults of `ideal`, unless there are none.
-    fn evaluating(&mut self, ideal: &Expr) -> Lowering<Option<Statement>> {
+    pub(super) fn evaluating(&mut self, ideal: &Expr) -> Lowering<Option<Statement>> {
         let evaluation = self.evaluation(ideal)?;
         Ok(self.can_fault(&evaluation).then(|| Statement::Let(self.fresh(Type::BOOL), evaluation)))
     }
