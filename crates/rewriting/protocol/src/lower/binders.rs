@@ -89,6 +89,12 @@ impl Scope<'_> {
         {
             return Err(unbounded_range(self.protocol, infinite, what, span));
         }
+        if binder.is_other && matches!(range, Range::Elements(_)) {
+            let message =
+                "it is unclear whether `other` skips one position of a sequence, or all equal elements";
+            let help = "range over the positions, as in `forall i < #s, j < i: s[i] != s[j]`, or test the elements with `!=`";
+            return Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, span, "").help(help));
+        }
         if binder.is_other {
             self.check_other(binder, &ty)?;
             self.warn(lint::binders::other(binder, &self.skipped(&ty)));

@@ -222,6 +222,13 @@ impl<'a> Scope<'a> {
     }
 
     fn is_listed(&mut self, subject: &Value, members: &[Value], span: Span) -> Lowering<Expr> {
+        let may_be_none = |value: &Value| matches!(value, Value::Scalar(scalar) if scalar.ty.is_optional);
+        if may_be_none(subject) && members.iter().any(may_be_none) {
+            let message = "both the tested value and a member of the set may be `none`";
+            let help = "`none` is in no set, but it equals `none`; write `x == a | x == b`, and `x != none` to exclude it";
+            return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help));
+        }
+
         let equalities = members.iter().map(|member| self.equal(subject, member, span)).try_collect()?;
         Ok(Expr::any(equalities, span))
     }

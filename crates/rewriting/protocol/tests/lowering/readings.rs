@@ -138,6 +138,35 @@ fn other_must_be_clear_about_what_it_skips() {
 }
 
 #[test]
+fn other_does_not_apply_to_a_sequence() {
+    assert_codes(
+        "component P { } system many P; var q: seq of P = []; var s: set of P = {};",
+        &[
+            ("E1120", "error e = exists a in q, b in other q: a == b;"),
+            ("E1120", "action f(p: P) when count(a in other q: a in s) > 1;"),
+            ("E1120", "action f(p: P) { for a in other q { s += a; } }"),
+            ("", "error e = exists a in q, b in other P: b in s;"),
+        ],
+    );
+}
+
+#[test]
+fn none_is_never_found_in_a_listed_set() {
+    assert_codes(
+        "component P { } system many P; var a, b: P? = none; var c: P = any; var s: set of P = {};",
+        &[
+            ("E1110", "error e = a in {b, c};"),
+            ("E1110", "error e = a in {none, c};"),
+            ("E1110", "error e = none in {a};"),
+            ("E1110", "error e = a in s + {b};"),
+            ("E1110", "def both = {b, c}; error e = a in both;"),
+            ("E1110", "error e = {a} <= {b};"),
+            ("", "error e = c in {a, b} | a in {c} | a in s;"),
+        ],
+    );
+}
+
+#[test]
 fn rules_that_differ_only_in_links_or_initial_values_are_kept() {
     let text = "component P { var on: bool = false; } link inner(a, b); link outer(a, b) = <inner(b, a)>;
         S() <- new x, y . <outer(x, y)> (P(x), P(y)) | new u, v . <outer(u, v)> (P(u), P(v))
