@@ -27,6 +27,8 @@ pub(crate) struct Scope<'a, 's> {
     pub(crate) bindings: Vec<Binding<'a>>,
     /// The number of values beyond its bound over which an infinite type ranges.
     pub(crate) margin: i64,
+    /// The arrays that the block has assigned as a whole.
+    pub(crate) copied: Vec<Variable<'a>>,
     depth: usize,
 }
 
@@ -53,12 +55,20 @@ impl<'a, 's> Scope<'a, 's> {
         state: &'s [Value<'a>],
         owner: Option<usize>,
     ) -> Self {
-        Scope { interpreter, state, owner, bindings: Vec::new(), margin: MARGIN, depth: 0 }
+        Scope {
+            interpreter,
+            state,
+            owner,
+            bindings: Vec::new(),
+            margin: MARGIN,
+            copied: Vec::new(),
+            depth: 0,
+        }
     }
 
     /// Returns the scope of a top-level declaration that is used here.
     pub(crate) fn global(&self) -> Self {
-        Scope { owner: None, bindings: Vec::new(), ..*self }
+        Scope { owner: None, bindings: Vec::new(), copied: Vec::new(), ..*self }
     }
 
     pub(crate) fn bind(&mut self, name: &'a str, value: Value<'a>) {

@@ -36,7 +36,8 @@ pub(crate) struct Element<'a> {
 /// An element, or a part of the record or the sequence in it.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Place<'a> {
-    element: usize,
+    pub(crate) element: usize,
+    indices: Vec<Value<'a>>,
     /// Whether an index exceeds its bound. Then the place has its initial value, which is that of `element`.
     is_beyond: bool,
     path: Vec<Selector<'a>>,
@@ -97,8 +98,15 @@ impl<'a> Place<'a> {
         self.part(Selector::Position(position), ty)
     }
 
+    /// Whether one of the two places is the other, or a part of it.
+    pub(crate) fn overlaps(&self, other: &Place<'a>) -> bool {
+        self.element == other.element
+            && self.indices == other.indices
+            && self.path.iter().zip(&other.path).all(|(left, right)| left == right)
+    }
+
     fn part(&self, selector: Selector<'a>, ty: &Type<'a>) -> Place<'a> {
-        Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..*self }
+        Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..self.clone() }
     }
 
     /// Stores a value. While an initial state is built, this creates the records around it.
@@ -185,8 +193,8 @@ impl<'a> Interpreter<'a> {
     fn add(&mut self, variable: Variable<'a>, indices: Vec<Value<'a>>, ty: Type<'a>) -> Place<'a> {
         let element = self.elements.len();
         self.variables.entry(variable).or_default().insert(indices.clone(), element);
-        self.elements.push(Element { variable, indices, ty: ty.clone() });
-        Place { element, is_beyond: false, path: Vec::new(), ty }
+        self.elements.push(Element { variable, indices: indices.clone(), ty: ty.clone() });
+        Place { element, indices, is_beyond: false, path: Vec::new(), ty }
     }
 
     fn declare_state(&mut self, owner: usize) {
@@ -288,6 +296,7 @@ impl<'a> Interpreter<'a> {
         let element = self.element(variable, &within)?;
         Ok(Place {
             element,
+            indices: indices.to_vec(),
             is_beyond: within != indices,
             path: Vec::new(),
             ty: self.elements[element].ty.clone(),

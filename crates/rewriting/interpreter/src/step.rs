@@ -216,12 +216,16 @@ impl<'a> Scope<'a, '_> {
         let is_enabled = self.all_hold(transition.guard)?;
         assert!(is_enabled, "the transition is ready");
 
+        // The arrow takes effect first, but is not an assignment of the block.
+        let mut of_block = Vec::new();
+        self.run(transition.block, &mut of_block)?;
+
         let mut writes = Vec::new();
         if let Some(target) = transition.to {
             let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
             store(place, Value::Symbol(target), &mut writes)?;
         }
-        self.run(transition.block, &mut writes)?;
+        writes.extend(of_block);
         Ok(writes)
     }
 
@@ -245,6 +249,9 @@ impl<'a> Scope<'a, '_> {
             StatementKind::Assign(sides) => match self.place(&sides[0]) {
                 Err(Halt::Fault) if self.interpreter.has_empty_type() && self.may_be_compound(&sides[0]) => {
                     Err(deferred_fault())
+                }
+                Ok(place) if sides[1].contains_path(&sides[0]) && self.is_assigned(&place, writes) => {
+                    Err(Halt::Fault)
                 }
                 place => self.assign(place?, &sides[1], writes),
             },
@@ -275,6 +282,12 @@ impl<'a> Scope<'a, '_> {
                 self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
             }
         }
+    }
+
+    /// Whether the block has assigned a part of `place`. An update of it is then a runtime error.
+    fn is_assigned(&self, place: &Place<'a>, writes: &[Write<'a>]) -> bool {
+        self.copied.contains(&self.interpreter.elements[place.element].variable)
+            || writes.iter().any(|write| write.place.overlaps(place))
     }
 
     fn place(&mut self, target: &'a Expression) -> Outcome<Place<'a>> {
@@ -310,6 +323,8 @@ impl<'a> Scope<'a, '_> {
     ) -> Outcome<()> {
         let interpreter = self.interpreter;
         let source = self.array(source)?.ok_or_else(|| undefined("value of the array", target.name))?;
+        self.copied.push(target);
+
         let types = &interpreter.arrays[&target];
         for indices in tuples(types, interpreter.architecture.universe(MARGIN), &[])? {
             let place = interpreter.place(target, &indices)?;
@@ -357,6 +372,9 @@ impl<'a> Scope<'a, '_> {
         writes: &mut Vec<Write<'a>>,
     ) -> Outcome<()> {
         let Type::Set(member) = &place.ty else {
+            if self.is_assigned(&place, writes) {
+                return Err(Halt::Fault);
+            }
             let value = match self.interpreter.read(&place, self.state).clone() {
                 sequence @ Value::Sequence(_) => function("append", vec![sequence, operand])?,
                 number => arithmetic(operator, number, operand)?,

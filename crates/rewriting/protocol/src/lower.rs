@@ -34,6 +34,7 @@ pub(crate) mod statement;
 mod steps;
 mod temporal;
 mod types;
+mod updates;
 mod value;
 
 use std::collections::BTreeMap;

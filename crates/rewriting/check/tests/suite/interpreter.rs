@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering};
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::lower::lower;
@@ -109,6 +110,40 @@ fn random_arrays_keep_their_meaning() {
     for seed in seeds(random::arrays::ELEMENTS.len() as u64, 1_000) {
         let text = random::arrays::text(seed);
         assert!(validate(&format!("seed {seed}"), &text), "seed {seed}: {text}");
+    }
+}
+
+#[test]
+fn a_lost_update_is_a_runtime_error() {
+    let common = "type R = {a, b: bool}; system P, P; var x, y: nat = 0; var m[nat]: nat = 0;
+        component P { var n: 0..2 = 1; var s: seq of bool = []; var t: set of P = {}; var r: R = {a: true, b: true}; var row[nat]: nat = 0; }
+        var done: bool = false;";
+    for (is_lost, block) in [
+        (true, "p.n -= 1; q.n += 1;"),
+        (true, "p.n := 0; q.n := 2 - q.n;"),
+        (true, "for j in P { j.s += true; } p.s := take(p.s, 1);"),
+        (true, "p.s := []; for j in P { j.s += true; }"),
+        (true, "if p.n == 0 { } else { let e = p; e.n := 0; } q.n += 1;"),
+        (true, "p.t += p; q.t := q.t - {q};"),
+        (true, "p.r.a := false; q.r := {a: q.r.b, b: q.r.a};"),
+        (true, "m[x + 9] := 1; m[y + 9] += 1;"),
+        (true, "p.row := m; q.row[x + 1] += 1;"),
+        (false, "if p != q { p.n -= 1; q.n += 1; }"),
+        (false, "if p == q { } else { p.n -= 1; } q.n += 1;"),
+        (false, "for j in P { if j left of p { j.s += true; } } p.s += false;"),
+        (false, "p.n += 1; q.n := 0;"),
+        (false, "p.t += p; q.t -= q;"),
+        (false, "p.r.a := false; q.r.b := !q.r.b;"),
+        (false, "m[x + 1] := 1; m[y + 2] += 1;"),
+    ] {
+        let text = format!("{common} action go(p, q: P) when !done {{ {block} done := true; }}");
+        assert!(validate(block, &text), "{block}");
+
+        let explored = with_lowering(&text, &text, |lowering| {
+            let tree = smallest_tree(&lowering.protocol.architecture).unwrap();
+            lowering.explore(&tree, 1, &Budget::unlimited()).unwrap()
+        });
+        assert_eq!(explored.unwrap().violated.contains("fault"), is_lost, "{block}");
     }
 }
 

@@ -16,13 +16,12 @@ use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sequences::FUNCTIONS;
 use super::types::resolve_optional;
+use super::updates::Written;
 use super::value::{Measure, Value};
 use super::{Global, NamedCondition, did_you_mean, history};
 use crate::codes;
 use crate::model::notation::DataType;
-use crate::model::{
-    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Relation, Type, VariableId,
-};
+use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, VariableId};
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
 pub(super) const MAX_DEPTH: usize = 200;
@@ -93,7 +92,9 @@ pub(super) struct Scope<'a> {
     pub(super) owner: Option<TypeId>,
     pub(super) bindings: Vec<Binding>,
     /// The places that the block has assigned so far.
-    pub(super) written: Vec<Place>,
+    pub(super) written: Vec<Written>,
+    /// The pairs of expressions that differ, according to the guard and the enclosing conditions.
+    pub(super) distinct: Vec<[Expr; 2]>,
     /// The names that `let` has bound to a number that may be negative.
     pub(super) signed: Vec<LocalId>,
     /// The name of the safety property that is being lowered.
@@ -117,6 +118,7 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             written: Vec::new(),
+            distinct: Vec::new(),
             signed: Vec::new(),
             property: None,
             warnings: Vec::new(),

@@ -127,7 +127,7 @@ impl<'a> Scope<'a> {
             self.check_changed_once(&array)?;
             let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
             statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
-            self.written.push(array);
+            self.written.push(array.into());
         }
         Ok(statements)
     }

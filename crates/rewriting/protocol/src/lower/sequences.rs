@@ -430,7 +430,7 @@ impl<'a> Scope<'a> {
     /// Whether `source` is the variable `target`, and no earlier assignment of the step can have changed it.
     fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
         let cells = &self.elements(target).cells;
-        let mut earlier = self.written.iter();
+        let mut earlier = self.written_places();
         matches!(source, Form::Stored(place) if is_same_place(place, target))
             && earlier.all(|place| place.variable != target.variable && !cells.contains(&place.variable))
     }
@@ -472,12 +472,12 @@ impl<'a> Scope<'a> {
     /// Rejects an assignment to a sequence, or to one of its cells, that would undo or mix with an earlier one.
     pub(super) fn check_changed_once(&self, place: &Place) -> Lowering<()> {
         let earlier = if let Some(cells) = self.protocol.cells(place.variable) {
-            self.written.iter().find(|other| {
+            self.written_places().find(|other| {
                 (other.variable == place.variable || cells.contains(&other.variable))
                     && is_same_place(other, &Place { variable: other.variable, ..place.clone() })
             })
         } else if let Some(length) = self.protocol.length_of(place.variable) {
-            self.written.iter().find(|other| other.variable == length)
+            self.written_places().find(|other| other.variable == length)
         } else {
             None
         };

@@ -10,6 +10,7 @@ use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
+use super::updates::Enclosure;
 use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
@@ -24,6 +25,7 @@ const MAX_ASSIGNMENTS: usize = 2_000;
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
+        let earlier = self.written.len();
         let mut statements = Vec::new();
         let last_assertion = block.statements.iter().rposition(|statement| has_assertion(&statement.kind));
         for (position, statement) in block.statements.iter().enumerate() {
@@ -41,6 +43,9 @@ impl<'a> Scope<'a> {
             }?);
         }
         self.bindings.truncate(count);
+
+        let lets = statements.iter().filter(|statement| matches!(statement, Statement::Let(..)));
+        self.enclose(earlier, Enclosure::Lets(lets.cloned().collect()));
         Ok(statements)
     }
 
@@ -110,13 +115,18 @@ impl<'a> Scope<'a> {
                 self.check_asserted(is_included, is_included.span)?;
             }
         }
-        let mut body = self.block(body)?;
+
+        let earlier = self.written.len();
+        let filters: Vec<_> = bound.iter().filter_map(|(_, is_included)| is_included.as_ref()).collect();
+        let mut body = self.block_under(&filters, body)?;
         self.bindings.truncate(count);
         for (local, is_included) in bound.into_iter().rev() {
             check_rounds(self.protocol, &local, &body)?;
             if let Some(is_included) = is_included {
+                self.enclose(earlier, Enclosure::If(is_included.clone()));
                 body = vec![Statement::If(is_included, body, Vec::new())];
             }
+            self.enclose(earlier, Enclosure::For(local.clone()));
             body = vec![Statement::For(local, body)];
         }
         Ok(body)
@@ -133,7 +143,9 @@ impl<'a> Scope<'a> {
             self.check_asserted(&condition, tested.span)?;
         }
         let count = self.written.len();
-        let then = self.block(then)?;
+        let then = self.block_under(&[&condition], then)?;
+        self.enclose(count, Enclosure::If(condition.clone()));
+
         // One branch does not see the assignments of the other.
         let written = self.written.split_off(count);
         let otherwise = match (rest, otherwise) {
@@ -141,6 +153,7 @@ impl<'a> Scope<'a> {
             ([], Some(block)) => self.block(block)?,
             _ => vec![self.conditional(rest, otherwise)?],
         };
+        self.enclose(count, Enclosure::If(condition.clone().negated()));
         self.written.extend(written);
         Ok(Statement::If(condition, then, otherwise))
     }
@@ -178,6 +191,13 @@ impl<'a> Scope<'a> {
             None => self.assign(&unchecked, &sides[1])?,
             Some(operator) => self.update(&unchecked, operator, sides)?,
         };
+        let is_update = match operator {
+            Some(_) => !matches!(target.ty, DataType::Set(_)),
+            None => sides[1].contains_path(&sides[0]),
+        };
+        if is_update {
+            statements.extend(self.lost_update_tests(&unchecked)?);
+        }
         if let Some(test) = has_position {
             statements =
                 vec![Statement::If(test, statements, vec![Statement::Fail(target.first.span, NO_ELEMENT)])];
@@ -189,7 +209,7 @@ impl<'a> Scope<'a> {
                 target.first.span,
             ));
         }
-        self.written.extend(target.leaves().into_iter().map(|leaf| leaf.first));
+        self.written.extend(target.leaves().into_iter().map(|leaf| leaf.first.into()));
         Ok(statements)
     }
 
@@ -319,7 +339,7 @@ impl<'a> Scope<'a> {
 
     /// Rejects a read of `place` with this `help` if the block has assigned it.
     fn check_read(&self, place: &Place, help: impl FnOnce() -> String) -> Lowering<()> {
-        let Some(written) = self.written.iter().find(|written| is_same_place(written, place)) else {
+        let Some(written) = self.written_places().find(|written| is_same_place(written, place)) else {
             return Ok(());
         };
 

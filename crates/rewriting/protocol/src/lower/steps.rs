@@ -459,7 +459,8 @@ impl<'a> Lowerer<'a> {
             Some(guard) => self.scope.condition(guard)?,
             None => Expr::constant(1, Type::BOOL, span),
         };
-        let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
+        let block =
+            behavior.block.as_ref().map(|block| self.scope.block_under(&[&guard], block)).transpose()?;
         Ok(Body { guard, block: block.unwrap_or_default() })
     }
 
