@@ -43,7 +43,7 @@ pub fn violated(
         budget.check()?;
         match simulator.violates(id) {
             Ok(true) => violated.push(id),
-            Ok(false) | Err(Halt::Fault(_) | Halt::Rejected(_)) => {}
+            Ok(false) | Err(Halt::Fault(_) | Halt::Rejected(_) | Halt::Bug(_)) => {}
             Err(Halt::Stopped(stop)) => return Err(stop),
         }
     }

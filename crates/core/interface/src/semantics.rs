@@ -179,6 +179,8 @@ pub enum Halt {
     Fault(String),
     /// The request is invalid, for example because a chosen value is not a possible initial value.
     Rejected(String),
+    /// An independent check contradicts the semantics.
+    Bug(String),
     /// A limit was reached.
     Stopped(Stop),
 }
@@ -193,7 +195,7 @@ impl fmt::Display for Halt {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Halt::Fault(message) => write!(formatter, "runtime error: {message}"),
-            Halt::Rejected(message) => formatter.write_str(message),
+            Halt::Rejected(message) | Halt::Bug(message) => formatter.write_str(message),
             Halt::Stopped(stop) => stop.fmt(formatter),
         }
     }
@@ -203,6 +205,7 @@ impl From<Halt> for Failure {
     fn from(halt: Halt) -> Self {
         match halt {
             Halt::Stopped(stop) => Failure::Stopped(stop),
+            Halt::Bug(message) => crate::Bug::new(message).into(),
             other => {
                 Failure::invalid(other.to_string(), "`paramcheck FILE` reports runtime errors with a trace")
             }

@@ -7,6 +7,7 @@
 mod decoding;
 mod exploration;
 mod properties;
+mod replay;
 mod steps;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -30,6 +31,7 @@ use paramcheck_text::random::Random;
 
 use self::decoding::Decoder;
 pub use self::exploration::Exploration;
+pub use self::replay::Replay;
 use crate::declarations::Declarations;
 use crate::state::Interpreter;
 use crate::value::{MAX_CHOICES, canonical};
@@ -124,13 +126,7 @@ impl Lowering<'_> {
     pub fn compare(&self, states: usize, budget: &Budget) -> Result<Coverage, Failure> {
         let system = &*self.protocol.architecture;
         let (syntax, formulas) = self.written();
-        let mut declarations = self.declarations(&syntax);
-        declarations.formulas.extend(formulas.iter().map(|ltl| (ltl.name.text.as_str(), ltl)));
-        if self.is_plain {
-            // Such a model may declare variables that nothing uses.
-            declarations.shared.clear();
-            declarations.components.values_mut().for_each(|ty| ty.variables.clear());
-        }
+        let declarations = self.declarations(&syntax, &formulas);
 
         let mut coverage = Coverage::default();
         let mut used_rules = BTreeSet::new();
@@ -181,8 +177,18 @@ impl Lowering<'_> {
     }
 
     /// Reads the declarations. The interpreter records the same definitions as the lowered model.
-    fn declarations<'s>(&'s self, syntax: &'s ast::Model) -> Declarations<'s> {
+    fn declarations<'s>(
+        &'s self,
+        syntax: &'s ast::Model,
+        formulas: &'s [PropertyDefinition],
+    ) -> Declarations<'s> {
         let mut declarations = Declarations::new(syntax, self.fixed);
+        declarations.formulas.extend(formulas.iter().map(|ltl| (ltl.name.text.as_str(), ltl)));
+        if self.is_plain {
+            // Such a model may declare variables that nothing uses.
+            declarations.shared.clear();
+            declarations.components.values_mut().for_each(|ty| ty.variables.clear());
+        }
         for history in &self.protocol.histories {
             declarations.recorded.insert(&self.protocol.variables[history.variable].name);
         }
@@ -236,12 +242,7 @@ impl Lowering<'_> {
             allow_all_initial_states(&mut instance);
         }
 
-        let architecture = decoding::architecture(declarations, &instance)?;
-        let written =
-            Interpreter::new(declarations, architecture, |name| max_parameter(&instance, name), budget)?;
-        let decoder = Decoder::new(&written, &instance)?;
-        let lowered = semantics::Interpreter::new(&instance, budget);
-        run(Pair { written, lowered, decoder, budget }, &self.properties)
+        run(Pair::new(declarations, &instance, budget)?, &self.properties)
     }
 }
 
@@ -289,6 +290,19 @@ struct Pair<'a> {
 }
 
 impl<'a> Pair<'a> {
+    fn new(
+        declarations: &'a Declarations<'a>,
+        instance: &'a Instance<'a>,
+        budget: &'a Budget,
+    ) -> Compared<Self> {
+        let architecture = decoding::architecture(declarations, instance)?;
+        let written =
+            Interpreter::new(declarations, architecture, |name| max_parameter(instance, name), budget)?;
+        let decoder = Decoder::new(&written, instance)?;
+        let lowered = semantics::Interpreter::new(instance, budget);
+        Ok(Pair { written, lowered, decoder, budget })
+    }
+
     /// Gives both sides the work for one comparison.
     fn renewed(&mut self) -> &Self {
         self.written.budget = self.budget.with_work(MAX_WORK);

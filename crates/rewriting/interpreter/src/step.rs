@@ -39,13 +39,24 @@ struct Steps<'a, 's> {
     interpreter: &'s Interpreter<'a>,
     state: &'s [Value<'a>],
     margin: i64,
+    is_wanted: &'s dyn Fn(&Label<'a>) -> bool,
     found: Vec<Step<'a>>,
 }
 
 impl<'a> Interpreter<'a> {
     /// Returns the steps that are enabled or have a runtime error. Arguments exceed their bounds by at most `margin`.
     pub(crate) fn steps(&self, state: &[Value<'a>], margin: i64) -> Outcome<Vec<Step<'a>>> {
-        let mut steps = Steps { interpreter: self, state, margin, found: Vec::new() };
+        self.steps_among(state, margin, &|_| true)
+    }
+
+    /// Like [`Interpreter::steps`], but evaluates only the steps whose label satisfies `is_wanted`.
+    pub(crate) fn steps_among(
+        &self,
+        state: &[Value<'a>],
+        margin: i64,
+        is_wanted: &dyn Fn(&Label<'a>) -> bool,
+    ) -> Outcome<Vec<Step<'a>>> {
+        let mut steps = Steps { interpreter: self, state, margin, is_wanted, found: Vec::new() };
         for action in &self.declarations.actions {
             steps.add_action(action)?;
         }
@@ -94,6 +105,11 @@ impl<'a, 's> Steps<'a, 's> {
         scope
     }
 
+    fn skips(&self, label: &Label<'a>) -> Outcome<bool> {
+        self.interpreter.tick()?;
+        Ok(!(self.is_wanted)(label))
+    }
+
     fn arguments(&self, parameters: &[(&'a str, Type<'a>)]) -> Outcome<Vec<Vec<Value<'a>>>> {
         tuples(
             parameters.iter().map(|(_, ty)| ty),
@@ -107,6 +123,10 @@ impl<'a, 's> Steps<'a, 's> {
         let mut label = Label { action: Some(text(&action.name)), parameters, ..Label::default() };
         for arguments in self.arguments(&label.parameters)? {
             label.arguments = arguments;
+            if self.skips(&label)? {
+                continue;
+            }
+
             let mut scope = self.scope(None, &label);
             match unless_fault(scope.all_hold(&action.behavior.guard))? {
                 Some(true) => {
@@ -128,6 +148,10 @@ impl<'a, 's> Steps<'a, 's> {
         let mut label = Label { parameters, ..Label::default() };
         for arguments in self.arguments(&label.parameters[1..])? {
             label.arguments = [vec![Value::Component(owner)], arguments].concat();
+            if self.skips(&label)? {
+                continue;
+            }
+
             let mut scope = self.scope(Some(owner), &label);
             if scope.is_ready(owner, transition)? {
                 self.add(&label, scope.take(owner, transition))?;
@@ -138,6 +162,10 @@ impl<'a, 's> Steps<'a, 's> {
 
     /// Adds a step for each choice of the participants' transitions.
     fn synchronize(&mut self, label: &Label<'a>) -> Outcome<()> {
+        if self.skips(label)? {
+            return Ok(());
+        }
+
         let mut options = Vec::new();
         for &Participant { component, port } in &label.participants {
             let mut scope = Scope::new(self.interpreter, self.state, Some(component));

@@ -8,8 +8,8 @@ use std::ops::Range;
 use itertools::Itertools;
 use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
-    Bug, Change, CheckResult, Decided, Enabled, End, Event, Form, Halt, Participant, Property, PropertyId,
-    Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
+    Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
+    PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_rewriting_engine::nets::system::trace::Trace as FiringSequence;
 use paramcheck_rewriting_instance::marking::Marking;
@@ -38,6 +38,7 @@ use paramcheck_text::source::Span;
 use super::instance::{WrittenRules, scope};
 use super::model::RewritingModel;
 use super::pictures::Pointer;
+use super::validation::confirm;
 use super::{imported, pictures};
 
 /// The maximum number of initial values that are offered for one variable.
@@ -300,15 +301,24 @@ impl<'a> Reference<'a> {
                 _ => witnesses.extend(self.witnesses(error, &last).into_iter().flatten()),
             },
         }
+        let details = self.confirm(property, &run)?;
         let trace = self.record(property, run, end)?;
         Ok(CheckResult {
             remarks,
+            details,
             ..CheckResult::new(
                 property.clone(),
                 self.scope(property, &last),
                 Trace { witnesses, ..trace }.into(),
             )
         })
+    }
+
+    /// Replays a counterexample on the interpreter of the text, and returns the details for its result.
+    pub(super) fn confirm(&self, property: &Property, run: &Counterexample) -> Result<Vec<Detail>, Bug> {
+        confirm(self.model, property, self.instance, &run.initial, &run.steps)
+            .map(Vec::from_iter)
+            .map_err(Bug::new)
     }
 
     /// Records a run. This takes linear time, so it has no limit: a counterexample must not be lost once it is found.
@@ -397,8 +407,9 @@ impl RewritingModel {
         };
         let witnesses = reference.net_witnesses(&error.formula, &last);
         let scope = reference.scope(property, &run.initial);
+        let details = reference.confirm(property, &run)?;
         let trace = Trace { witnesses, ..reference.record(property, run, end)? };
-        Ok(CheckResult::new(property.clone(), scope, trace.into()))
+        Ok(CheckResult { details, ..CheckResult::new(property.clone(), scope, trace.into()) })
     }
 }
 
@@ -616,13 +627,22 @@ impl Semantics for Reference<'_> {
             return Ok(Truth::NotViolated("the run does not start in the initial state".to_owned()));
         }
         let goal = self.goal(property)?;
+        let property = &self.model.properties[property.index()];
+        let initial = &run.initial.values;
         if let Goal::Temporal(temporal) = goal {
-            return self.judge_temporal(temporal, run, None);
+            let truth = self.judge_temporal(temporal, run, None)?;
+            if truth == Truth::Violated {
+                confirm(self.model, property, self.instance, initial, &run.steps)?;
+            }
+            return Ok(truth);
         }
+
         let targets = run.steps.iter().filter_map(|step| step.target.as_ref().ok());
-        for state in [&run.initial.values].into_iter().chain(targets).rev() {
+        let states = [initial].into_iter().chain(targets).collect_vec();
+        for (length, state) in states.into_iter().enumerate().rev() {
             budget.check()?;
             if self.is_error(goal, state)? {
+                confirm(self.model, property, self.instance, initial, &run.steps[..length])?;
                 return Ok(Truth::Violated);
             }
         }

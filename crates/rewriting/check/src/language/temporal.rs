@@ -59,9 +59,10 @@ pub(super) fn refuted(
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
     let witnesses = Vec::from_iter(component.map(|component| reference.name(component)));
     let mut scope = reference.scope(property, &lasso.run.initial);
+    let details = reference.confirm(property, &lasso.run)?;
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
     scope.settings.fairness = model.stated_fairness(temporal);
-    let result = CheckResult { remarks, ..CheckResult::new(property.clone(), scope, trace.into()) };
+    let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };
     Ok(Refuted { result, blames_declaration })
 }
 

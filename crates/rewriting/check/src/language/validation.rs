@@ -1,12 +1,18 @@
-//! Runs translation validation for `crosscheck`, and describes its outcome.
+//! Runs translation validation for `crosscheck`, and replays counterexamples on the interpreter of the text.
+
+use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::Validation;
-use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering};
+use paramcheck_interface::{Detail, Halt, Property, Validation};
+use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering, Replay};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_strategy::instances::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
@@ -56,15 +62,8 @@ pub(super) fn validate_lowering(
     queries: &[Query<'_>],
     budget: &Budget,
 ) -> Option<Validation> {
-    let lowering = Lowering {
-        syntax: &model.syntax,
-        defined: &model.defined,
-        fixed: &model.core.settings.parameters,
-        protocol: &model.protocol,
-        is_plain: model.plain.is_some(),
-        properties: queries.iter().map(|query| (query.property.name.as_str(), query.goal)).collect(),
-    };
-    let coverage = match lowering.compare(STATES, budget) {
+    let properties = queries.iter().map(|query| (query.property.name.as_str(), query.goal)).collect();
+    let coverage = match lowering(model, properties).compare(STATES, budget) {
         Ok(coverage) => coverage,
         Err(Failure::Stopped(_)) => return None,
         Err(Failure::Mismatch(text)) => return Some(Validation { agrees: Some(false), text }),
@@ -81,4 +80,47 @@ pub(super) fn validate_lowering(
         text += &format!("; not compared: {omitted}");
     }
     Some(Validation { agrees: (coverage.states > 0).then_some(true), text })
+}
+
+/// Replays a counterexample on the interpreter. Returns a detail for its result if that was not possible to the end.
+///
+/// # Errors
+/// The text does not have this counterexample.
+pub(super) fn confirm(
+    model: &RewritingModel,
+    property: &Property,
+    instance: &Instance<'_>,
+    initial: &State,
+    steps: &[Step],
+) -> Result<Option<Detail>, Halt> {
+    let name = property.name.as_str();
+    let replay = match model.find(name) {
+        _ if model.protocol.numbers.are_approximated() => Replay::Incomplete("imported numbers".to_owned()),
+        Some(id) => {
+            lowering(model, [(name, &model.goals[id.index()])].into()).replay(instance, initial, steps)
+        }
+        None => unreachable!("a counterexample is to a property of the model"),
+    };
+
+    match replay {
+        Replay::Confirmed => Ok(None),
+        Replay::Incomplete(part) => {
+            let text = format!("only on the lowered model, since the interpreter cannot evaluate {part}");
+            Ok(Some(Detail::verbose("replayed", text)))
+        }
+        Replay::Mismatch(problem) => {
+            Err(Halt::Bug(format!("the interpreter rejects the counterexample to `{name}`: {problem}")))
+        }
+    }
+}
+
+fn lowering<'a>(model: &'a RewritingModel, properties: BTreeMap<&'a str, &'a Goal>) -> Lowering<'a> {
+    Lowering {
+        syntax: &model.syntax,
+        defined: &model.defined,
+        fixed: &model.core.settings.parameters,
+        protocol: &model.protocol,
+        is_plain: model.plain.is_some(),
+        properties,
+    }
 }

@@ -4,10 +4,13 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::enumerate::smallest_tree;
-use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering, Replay};
 use paramcheck_rewriting_model::lower::Constants;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::property::{Definitions, Kind};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_rewriting_translation::plain::{Exact, lower_system};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
@@ -320,6 +323,46 @@ fn each_kind_of_mismatch_is_found() {
         let failure = compare(right, &right.replace(old, new), 30).unwrap().expect_err(old);
         assert!(matches!(&failure, Failure::Mismatch(text) if text.contains(problem)), "{old}: {failure:?}");
     }
+}
+
+/// Replays the first step of the lowering of `lowered` on the text `written`, as a counterexample to `property`.
+fn replay_first_step(written: &str, lowered: &str, property: &str) -> Replay {
+    let budget = &Budget::unlimited();
+    let replayed = with_lowering(written, lowered, |lowering| {
+        let protocol = lowering.protocol;
+        let net = unfold(&protocol.architecture, &smallest_tree(&protocol.architecture).unwrap());
+        let instance = Instance::new(protocol, &net, &signature(protocol, []), budget).unwrap();
+
+        let reference = Interpreter::new(&instance, budget);
+        let initial = reference.partial();
+        let steps = reference.enabled_steps(&initial).unwrap();
+        let properties = [(property, lowering.properties[property])].into();
+        Lowering { properties, ..*lowering }.replay(&instance, &initial, &steps[..1])
+    });
+    replayed.unwrap()
+}
+
+#[test]
+fn a_counterexample_of_another_text_is_rejected() {
+    let text = "component P { } system P; var x: 0..3 = 0; action go(p: P) when x < 1 { x += 1; }
+        invariant low = x != 1; live high = eventually x == 3;";
+    for (property, old, new) in [
+        ("low", "3 = 0", "3 = 2"),
+        ("low", "x < 1", "x > 1"),
+        ("low", "+= 1", "+= 2"),
+        ("low", "!= 1", "!= 2"),
+        ("deadlock", "x < 1", "x < 2"),
+        ("high", "x < 1", "x < 2"),
+        ("high", "== 3", "== 1"),
+    ] {
+        assert_eq!(replay_first_step(text, text, property), Replay::Confirmed, "{property}");
+        let replayed = replay_first_step(&text.replace(old, new), text, property);
+        assert!(matches!(replayed, Replay::Mismatch(_)), "{property}, {new}: {replayed:?}");
+    }
+
+    let failing = &text.replace("when x < 1 {", "{ assert x < 1;");
+    assert_eq!(replay_first_step(failing, failing, "fault"), Replay::Confirmed);
+    assert!(matches!(replay_first_step(text, failing, "fault"), Replay::Mismatch(_)));
 }
 
 #[test]

@@ -28,7 +28,7 @@ impl Lowering<'_> {
     /// instance or its initial states cannot be built.
     pub fn explore(&self, tree: &RewritingTree, max_states: usize, budget: &Budget) -> Option<Exploration> {
         let (syntax, _) = self.written();
-        let declarations = self.declarations(&syntax);
+        let declarations = self.declarations(&syntax, &[]);
         self.with_instance(&declarations, tree, budget, |pair, properties| {
             Ok(search(&pair.written, properties, max_states)?)
         })

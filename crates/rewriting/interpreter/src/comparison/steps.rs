@@ -10,7 +10,7 @@ use super::decoding::scalars;
 use super::{Compared, Exit, Pair};
 use crate::architecture::Participant;
 use crate::state::State;
-use crate::step::Step;
+use crate::step::{Label, Step};
 use crate::value::{MARGIN, Value, canonical};
 
 /// A step with one outcome, in the form that both sides have in common.
@@ -31,7 +31,21 @@ struct Edges<'a> {
     optional: BTreeSet<Edge<'a>>,
 }
 
-impl Edge<'_> {
+/// Returns the arguments of a step, with the fields of a record in its place.
+fn flat_arguments<'a>(label: &Label<'a>) -> impl Iterator<Item = Value<'a>> {
+    label.parameters.iter().zip(&label.arguments).flat_map(|((_, ty), value)| scalars(ty, value))
+}
+
+impl<'a> Edge<'a> {
+    /// Whether the edge has this label, up to the choice of opaque and ordered values.
+    fn may_have(&self, label: &Label<'a>) -> bool {
+        self.action == label.action
+            && label.participants.iter().all(|participant| self.participants.contains(participant))
+            && flat_arguments(label)
+                .zip(&self.arguments)
+                .all(|(left, right)| matches!(left, Value::Data(..)) || left == *right)
+    }
+
     /// Renames the opaque and ordered values of the whole step together, since each side picks its own new ones.
     fn canonical(mut self) -> Self {
         let length = self.source.len();
@@ -49,7 +63,7 @@ impl<'a> Pair<'a> {
     /// Compares the steps from `state`, and returns their targets.
     pub(super) fn compare_steps(&self, state: &instance::State) -> Compared<Vec<instance::State>> {
         let source = self.decoder.state(state);
-        let Edges { required, optional } = self.written_edges(&source)?;
+        let Edges { required, optional } = self.written_edges(&source, &|_| true)?;
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
 
@@ -65,6 +79,17 @@ impl<'a> Pair<'a> {
             return Err(self.mismatch("has a step that corrupts the encoding of a sequence", state));
         }
         Ok(targets)
+    }
+
+    /// Checks that the interpreter has `step`, which the lowered model takes from `state`.
+    pub(super) fn confirm_step(&self, state: &instance::State, step: &semantics::Step) -> Compared {
+        let edge = self.lowered_edge(&self.decoder.state(state), step);
+        let source = self.decoder.state(&self.lowered.spread(state));
+        let Edges { required, optional } = self.written_edges(&source, &|label| edge.may_have(label))?;
+        if required.contains(&edge) || optional.contains(&edge) {
+            return Ok(());
+        }
+        Err(Exit::Mismatch(format!("has the additional {}", self.describe(&edge))))
     }
 
     /// Whether the lowered model admits that it may lack a step from `state`.
@@ -104,13 +129,16 @@ impl<'a> Pair<'a> {
         Ok(())
     }
 
-    fn written_edges(&self, source: &State<'a>) -> Compared<Edges<'a>> {
+    fn written_edges(
+        &self,
+        source: &State<'a>,
+        is_wanted: &dyn Fn(&Label<'a>) -> bool,
+    ) -> Compared<Edges<'a>> {
         let mut edges = Edges::default();
-        for Step { label, targets, optional_targets, .. } in self.written.steps(source, 0)? {
-            let arguments = label.parameters.iter().zip(&label.arguments);
+        for Step { label, targets, optional_targets, .. } in self.written.steps_among(source, 0, is_wanted)? {
             let edge = Edge {
                 action: label.action,
-                arguments: arguments.flat_map(|((_, ty), value)| scalars(ty, value)).collect(),
+                arguments: flat_arguments(&label).collect(),
                 participants: label.participants.into_iter().collect(),
                 source: source.clone(),
                 target: None,
