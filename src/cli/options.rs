@@ -235,7 +235,7 @@ pub(super) struct ScopeOptions {
     /// Select the instance with this rewriting tree, as in 'Ring.1(Chain.2^3(Chain.1))'
     #[arg(long, value_name = "TERM", conflicts_with = "max_size", help_heading = SCOPE)]
     tree: Option<String>,
-    /// The greatest natural number and length in the selected instances, or as in Term=4,nat=1 (default: 3)
+    /// The greatest natural number and length in the selected instances, or as in Term=4,nat=1 (default: 3 or more)
     #[arg(long, value_name = "N", value_parser = values::parse_bounds, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true)]
     bound: Option<Bounds>,

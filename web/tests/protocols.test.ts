@@ -201,9 +201,9 @@ scenario("the simulator and the pictures have a bound for each type", async (pag
   await shoot(page, "protocol-simulator-bounds");
 
   await show(page, "Pictures");
-  assert.equal(await bound.inputValue(), "4");
-  await bound.selectOption("7");
-  await see(page, ".of-architecture", "seen[7]");
+  assert.equal(await bound.inputValue(), "7");
+  await bound.selectOption("8");
+  await see(page, ".of-architecture", "seen[8]");
   await shoot(page, "protocol-pictures-bounds");
 });
 

@@ -22,6 +22,7 @@ mod counterexample;
 mod counters;
 mod crosscheck;
 mod cubicle;
+mod default_bounds;
 mod editor;
 mod emit;
 mod engines;

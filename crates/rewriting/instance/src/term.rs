@@ -28,7 +28,7 @@ pub use parse::parse_term;
 /// The maximum number of nodes, and of components, that [`parse_term`] accepts.
 pub(crate) const MAX_TERM_SIZE: usize = 1_000_000;
 /// The separator between a term and its bounds.
-const WITH: &str = " with ";
+pub const WITH: &str = " with ";
 
 /// The term of `tree`, a rewriting tree of `system`. A rule repeated along a path with the same initial
 /// states, as in a long chain, is written once with its number of repetitions.

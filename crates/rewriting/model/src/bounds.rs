@@ -14,7 +14,7 @@ use crate::rule::{PredicateId, RuleId};
 use crate::system::System;
 use crate::tree::{RewritingTree, TreeNode};
 
-/// The bound of a type for which the user gives none, unless its initial values need more.
+/// The least bound of a type for which the user gives none.
 pub const DEFAULT_BOUND: usize = 3;
 /// The greatest bound that can be selected.
 const MAX_BOUND: usize = 10_000;
@@ -29,6 +29,8 @@ pub struct BoundedType {
     pub predicate: PredicateId,
     /// Whether the values are the natural numbers from 0. Otherwise they are opaque.
     pub is_natural: bool,
+    /// The greatest constant that the model compares with these numbers, or 0. Huge ones do not count.
+    pub greatest_constant: usize,
 }
 
 impl BoundedType {
@@ -53,6 +55,15 @@ impl System {
     /// Returns, for each bounded type, the least possible bound that is not below `wanted`.
     pub fn bounds_from(&self, wanted: usize) -> Vec<usize> {
         self.bounded.iter().map(|bounded| wanted.max(*self.possible_bounds(*bounded).start())).collect()
+    }
+
+    /// Returns the bounds that apply if the user gives none. They exceed the constants of the model, unless these are huge.
+    pub fn default_bounds(&self) -> Vec<usize> {
+        let mut bounds = self.bounds_from(DEFAULT_BOUND);
+        for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
+            *bound = (bounded.greatest_constant + 1).max(*bound);
+        }
+        bounds
     }
 
     /// Returns the bound of each bounded type in the instance of `tree`.

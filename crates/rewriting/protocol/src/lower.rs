@@ -163,10 +163,9 @@ pub fn lower_safety(
 ) -> Result<(Safety, Vec<Diagnostic>), Diagnostic> {
     hints::check_absent(&safety.hints)?;
     let mut scope = Scope::new(protocol);
-    let lowered = steps::safety(&mut scope, safety)?;
-    let error =
-        encoding::error(protocol, &lowered.error).map_err(|error| relocated(error, safety.body.span))?;
-    Ok((Safety { span: None, error, ..lowered }, scope.warnings))
+    let mut lowered = steps::safety(&mut scope, safety)?;
+    encoding::safety(protocol, &mut lowered).map_err(|error| relocated(error, safety.body.span))?;
+    Ok((Safety { span: None, ..lowered }, scope.warnings))
 }
 
 /// Moves a diagnostic to the property at `span`, because it may point into a definition in another text.

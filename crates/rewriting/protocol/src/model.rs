@@ -235,6 +235,8 @@ pub struct Safety {
     pub text: String,
     /// The error condition: for an invariant, its negation. A state in which it has a fault violates the property.
     pub error: Expr,
+    /// Whether a violation may need a quantified value beyond the bounds, even in a state within them.
+    pub has_free_witness: bool,
     /// The position of the declaration, unless the property is a group of `forbid` patterns.
     pub span: Option<Span>,
 }

@@ -39,6 +39,8 @@ pub struct Definition {
     pub span: Option<Span>,
     /// The meaning.
     pub goal: Goal,
+    /// Whether a violation may need a quantified value beyond the bounds, even in a state within them.
+    pub has_free_witness: bool,
 }
 
 /// The keyword of a property.
@@ -273,17 +275,38 @@ impl Definitions<'_> {
 impl Definition {
     fn built_in(name: &str, violation: Violation) -> Self {
         let goal = Goal::Safety(violation);
-        Definition { name: name.to_owned(), kind: Kind::Error, formula: name.to_owned(), span: None, goal }
+        Definition {
+            name: name.to_owned(),
+            kind: Kind::Error,
+            formula: name.to_owned(),
+            span: None,
+            goal,
+            has_free_witness: false,
+        }
     }
 
     fn of_error(system: &System, error: &NamedError) -> Self {
         let formula = print_formula(system, &error.formula);
         let goal = Goal::Safety(Violation::Condition(plain::expression(&error.formula)));
-        Definition { name: error.name.clone(), kind: Kind::Error, formula, span: None, goal }
+        Definition {
+            name: error.name.clone(),
+            kind: Kind::Error,
+            formula,
+            span: None,
+            goal,
+            has_free_witness: false,
+        }
     }
 
     fn temporal(name: String, kind: Kind, span: Option<Span>, temporal: Temporal) -> Self {
-        Definition { name, kind, formula: temporal.text().to_owned(), span, goal: Goal::Temporal(temporal) }
+        Definition {
+            name,
+            kind,
+            formula: temporal.text().to_owned(),
+            span,
+            goal: Goal::Temporal(temporal),
+            has_free_witness: false,
+        }
     }
 
     /// Presents the negation of an error condition as the `invariant` that the user wrote.
@@ -294,9 +317,16 @@ impl Definition {
 }
 
 impl From<Safety> for Definition {
-    fn from(Safety { name, kind, text, error, span }: Safety) -> Self {
+    fn from(Safety { name, kind, text, error, has_free_witness, span }: Safety) -> Self {
         let kind = if kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
-        Definition { name, kind, formula: text, span, goal: Goal::Safety(Violation::Condition(error)) }
+        Definition {
+            name,
+            kind,
+            formula: text,
+            span,
+            goal: Goal::Safety(Violation::Condition(error)),
+            has_free_witness,
+        }
     }
 }
 

@@ -23,7 +23,7 @@ use super::model::RewritingModel;
 use super::semantics::Reference;
 use super::title::title;
 use super::{
-    advice, certificate, crosscheck, emit, explain, explore, instance, list, pictures,
+    advice, certificate, crosscheck, default_bounds, emit, explain, explore, instance, list, pictures,
 };
 
 impl Model for RewritingModel {
@@ -64,18 +64,12 @@ impl Model for RewritingModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        let engine: Box<dyn Engine> = match &self.selected {
-            None => Box::new(AllSizes { model: self, tuning: tuning(engine, options)? }),
-            Some(_) if options.invariants.is_some() => {
-                let message = "--invariants applies to proofs for all sizes, but instances are selected";
-                return Err(Failure::invalid(message, "omit either --invariants or the selection"));
-            }
-            Some(selected) => match paramcheck_dispatch::concrete::verifier(engine, options)? {
-                Some(verifier) => Box::new(Foreign { model: self, options: *options, verifier }),
-                None => Box::new(FixedSizes { model: self, selected, options: *options }),
-            },
-        };
-        Ok(Box::new(Concluder { model: self, engine }))
+        Ok(Box::new(Concluder {
+            model: self,
+            engine: self.engine(engine, options)?,
+            name: engine.to_owned(),
+            options: *options,
+        }))
     }
 
     fn explore(
@@ -108,6 +102,27 @@ impl Model for RewritingModel {
     }
 }
 
+impl RewritingModel {
+    /// Configures the engine with this name for the scope of the model.
+    pub(super) fn engine<'a>(
+        &'a self,
+        engine: &str,
+        options: &Options<'a>,
+    ) -> Result<Box<dyn Engine + 'a>, Failure> {
+        Ok(match &self.selected {
+            None => Box::new(AllSizes { model: self, tuning: tuning(engine, options)? }),
+            Some(_) if options.invariants.is_some() => {
+                let message = "--invariants applies to proofs for all sizes, but instances are selected";
+                return Err(Failure::invalid(message, "omit either --invariants or the selection"));
+            }
+            Some(selected) => match paramcheck_dispatch::concrete::verifier(engine, options)? {
+                Some(verifier) => Box::new(Foreign { model: self, options: *options, verifier }),
+                None => Box::new(FixedSizes { model: self, selected, options: *options }),
+            },
+        })
+    }
+}
+
 impl Family for RewritingModel {
     fn select(
         &self,
@@ -127,6 +142,7 @@ impl Family for RewritingModel {
             selected = Selected::One(Box::new(instance));
         }
         model.selected = Some(selected);
+        model.has_default_bound = default_bounds::is_used(&self.core.system, selection);
         Ok(Box::new(model))
     }
 

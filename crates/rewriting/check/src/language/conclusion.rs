@@ -6,8 +6,8 @@
 
 use paramcheck_driver::text;
 use paramcheck_interface::{
-    Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, PropertyId, Reason,
-    Status, Unknown, Verdict,
+    Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, PropertyId,
+    Reason, Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
@@ -18,6 +18,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Outcome};
 use rustc_hash::FxHashMap;
 
+use super::default_bounds;
 use super::evidence::{Evidence, Premises};
 use super::model::RewritingModel;
 use super::warnings::vacuous_proof;
@@ -218,6 +219,9 @@ pub(super) trait Engine {
 pub(super) struct Concluder<'a> {
     pub(super) model: &'a RewritingModel,
     pub(super) engine: Box<dyn Engine + 'a>,
+    /// The name and the options of the engine.
+    pub(super) name: String,
+    pub(super) options: Options<'a>,
 }
 
 impl Checker for Concluder<'_> {
@@ -233,7 +237,13 @@ impl Checker for Concluder<'_> {
     ) -> Result<Vec<Decided>, Failure> {
         let model = self.model;
         let fault_position = properties.iter().position(|id| Some(*id) == model.find(FAULT));
-        let mut call = Call { checker: self, budget, fault: None, warnings: FxHashMap::default() };
+        let mut call = Call {
+            checker: self,
+            budget,
+            fault: None,
+            is_within_bounds: None,
+            warnings: FxHashMap::default(),
+        };
 
         // If the engine works on `fault` anyway, early proofs wait for it.
         let mut waiting = Vec::new();
@@ -260,7 +270,9 @@ impl Checker for Concluder<'_> {
         let mut decided = Vec::new();
         for (&id, result) in properties.iter().zip(results) {
             decided.push(match result {
-                Ok(provisional) => Ok(call.finish(id, provisional)?),
+                Ok(provisional) => {
+                    Ok(default_bounds::or_searched(self, id, call.finish(id, provisional)?, budget)?)
+                }
                 Err(bug) => Err(bug),
             });
         }
@@ -273,20 +285,67 @@ struct Call<'a> {
     checker: &'a Concluder<'a>,
     budget: &'a Budget,
     fault: Option<Provisional>,
+    /// Whether the engine has shown that no run leaves the bounds, once it has been asked.
+    is_within_bounds: Option<bool>,
     /// The warnings about each proof so far. A result can be concluded more than once.
     warnings: FxHashMap<PropertyId, Vec<Diagnostic>>,
 }
 
 impl Call<'_> {
+    /// Extends a proof within default bounds to the unbounded model, or else withdraws it.
+    fn without_bounds(&mut self, id: PropertyId, mut result: CheckResult) -> Result<CheckResult, Failure> {
+        let model = self.checker.model;
+        let (property, goal) = model.get(id)?;
+        let excess = match goal {
+            // `conclude` has required all runs for a temporal property.
+            Goal::Temporal(_) => None,
+            _ if model.subject().is_typed(goal) => None,
+            _ if !model.protocol.parameters.limits.is_empty() => {
+                Some("they limit a `param`, which may exclude sizes")
+            }
+            _ if model.protocol.passive.has_free_start => Some("initial values may exceed them"),
+            _ if model.with_free_witness.contains(&property.name) => {
+                Some("the property ranges over values beyond them")
+            }
+            _ => (!self.is_within_bounds()?).then_some("runs may exceed them"),
+        };
+        let Some(excess) = excess else {
+            result.scope.bounds.iter_mut().for_each(|bound| bound.max = None);
+            return Ok(result);
+        };
+
+        let text = format!("no counterexample within the default bounds, but {excess}");
+        let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
+        let mut command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];
+        command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
+        result
+            .advice
+            .push(Advice { text: "to accept a result within these bounds, give them:".to_owned(), command });
+        Ok(result)
+    }
+
+    fn is_within_bounds(&mut self) -> Result<bool, Failure> {
+        if self.is_within_bounds.is_none() {
+            self.is_within_bounds = Some(default_bounds::cut_no_step(self.checker, self.budget)?);
+        }
+        Ok(self.is_within_bounds == Some(true))
+    }
+
     /// Concludes a result, after deciding `fault` if necessary.
     fn finish(&mut self, id: PropertyId, provisional: Provisional) -> Result<CheckResult, Failure> {
-        let Concluder { model, engine } = self.checker;
+        let Concluder { model, engine, .. } = self.checker;
         if provisional.needs_fault(model) && self.fault.is_none() {
             let fault = model.find(FAULT).ok_or_else(|| Bug::new("the model lacks the property `fault`"))?;
             self.fault = Some(engine.decide_premise(fault, self.budget)?);
         }
 
         let mut result = conclude(model, provisional, self.fault.as_ref())?;
+        if result.verdict() == Verdict::Proved && model.has_default_bound {
+            result = self.without_bounds(id, result)?;
+        }
+        if result.verdict() != Verdict::Violated {
+            result.remarks.extend(model.skipped_by_bounds(self.budget));
+        }
         if result.verdict() != Verdict::Proved {
             return Ok(result);
         }

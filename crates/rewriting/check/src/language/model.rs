@@ -52,6 +52,10 @@ pub(super) struct RewritingModel {
     pub(super) goals: Vec<Goal>,
     /// The selected instances; `None` for all sizes.
     pub(super) selected: Option<Selected>,
+    /// Whether the selected instances have a bound that the user has not chosen.
+    pub(super) has_default_bound: bool,
+    /// The names of the properties whose violation may need a quantified value beyond the bounds.
+    pub(super) with_free_witness: Vec<String>,
     /// The scope of the results. Describing a range of sizes is expensive.
     pub(super) scope: OnceLock<Scope>,
     /// Whether every instance is known to have an initial state.
@@ -108,6 +112,8 @@ impl RewritingModel {
             properties: Vec::new(),
             goals: Vec::new(),
             selected: None,
+            has_default_bound: false,
+            with_free_witness: Vec::new(),
             scope: OnceLock::new(),
             every_instance_starts: OnceLock::new(),
             results: Arc::default(),

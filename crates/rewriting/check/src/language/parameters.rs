@@ -104,6 +104,21 @@ impl RewritingModel {
         Ok(balanced)
     }
 
+    /// Returns a remark on the first selected instance that the assumptions exclude, if the bounds may be the cause.
+    pub(super) fn skipped_by_bounds(&self, budget: &Budget) -> Option<String> {
+        let selected = self.selected.as_ref().filter(|_| !self.protocol.parameters.limits.is_empty())?;
+        let mut instances = selected.all(&self.core.system, Signature::default());
+        while let Ok(Some(net)) = instances.next(budget) {
+            if self.subject().excludes(&net, budget) {
+                let components = super::sizes::of_net(&self.core.system, &net);
+                return Some(format!(
+                    "some instances were skipped, since no parameters within the bounds satisfy the assumptions; the first has {components}"
+                ));
+            }
+        }
+        None
+    }
+
     fn admitted(&self, selected: &Selected, budget: &Budget) -> Admitted {
         let mut instances = selected.all(&self.core.system, Signature::default());
         for _ in 0..MAX_TRIED {

@@ -35,6 +35,7 @@ impl RewritingModel {
             if has_variables || protocol.can_fault() { self.dialect.fault } else { Inclusion::IfViolated };
 
         for definition in self.definitions().declared(syntax) {
+            self.with_free_witness.extend(definition.has_free_witness.then(|| definition.name.clone()));
             let (mut property, goal) = split(definition);
             if matches!(goal, Goal::Safety(Violation::Fault)) {
                 property.inclusion = fault;
@@ -51,10 +52,13 @@ impl RewritingModel {
             return Defined { property: None, diagnostics: vec![error] };
         }
         let lowered = self.definitions().define(&text.text, kind.map(keyword));
-        let ((property, goal), diagnostics) = match lowered {
-            Ok((definition, warnings)) => (split(definition), warnings),
+        let (definition, diagnostics) = match lowered {
+            Ok(lowered) => lowered,
             Err(diagnostics) => return Defined { property: None, diagnostics },
         };
+        let has_free_witness = definition.has_free_witness;
+        let (property, goal) = split(definition);
+
         if !self.preserves(&goal) {
             let message =
                 "deadlocks and temporal properties cannot be checked in a file with unbounded numbers";
@@ -73,6 +77,7 @@ impl RewritingModel {
             };
         }
         redefinition(&self.properties, &property, text).unwrap_or_else(|| {
+            self.with_free_witness.extend(has_free_witness.then(|| property.name.clone()));
             self.defined.push((keyword(property.kind), text.text.clone()));
             Defined { property: Some(self.add(property, goal)), diagnostics }
         })
@@ -131,7 +136,7 @@ impl RewritingModel {
 }
 
 /// Separates the description of a property from its meaning.
-fn split(Definition { name, kind, formula, span, goal }: Definition) -> (Property, Goal) {
+fn split(Definition { name, kind, formula, span, goal, .. }: Definition) -> (Property, Goal) {
     let kind = match kind {
         property::Kind::Error => Kind::Error,
         property::Kind::Invariant => Kind::Invariant,

@@ -4,7 +4,6 @@
 //! immediately, so that diagnostics can list the valid alternatives.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::{InstanceAtom, Predicate, Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
@@ -27,7 +26,7 @@ const MAX_LISTED: usize = 8;
 /// `text` has a syntax error, is not a rewriting tree of `system`, or has more than [`MAX_TERM_SIZE`] nodes
 /// or components. The spans refer to `text`.
 pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
-    let mut bounds = system.bounds_from(DEFAULT_BOUND);
+    let mut bounds = system.default_bounds();
     let mut term = text;
     if let Some((head, list)) = text.split_once(WITH).filter(|_| !bounds.is_empty()) {
         let span = Span::new(text.len() - list.len(), text.len());

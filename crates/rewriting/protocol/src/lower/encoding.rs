@@ -15,6 +15,8 @@ mod faults;
 mod numbers;
 mod steps;
 
+use std::sync::Arc;
+
 use itertools::Itertools;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
@@ -22,18 +24,23 @@ use paramcheck_text::index::Idx;
 use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use super::statement::is_same;
 use super::value::Measure;
-use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Type, build};
+use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Safety, Type, build};
 use crate::temporal::Response;
 use facts::Facts;
 
 /// The maximum number of subexpressions that the encoding of one item may visit or create.
 const MAX_WORK: usize = 1_000_000;
 
+/// The greatest constant that raises a default bound. Beyond it, an instance would be too large to search or draw.
+const MAX_CONSTANT: usize = 255;
+
 /// Encodes the steps, the conditions and the properties of `protocol`.
 pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     if !protocol.has_passive_types() {
         return Ok(());
     }
+
+    note_constants(protocol);
 
     // The steps come first, because `deadlock` depends on them.
     steps::encode(protocol)?;
@@ -46,7 +53,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
         *own = condition(&context, own, &[])?;
     }
     for property in &mut protocol.properties {
-        property.error = error(&context, &property.error)?;
+        safety(&context, property)?;
     }
     protocol.responses.iter_mut().try_for_each(|own| response(&context, own))
 }
@@ -60,14 +67,18 @@ pub(super) fn condition(protocol: &Protocol, condition: &Expr, locals: &[Local])
     Encoder::new(protocol, locals, condition).expression(condition)
 }
 
-/// Encodes the error condition of a safety property.
-pub(super) fn error(protocol: &Protocol, error: &Expr) -> Lowering<Expr> {
+/// Encodes a safety property.
+pub(super) fn safety(protocol: &Protocol, property: &mut Safety) -> Lowering<()> {
     if !protocol.has_passive_types() {
-        return Ok(error.clone());
+        return Ok(());
     }
+    let error = &property.error;
     confinement::check(protocol, error, Some(true))?;
     confinement::check_deadlock(error, Some(true))?;
-    Encoder::new(protocol, &[], error).expression(error)
+
+    property.has_free_witness = confinement::check(protocol, error, None).is_err();
+    property.error = Encoder::new(protocol, &[], error).expression(error)?;
+    Ok(())
 }
 
 /// Encodes both sides of a liveness property.
@@ -76,6 +87,40 @@ pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering
         *side = condition(protocol, side, &response.locals)?;
     }
     Ok(())
+}
+
+/// Records, for each type of natural numbers, the greatest constant in a comparison of the ideal `protocol`.
+fn note_constants(protocol: &mut Protocol) {
+    let mut bounded = protocol.architecture.bounded.clone();
+    let mut note = |part: &Expr| {
+        let ExprKind::Compare(_, sides) = &part.kind else { return };
+        for numbers in bounded.iter_mut().filter(|numbers| numbers.is_natural) {
+            if sides.iter().any(|side| side.ty.component() == Some(numbers.ty)) {
+                let constants =
+                    sides.iter().map(greatest_offset).filter(|constant| *constant <= MAX_CONSTANT);
+                numbers.greatest_constant = constants.fold(numbers.greatest_constant, usize::max);
+            }
+        }
+    };
+
+    protocol.visit(&mut note);
+    for property in &protocol.properties {
+        property.error.visit(&mut note);
+    }
+    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+        side.visit(&mut note);
+    }
+    Arc::make_mut(&mut protocol.architecture).bounded = bounded;
+}
+
+/// Returns an upper bound on the magnitude of the constant part of an ideal number.
+fn greatest_offset(number: &Expr) -> usize {
+    match &number.kind {
+        ExprKind::Constant(value) => usize::try_from(value.unsigned_abs()).unwrap_or(usize::MAX),
+        ExprKind::Arithmetic(_, both) => greatest_offset(&both[0]).saturating_add(greatest_offset(&both[1])),
+        ExprKind::If(parts) => greatest_offset(&parts[1]).max(greatest_offset(&parts[2])),
+        _ => 0,
+    }
 }
 
 /// Returns the conditions that a used cell is `none`, for the fields of elements that are not declared optional.

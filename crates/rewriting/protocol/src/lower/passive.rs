@@ -152,7 +152,7 @@ impl<'a> Extension<'a> {
             let predicate = PredicateId::new(system.predicates.len() - self.types.len() + position);
             assert_eq!(system.types[ty].name, name.text);
             assert!(system.predicates[predicate].name.starts_with(&name.text));
-            system.bounded.push(BoundedType { ty, predicate, is_natural: *is_natural });
+            system.bounded.push(BoundedType { ty, predicate, is_natural: *is_natural, greatest_constant: 0 });
 
             // Values do not keep a system from being final. But a system that has nothing else can deadlock.
             system.types[ty].states.iter_mut().for_each(|state| state.is_final = self.has_components());

@@ -94,6 +94,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
             kind: SafetyKind::Error,
             text: print_formula(system, &error.formula),
             error: Expr::condition(ExprKind::Formula(error.formula.clone()), span.unwrap_or_default()),
+            has_free_witness: false,
             span,
         });
     }
@@ -128,6 +129,7 @@ pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<S
         kind,
         text: print::one_line(&safety.body),
         error,
+        has_free_witness: false,
         span: Some(safety.span),
     })
 }
@@ -206,6 +208,7 @@ impl<'a> Lowerer<'a> {
                     kind: SafetyKind::Error,
                     text,
                     error,
+                    has_free_witness: false,
                     span: Some(*span),
                 });
             }

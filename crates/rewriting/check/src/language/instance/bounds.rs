@@ -3,7 +3,6 @@
 use itertools::Itertools;
 use paramcheck_interface::{Bounds, Failure, Selection};
 use paramcheck_rewriting_instance::enumerate::smallest_size;
-use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
@@ -55,7 +54,7 @@ pub(super) fn select(
         return Err(Failure::invalid(message, "omit --bound"));
     }
     let written = system.without_bounds().into_owned();
-    let mut bounds = system.bounds_from(DEFAULT_BOUND);
+    let mut bounds = system.default_bounds();
 
     // First the user's components.
     let instances = match instances {

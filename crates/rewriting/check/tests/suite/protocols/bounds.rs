@@ -74,6 +74,35 @@ fn a_bound_hides_no_runtime_error() {
 }
 
 #[test]
+fn default_bounds_prove_only_what_holds_without_them() {
+    let stopping = "var x: nat = 0; action up() when x < 5 { x += 1; }";
+    for (text, property, verdict) in [
+        (stopping, "deadlock", Violated),
+        (stopping, "invariant it = x <= 5", Proved),
+        (stopping, "invariant it = forall t < x: t < 5", Proved),
+        (stopping, "invariant it = forall t in nat: t < x + 9", Unknown),
+        ("var x: nat = 0; action up() { x += 1; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(t: nat) { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = any;", "invariant it = x < 9", Unknown),
+        ("param W; var x: nat = 0; action stay() when x < W;", "invariant it = W < 9", Unknown),
+    ] {
+        let mut model = sized(&*load(&source(text)), 1..=1).unwrap();
+        let id = select(&mut *model, property);
+        for engine in ["explicit", "bdd"] {
+            let results =
+                model.checker(engine, &Options::default()).unwrap().decide(&[id], &Budget::unlimited());
+            let result = results.unwrap().remove(0).unwrap();
+            assert_eq!(result.verdict(), verdict, "{engine}, {property}: {text}");
+            assert_eq!(result.scope.bounds[0].max.is_none(), verdict == Proved);
+
+            let names_bound =
+                result.advice.iter().flat_map(|advice| &advice.command).any(|word| word == "--bound");
+            assert_eq!(names_bound, verdict == Unknown);
+        }
+    }
+}
+
+#[test]
 fn every_engine_reports_only_real_deadlocks() {
     let jumping = "var x: nat = 0; var n: 0..3 = 0; action jump(t: nat) when n < 3 & t == x + 1 { x := t; }";
     let cases = [
@@ -330,7 +359,10 @@ fn assert_pastable(text: &str, property: &str) {
     assert!(clauses.contains("why1") && !clauses.contains("none"), "{clauses}");
     assert_decoded(&clauses);
 
-    let mut pasted = sized(&*load(&source(&format!("{text}\n{clauses}"))), 1..=1).unwrap();
+    let instances = Some(Box::new(Selection::Sizes(1..=1)));
+    let selection = Selection::Bounded { instances, bounds: Bounds::All(3) };
+    let pasted = load(&source(&format!("{text}\n{clauses}")));
+    let mut pasted = pasted.family().unwrap().select(&selection, None, &Budget::unlimited()).unwrap();
     for result in super::check(&mut *pasted, None).unwrap() {
         assert_eq!(result.verdict(), Proved, "{}\n{clauses}", result.property.name);
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{CheckResult, Model, Options, Status};
+use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::term::parse_term;
 use paramcheck_rewriting_interpreter::comparison::Lowering;
@@ -55,7 +55,10 @@ fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) 
     // The witness of this violation may exceed the bound.
     in_instance.remove("everywhere");
 
-    let bounded = results(&mut *sized(&*model, 1..=1).unwrap(), None);
+    let instances = Some(Box::new(Selection::Sizes(1..=1)));
+    let selection = Selection::Bounded { instances, bounds: Bounds::All(DEFAULT_BOUND) };
+    let selected = model.family().unwrap().select(&selection, None, &Budget::unlimited());
+    let bounded = results(&mut *selected.or_else(|_| sized(&*model, 1..=1)).unwrap(), None);
     let general = results(&mut *model, Some(SEARCHES));
     for (results, violated, kind) in [(bounded, in_instance, "bounded proofs"), (general, anywhere, "proofs")]
     {
