@@ -33,11 +33,6 @@ pub trait Solver: std::fmt::Debug {
     /// The limits on all decisions together.
     fn budget(&self) -> &Budget;
 
-    /// Rewrites `query` to the equivalent form that [`Solver::solve`] should get.
-    fn prepare(&self, query: Query) -> Query {
-        query
-    }
-
     /// Decides whether `query` is satisfiable.
     ///
     /// # Errors
@@ -57,10 +52,6 @@ pub struct Solution {
 impl Solver for Means {
     fn budget(&self) -> &Budget {
         &self.budget
-    }
-
-    fn prepare(&self, query: Query) -> Query {
-        query.simplified()
     }
 
     fn solve(&self, query: &Query) -> Result<Solution, Undecided> {
@@ -163,7 +154,7 @@ impl Prover for Session<'_, '_> {
             Subject::Enabled(firing) => Goal::Enabled(firing),
         };
         let Wsks { system, solver, .. } = *self.engine;
-        let query = solver.prepare(query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?);
+        let query = query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
         let decision = solver.solve(&query);
         let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
         let (result, finding, built) = match decision {

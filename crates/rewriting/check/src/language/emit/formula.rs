@@ -71,5 +71,5 @@ pub(in crate::language) fn emit(
     if format != MONA.name {
         return Ok(emit::formula(&query, &heading));
     }
-    emit::mona(&query, &heading).map_err(|reason| no_formula(reason.to_string(), check_help))
+    emit::mona(&query.simplified(), &heading).map_err(|reason| no_formula(reason.to_string(), check_help))
 }
