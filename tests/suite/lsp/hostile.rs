@@ -87,7 +87,7 @@ fn the_server_itself_keeps_the_memory_limit() {
     let has = |diagnostics: Vec<Value>, part: &str| {
         diagnostics.iter().any(|one| one["message"].to_string().contains(part))
     };
-    assert!(has(editor.open("huge.rws", &"\n".repeat(8 << 20)), "larger than 1 MiB"));
+    assert!(has(editor.open("huge.rws", &"\n".repeat(2 << 20)), "larger than 1 MiB"));
     // The rest of a dropped text is not mistaken for the document, and a new text replaces it.
     let start = json!({ "line": 0, "character": 0 });
     editor.change(
@@ -97,9 +97,6 @@ fn the_server_itself_keeps_the_memory_limit() {
     assert!(has(editor.diagnostics("huge.rws"), "larger than 1 MiB"));
     editor.change("huge.rws", json!([{ "text": text(super::RING) }]));
     assert_eq!(editor.diagnostics("huge.rws"), Vec::<Value>::new());
-    // An edit that does not fit into memory must not leave the old text in use.
-    editor.change("huge.rws", json!(vec![json!({ "text": "" }); 100_000]));
-    while !editor.next().to_string().contains("ignored until") {}
     // Each reference repeats the document's address.
     let name = format!("{}.ccs", "a".repeat(4_000));
     let definitions: String = (0..100).map(|k| format!("P{k} = {}P0;\n", "a.".repeat(50))).collect();

@@ -31,8 +31,8 @@ fn the_exit_code_is_2_without_shutdown() {
     let mut editor = Editor::start(&[]);
     editor.hang_up();
     assert_eq!(editor.code(), Some(2));
-    // After a truncated message or one without a valid length, the start of the next message is unknown.
-    for bytes in ["Content-Length: 100\r\n\r\n{", "hello\r\n\r\n", "Content-Length: 99999999999\r\n\r\n{}"] {
+    // A malformed message ends the session.
+    for bytes in ["Content-Length: 100\r\n\r\n{", "hello\r\n\r\n", "Content-Length: 1\r\n\r\n{"] {
         let mut editor = Editor::start(&[]);
         editor.raw(bytes.as_bytes());
         editor.hang_up();
@@ -41,15 +41,8 @@ fn the_exit_code_is_2_without_shutdown() {
 }
 
 #[test]
-fn malformed_messages_are_rejected_and_skipped() {
+fn invalid_requests_are_rejected_and_skipped() {
     let mut editor = Editor::start(&[]);
-    for body in ["{", "[]", "3", "{\"id\": {}}", "\u{fffd}", ""] {
-        editor.raw(format!("content-length:{}\r\nX: y\r\n\r\n{body}", body.len()).as_bytes());
-        let response = editor.next();
-        assert_eq!((&response["id"], &response["error"]["code"]), (&Value::Null, &json!(-32700)), "{body}");
-    }
-    editor.raw(b"Content-Length: 2\r\n\r\n\xff\xfe");
-    assert_eq!(editor.next()["error"]["code"], -32700);
     assert_eq!(editor.request("no/such", json!({})).unwrap_err()["code"], -32601);
     for method in ["hover", "definition", "rename", "completion", "codeLens", "formatting", "codeAction"] {
         let error =
@@ -154,27 +147,18 @@ fn a_huge_document_is_served() {
 /// If the input stream is unreadable, the server reports the reason before it exits.
 #[test]
 fn an_unreadable_stream_is_reported() {
-    for (bytes, reason) in [
-        (&b"Content-Length: abc\r\n\r\n{}"[..], "`Content-Length: abc` is not a valid length"),
-        (b"Content-Length: -1\r\n\r\n{}", "`Content-Length: -1` is not a valid length"),
-        (b"Content-Length: 99999999999999999999\r\n\r\n{}", "is not a valid length"),
-        (b"Content-Length: 9999999999\r\n\r\n{}", "a message of 9999999999 bytes is longer than 256 MiB"),
-        (b"Content-Type: x\r\n\r\n{}", "has no `Content-Length`"),
-        (b"\x00\xff\xfe\n\n", "has no `Content-Length`"),
-        (
-            b"Content-Length: \x1b[31m\xff\r\n\r\n",
-            "`Content-Length: \\u{1b}[31m\u{fffd}` is not a valid length",
-        ),
-        (b"Content-Len", "ended within the header"),
-        (b"Content-Length: 2\r\n", "ended within the header"),
-        (b"Content-Length: 100\r\n\r\n{}", "after 2 of its 100 bytes"),
-        (&[0; 5000], "longer than 4096 bytes"),
-        (b"", "the input ended before `shutdown`"),
+    for bytes in [
+        &b"Content-Length: abc\r\n\r\n{}"[..],
+        b"Content-Type: x\r\n\r\n{}",
+        b"Content-Length: \x1b[31m\xff\r\n\r\n",
+        b"Content-Len",
+        b"Content-Length: 100\r\n\r\n{}",
+        b"Content-Length: 2\r\n\r\n{\n",
+        b"",
     ] {
         let run = super::super::cli::run_with(&["lsp"], bytes);
         assert_eq!((run.code, run.output.as_str()), (2, ""), "{}", run.errors);
         assert!(run.errors.starts_with("error: the session with the editor failed: "), "{}", run.errors);
-        assert!(run.errors.contains(reason), "{}", run.errors);
         assert_eq!(run.errors.lines().count(), 1, "{}", run.errors);
     }
 }

@@ -91,7 +91,7 @@ impl Document {
     }
 
     /// Discards the text, and shows `reason` instead of its diagnostics.
-    pub(crate) fn drop_text(&mut self, reason: String) {
+    fn drop_text(&mut self, reason: String) {
         self.source = Arc::new(SourceFile::new(&self.source.name, ""));
         (self.lines, self.dropped) = (Lines::new("", self.encoding), Some(reason));
         self.analysis.take();

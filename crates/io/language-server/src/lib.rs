@@ -33,10 +33,10 @@ mod hover;
 mod job;
 mod lenses;
 mod navigation;
+mod outgoing;
 mod positions;
 mod rename;
 mod server;
-mod transport;
 mod worker;
 
 use std::process::Command;

@@ -1,8 +1,8 @@
 //! The message loop, from `initialize` to `exit`.
 //!
 //! One thread reads messages, and the thread that calls [`serve`] handles them. It handles all pending messages
-//! before it publishes diagnostics and starts checking, so a burst of keystrokes costs one analysis. Only `exit`
-//! and the end of the input stop the server.
+//! before it publishes diagnostics and starts checking, so a burst of keystrokes costs one analysis. Only `exit`,
+//! a malformed message and the end of the input stop the server.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
@@ -17,15 +17,14 @@ use lsp_types::{
     DidChangeTextDocumentParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams, InitializeParams,
     PublishDiagnosticsParams, Uri,
 };
-use paramcheck_text::limits::Stop;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::Configuration;
 use crate::diagnostics::diagnostics;
 use crate::document::Document;
+use crate::outgoing::Outgoing;
 use crate::positions::Encoding;
-use crate::transport::{Incoming, Outgoing, read};
 use crate::worker::Worker;
 
 mod capabilities;
@@ -62,14 +61,12 @@ pub fn serve(
     // The channel has no buffer, so messages that cannot be handled yet wait in the pipe rather than in
     // memory.
     let (sender, receiver) = mpsc::sync_channel(0);
-    let memory_left = configuration.memory_left;
     // The reader is never joined: it may be blocked until the program exits.
     let spawned = thread::Builder::new().spawn(move || {
         let mut input = input;
-        loop {
-            let incoming = read(&mut input, memory_left);
-            let is_end = matches!(incoming, Incoming::End | Incoming::Broken(_));
-            if sender.send(incoming).is_err() || is_end {
+        while let Some(incoming) = Message::read(&mut input).transpose() {
+            let is_broken = incoming.is_err();
+            if sender.send(incoming).is_err() || is_broken {
                 return;
             }
         }
@@ -96,13 +93,11 @@ pub fn serve(
             }
         };
         match incoming {
-            None | Some(Incoming::End) => return server.end("the input ended before `shutdown`"),
-            Some(Incoming::Broken(reason)) => return Err(reason),
-            Some(Incoming::Malformed(what)) => server.outgoing.malformed(&what),
-            Some(Incoming::TooLarge) => server.skipped_message(),
-            Some(Incoming::Message(Message::Request(request))) => server.request(request),
-            Some(Incoming::Message(Message::Response(_))) => {}
-            Some(Incoming::Message(Message::Notification(notification))) => {
+            None => return server.end("the input ended before `shutdown`"),
+            Some(Err(error)) => return Err(error.to_string()),
+            Some(Ok(Message::Request(request))) => server.request(request),
+            Some(Ok(Message::Response(_))) => {}
+            Some(Ok(Message::Notification(notification))) => {
                 if notification.method == "exit" {
                     return server.end("received `exit` before `shutdown`");
                 }
@@ -155,7 +150,12 @@ impl Server {
                     Err((ErrorCode::InternalError, "internal error; please report it".to_owned()))
                 }),
         };
-        self.outgoing.respond(id, response);
+        match response {
+            Ok(result) => self.outgoing.respond(&id, &result),
+            Err((code, message)) => {
+                self.outgoing.send(lsp_server::Response::new_err(id, code as i32, message))
+            }
+        }
     }
 
     fn initialize(&mut self, params: Value) -> Response {
@@ -214,19 +214,6 @@ impl Server {
         let uri = &params.text_document.uri;
         self.forget(uri);
         self.publish(PublishDiagnosticsParams::new(uri.clone(), Vec::new(), None));
-    }
-
-    /// Discards all documents after a message was skipped. That message may have been an edit, so any
-    /// document could be out of date.
-    fn skipped_message(&mut self) {
-        let reason = format!("{} while reading a message", Stop::Memory);
-        self.outgoing.malformed(&reason);
-        self.unpublished.clear();
-        for document in self.documents.values_mut() {
-            self.worker.cancel(document.uri.as_str());
-            document.drop_text(reason.clone());
-            self.unpublished.push(document.uri.clone());
-        }
     }
 
     fn forget(&mut self, uri: &Uri) {

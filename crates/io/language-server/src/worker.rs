@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use crate::Configuration;
 use crate::document::Document;
 use crate::job::{Job, JobKind, Process, Reply, Report};
-use crate::transport::Outgoing;
+use crate::outgoing::Outgoing;
 
 /// The remaining work on a document.
 struct Task {
