@@ -119,6 +119,7 @@ fn lower_system(
     let behaviors = process::behaviors(file, &system, diagnostics);
     let mut assumptions = Vec::new();
     let mut properties = Vec::new();
+    let mut property_names = Vec::new();
     for section in &file.sections {
         match section {
             Section::Assume(section) => {
@@ -127,12 +128,14 @@ fn lower_system(
                     .extend(all.map(|assumption| property::assumption(&system, assumption, diagnostics)));
             }
             Section::Check(section) => {
+                property_names.extend(section.properties.iter().map(|property| &property.name));
                 let all = section.properties.iter();
                 properties.extend(all.filter_map(|tree| property::property(&system, tree, diagnostics)));
             }
             Section::System(_) | Section::Stigmergy(_) | Section::Agent(_) => {}
         }
     }
+    names::duplicates("property", property_names, diagnostics);
     if !is_error_free(diagnostics) {
         return None;
     }

@@ -13,7 +13,7 @@ use super::constant::parameter;
 use super::names::unknown;
 use crate::ast::{self, ExprKind, Quantifier, Reference};
 use crate::codes::meaning as codes;
-use crate::model::{AgentRef, Expr, KindId, NameId, StigmergyId, System};
+use crate::model::{AgentRef, Expr, KindId, NameId, StigmergyId, System, Variable};
 
 /// The context in which an expression appears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -137,6 +137,22 @@ impl<'a> Resolver<'a> {
         self.bound.push((variable.text.clone(), kind));
     }
 
+    /// Reports the name of a quantified or picked agent, if it could also mean a variable.
+    pub(super) fn check_unambiguous(&mut self, name: &Ident) {
+        let is_among = |variables: &[Variable]| variables.iter().any(|variable| variable.name == name.text);
+        let hidden = match self.setting {
+            _ if self.locals.iter().any(|(local, _)| *local == name.text) => "a local",
+            _ if is_among(&self.system.environment) => "an environment variable",
+            Setting::Process(kind) if is_among(&self.system.kinds[kind].variables) => {
+                "a variable of this agent"
+            }
+            _ => return,
+        };
+
+        let message = format!("`{}` names both an agent and {hidden}", name.text);
+        self.report(Diagnostic::new(&codes::DUPLICATE, message, name.span, "").help("rename one of them"));
+    }
+
     /// Closes the scopes of the `count` innermost bound variables.
     pub(super) fn unbind(&mut self, count: usize) {
         self.bound.truncate(self.bound.len().saturating_sub(count));
@@ -221,12 +237,14 @@ impl<'a> Resolver<'a> {
             let agent_ref = self.agent_ref(agent_ref, span);
             return self.variable_of(agent_ref, name, indices, span);
         }
+        if let Some(bound) = self.bound(&name.text) {
+            self.check_unambiguous(name);
+            self.check_indices(name, indices, 0);
+            return Expr::Id(AgentRef::Bound(bound));
+        }
         if let Some((_, local)) = self.locals.iter().rev().find(|(known, _)| *known == name.text) {
             let local = local.clone();
             return self.local(&local, name, indices);
-        }
-        if let Some(bound) = self.bound(&name.text) {
-            return Expr::Id(AgentRef::Bound(bound));
         }
         if let Some(at) = self.system.environment.iter().position(|variable| variable.name == name.text) {
             let wanted = self.system.environment[at].extents.len();
@@ -379,8 +397,25 @@ impl<'a> Resolver<'a> {
                 self.diagnostics.push(lacking);
             }
         }
-        let mut places = kinds.iter().map(|kind| &known.places[*kind]).chain(&known.places).flatten();
-        self.check_indices(name, indices, places.next().map_or(0, |place| place.extents.len()));
+
+        // The indices must fit every type that the agent may have.
+        let mut dimensions = BTreeSet::new();
+        for (kind, place) in known.places.enumerate() {
+            if let Some(place) = place
+                && (kinds.is_empty() || kinds.contains(&kind))
+            {
+                dimensions.insert(place.extents.len());
+            }
+        }
+        if dimensions.len() > 1 {
+            let message =
+                format!("the number of indices of `{}` depends on the type of the agent", name.text);
+            let help = "give the variables of these agent types different names";
+            return self.report(Diagnostic::new(&codes::BAD_EXTENT, message, span, "").help(help));
+        }
+        if let Some(&wanted) = dimensions.first() {
+            self.check_indices(name, indices, wanted);
+        }
         Expr::Of(agent_ref, id, self.exprs(indices))
     }
 

@@ -458,6 +458,7 @@ impl ActionLowering<'_> {
                 return None;
             }
             None => {
+                self.resolver.check_unambiguous(&pick.local);
                 self.resolver.locals.push((pick.local.text.clone(), Local::Picked(self.locals, count)));
                 self.locals += count;
                 self.locals - count
