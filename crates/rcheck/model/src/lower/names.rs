@@ -198,7 +198,32 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
         labels(context, globals, agent);
     }
     bound_variables(context, file, &names);
+    if file.syntax == Syntax::Article {
+        built_in_values(context, &names);
+    }
     (system, names)
+}
+
+/// Reports the declarations of words that always denote a built-in value in the article's syntax.
+fn built_in_values(context: &mut Context<'_>, names: &Names<'_>) {
+    let mut declared = Vec::new();
+    for (name, (global, span)) in &names.globals {
+        if *global != Global::Enum {
+            declared.push((*name, *span));
+        }
+    }
+    let locals = names.agents.iter().flat_map(|agent| agent.tree.locals());
+    let parameters = names.guards.iter().flat_map(|guard| &guard.tree.parameters);
+    for Declaration { name, .. } in locals.chain(parameters) {
+        declared.push((&name.text, name.span));
+    }
+
+    for (name, span) in declared {
+        if matches!(name, "channel" | "True" | "False") {
+            let message = format!("the name `{name}` is already used for a built-in value");
+            context.report(Diagnostic::new(&codes::DUPLICATE, message, span, "").help("choose another name"));
+        }
+    }
 }
 
 fn empty(syntax: Syntax) -> System {

@@ -103,6 +103,13 @@ impl ObservationLowering<'_, '_> {
     }
 
     fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
+        if let Some(role) = self.hidden_role(expr) {
+            let message = format!("`{role}` is ambiguous here, because an instance has that name");
+            let help = "rename the instance or the quantified variable";
+            context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, expr.span, "").help(help));
+            return None;
+        }
+
         let resolved = self.sender_test(expr);
         let scope = &ObservationLowering {
             is_sender_ambiguous: self.is_sender_ambiguous && resolved.is_none(),
@@ -119,6 +126,25 @@ impl ObservationLowering<'_, '_> {
         Some(Observation::Addressed { is_universal: true, body: Box::new(atom) })
     }
 
+    /// Returns the name of the instance or bound variable that `expr` denotes.
+    fn instance_name<'e>(&self, expr: &'e Expr) -> Option<&'e str> {
+        match &expr.kind {
+            ExprKind::Name(name) | ExprKind::Qualified(Ident { text: name, .. }, _) => {
+                instance_ref(self.names, self.system, self.bound, name).map(|_| name.as_str())
+            }
+            _ => None,
+        }
+    }
+
+    /// Finds an instance that is named like a role in a message and is compared with an instance. As a constant,
+    /// `producer = k` would not depend on the message.
+    fn hidden_role<'e>(&self, expr: &'e Expr) -> Option<&'e str> {
+        let ExprKind::Chain(left, rest) = &expr.kind else { return None };
+        let [(_, right)] = &rest[..] else { return None };
+        let sides = [self.instance_name(left.bare())?, self.instance_name(right.bare())?];
+        sides.into_iter().find(|name| matches!(*name, "supplier" | "producer" | "initiator"))
+    }
+
     /// Resolves a comparison of an ambiguous `sender` with an instance, which may be the one with that name.
     fn sender_test(&self, expr: &Expr) -> Option<Expr> {
         let mut resolved = self.is_sender_ambiguous.then(|| expr.clone())?;
@@ -130,13 +156,9 @@ impl ObservationLowering<'_, '_> {
             right.kind = ExprKind::Name("sender".to_owned());
         }
 
-        let is_instance = |side: &Expr| match &side.kind {
-            ExprKind::Name(name) | ExprKind::Qualified(Ident { text: name, .. }, _) => {
-                instance_ref(self.names, self.system, self.bound, name).is_some()
-            }
-            _ => false,
-        };
-        (is_sender(left) && is_instance(right) || is_instance(left) && is_sender(right)).then_some(resolved)
+        let is_instance = |side: &Expr| self.instance_name(side).is_some();
+        let is_test = is_sender(left) && is_instance(right) || is_instance(left) && is_sender(right);
+        is_test.then_some(resolved)
     }
 
     /// Checks that the property variables in `body` and in all send guards have finite types, because

@@ -19,6 +19,7 @@ use crate::ast::{self, Expr, ExprKind, File, ItemKind, Level, Operator, Temporal
 use crate::codes::meaning as codes;
 use crate::model::Proposition::{Observed, State};
 use crate::model::{AgentId, Formula, InstanceId, Moment, Observation, Spec, StateAtom, System, Term, Type};
+use crate::vocabulary::Syntax;
 
 /// An instance and its agent type. If a quantifier ranges over a type without instances, its body is still
 /// type-checked, with a placeholder instance.
@@ -409,6 +410,10 @@ impl Scope for StateScope<'_, '_> {
             let moment = if produces { Moment::Before } else { Moment::After };
             return Some(Value::atom(StateAtom::Label(instance, command, moment), Type::Bool));
         }
+        if field.text == "state" && self.system.syntax == Syntax::Article {
+            return self.location(context, of);
+        }
+
         let locals = definition.locals.iter().map(|local| local.name.as_str());
         let known: Vec<&str> =
             locals.chain(definition.commands.iter().filter_map(|command| command.label.as_deref())).collect();

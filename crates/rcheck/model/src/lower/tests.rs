@@ -194,3 +194,45 @@ fn an_agent_that_is_never_addressed_need_not_relabel() {
     assert_eq!(codes(&text("A(one, true) || B(two, true)")), [""; 0]);
     assert_eq!(codes(&text("A(one, true) || A(two, true)")), ["E1011"]);
 }
+
+#[test]
+fn a_variable_named_state_is_not_the_location() {
+    let formula = |local: &str, field: &str| {
+        let agent = format!("agent A local: {local} : 0..3 repeat: <TRUE> c? []");
+        system(&format!("channels: c {agent} system = A(a, TRUE) SPEC a-{field} = 0")).specs.remove(0).formula
+    };
+    assert_eq!(formula("state", "state"), formula("x", "x"));
+    assert_eq!(formula("x", "state"), formula("state", "automaton-state"));
+}
+
+#[test]
+fn no_built_in_value_hides_a_declaration() {
+    for name in ["channel", "True", "False"] {
+        for declaration in [
+            "message-structure: # : bool",
+            "enum e {#}",
+            "guard g(# : bool) := TRUE;",
+            "agent B local: # : bool repeat: <TRUE> c? []",
+        ] {
+            let text = format!("channels: c {declaration} agent A repeat: <TRUE> c? [] system = A(a, TRUE)");
+            assert_eq!(codes(&text.replace('#', name)), ["E1001"], "{name} in {declaration}");
+        }
+    }
+}
+
+#[test]
+fn no_instance_silently_hides_a_role() {
+    for role in ["supplier", "producer", "initiator"] {
+        let with = |instance: &str, spec: &str| {
+            let text = format!(
+                "agent A repeat: {{true}} *? [] system = A(a, true) || A({instance}, true) SPEC {spec}"
+            );
+            codes(&text.replace('#', role))
+        };
+        let ambiguous = [crate::codes::meaning::MISPLACED_NAME.id];
+        assert_eq!(with("#", "[[# = a]] false"), ambiguous);
+        assert_eq!(with("b", "forall # : A . [[a != (#)]] false"), ambiguous);
+        assert_eq!(with("#", "[[sender = #]] false"), [""; 0]);
+        assert_eq!(with("b", "[[# = a]] false"), [""; 0]);
+    }
+}

@@ -494,9 +494,8 @@ fn call<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Subtree> {
 fn qualified(input: Input<'_>) -> ParseResult<'_, Subtree> {
     let of = input.ident();
     let after = input.advance().advance();
-    let is_long = after.at_hyphenated("automaton", "state");
-    if is_long || input.is_article() && after.at_word("state") {
-        let rest = if is_long { after.advance().advance().advance() } else { after.advance() };
+    if after.at_hyphenated("automaton", "state") {
+        let rest = after.advance().advance().advance();
         let span = rest.span_from(of.span);
         return Ok((rest, Subtree::atom(span, ExprKind::Location(of))));
     }
