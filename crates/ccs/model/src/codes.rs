@@ -51,5 +51,6 @@ pub mod meaning {
         CONSTANT_FORMULA = "W0404";
         SKIPPED_COMMAND = "W0405";
         GUESSED_PRECEDENCE = "W0406";
+        ABSENT_ACTION = "W0407";
     }
 }

@@ -74,6 +74,8 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
     let lowered = projection::project(terms(roots[0], &reach), &reach, language, report)?;
     let mut comparisons = Vec::new();
     let mut satisfactions = Vec::new();
+    // They are added last, because a full report would drop errors.
+    let mut warnings = Report::default();
     let mut used = if is_library { scope.all_positions() } else { reach.definitions.clone() };
     let mut lower_side = |side: &Option<Process>| {
         let Some(process) = side else { return Some(lowered.clone()) };
@@ -91,12 +93,15 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
         } else if let Goal::Satisfaction { process, formula, text } = &check.goal {
             let text = format!("{} |= {text}", print::side(process.as_ref()));
             let process = lower_side(process)?;
-            let (formula, absent) = modal::lower(formula, &process);
-            satisfactions.push(Satisfaction { name, span, text, process, formula, absent });
+            let formula = modal::lower(formula, &process, &mut warnings);
+            satisfactions.push(Satisfaction { name, span, text, process, formula });
         }
     }
     let system = property::with_checks(System { comparisons, satisfactions, ..lowered }, model, report);
     if !report.has_errors() {
+        for warning in warnings.diagnostics {
+            report.push(warning);
+        }
         used.sort_unstable();
         unused::warn(model, &scope, &reach, &used, &system, report);
         vacuous::warn(model, &system, report);

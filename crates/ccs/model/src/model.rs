@@ -82,8 +82,6 @@ pub struct Satisfaction {
     pub process: System,
     /// The formula, over the labels of the process.
     pub formula: paramcheck_reference::modal::Formula,
-    /// The actions of the formula that do not occur in the process.
-    pub absent: Vec<String>,
 }
 
 /// A property that relates two processes.

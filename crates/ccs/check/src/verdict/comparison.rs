@@ -67,9 +67,5 @@ pub fn of_formula(
         Ok(_) => Status::Violated(()),
         Err(stop) => Status::Unknown(stop.into()),
     };
-    let remarks = satisfaction
-        .absent
-        .iter()
-        .map(|action| format!("the action `{action}` does not occur in the process"));
-    Finding { states: lts.states(), remarks: remarks.collect(), ..Finding::new(Ok(status)) }
+    Finding { states: lts.states(), ..Finding::new(Ok(status)) }
 }

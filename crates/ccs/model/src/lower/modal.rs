@@ -1,30 +1,36 @@
 //! Lowers a Hennessy-Milner formula to the labels of one process.
 
+use std::collections::BTreeSet;
+
 use paramcheck_reference::lts::TAU;
 use paramcheck_reference::modal::{Formula, Part, PartId};
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::IndexVec;
 
 use super::property::Resolution;
-use crate::ast::{Action, Modal};
+use super::report::Report;
+use super::vacuous::{restricted, warn_if_restricted};
+use crate::ast::{Action, ActionKind, Modal};
+use crate::codes::meaning::ABSENT_ACTION;
 use crate::model::{LabelId, System};
 use crate::print;
 
-/// Returns the formula, and the actions in it that `system` lacks. They are no error, because a formula that
-/// distinguishes two processes may name an action of the other one.
-pub(super) fn lower(formula: &Modal, system: &System) -> (Formula, Vec<String>) {
+/// Returns the formula, and warns about the actions in it that `system` cannot perform. They are no error, because a
+/// formula that distinguishes two processes may name an action of the other one.
+pub(super) fn lower(formula: &Modal, system: &System, warnings: &mut Report) -> Formula {
+    let resolution = Resolution::new(system);
     let mut builder =
-        Builder { system, resolution: Resolution::new(system), parts: IndexVec::new(), absent: Vec::new() };
+        Builder { system, resolution, restricted: restricted(system), parts: IndexVec::new(), warnings };
     let root = builder.part(formula);
-    builder.absent.sort();
-    builder.absent.dedup();
-    (Formula { parts: builder.parts, root }, builder.absent)
+    Formula { parts: builder.parts, root }
 }
 
 struct Builder<'a> {
     system: &'a System,
     resolution: Resolution<'a>,
     parts: IndexVec<PartId, Part>,
-    absent: Vec<String>,
+    restricted: BTreeSet<LabelId>,
+    warnings: &'a mut Report,
 }
 
 impl Builder<'_> {
@@ -77,9 +83,18 @@ impl Builder<'_> {
 
     fn labels(&mut self, action: &Action) -> Vec<LabelId> {
         let labels = self.resolution.matching(action);
-        if labels.is_empty() {
-            self.absent.push(print::action(action));
+        if let ActionKind::Visible { name, .. } = &action.kind
+            && labels.is_empty()
+            && !self.warnings.is_full()
+        {
+            let message = format!("the action `{}` does not occur in the process", print::action(action));
+            self.warnings.push(Diagnostic {
+                code: &ABSENT_ACTION,
+                message,
+                ..self.resolution.unknown(action, name)
+            });
         }
+        warn_if_restricted(action, &labels, &self.restricted, self.warnings);
         labels
     }
 }

@@ -181,7 +181,8 @@ impl<'a> Resolution<'a> {
         }
     }
 
-    fn unknown(&self, action: &Action, name: &Ident) -> Diagnostic {
+    /// Returns the error for an action that matches no label.
+    pub(super) fn unknown(&self, action: &Action, name: &Ident) -> Diagnostic {
         let shown = crate::print::action(action);
         let diagnostic = Diagnostic::new(
             &codes::UNKNOWN_ACTION,

@@ -1,13 +1,15 @@
 //! Warnings about definitions and operators that have no effect.
 
+use std::collections::BTreeSet;
+
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
 use super::property;
-use super::reach::{Reach, Scope};
-use super::report::{Report, systems};
+use super::reach::{self, Reach, Scope};
+use super::report::{Report, compared, systems};
 use crate::ast::{Action, ActionKind, Model, ParallelOperator, PostfixKind, Process, ProcessKind};
 use crate::codes::meaning as codes;
 use crate::model::{Label, System};
@@ -28,32 +30,58 @@ pub(crate) fn warn(
         let label = "not reachable from the system";
         report.push(Diagnostic::new(&codes::UNUSED_CONSTANT, message, name.span, label));
     }
-    let occurs = property::alphabet(system);
-    let alphabet: FxHashSet<(&str, bool)> = system
-        .labels
-        .enumerate()
-        .filter(|(id, _)| occurs[id.index()])
-        .filter_map(|(_, label)| match label {
-            Label::Action { name, is_co } => Some((name.as_str(), *is_co)),
-            _ => None,
-        })
-        .collect();
-    let mut checker = UnusedActions { alphabet, report };
+
+    let mut checker = UnusedActions { alphabet: FxHashSet::default(), sets: BTreeSet::new(), report };
+    checker.add_actions(system);
     for position in &reach.definitions {
         checker.process(&scope.definitions[*position].body);
     }
     for system in systems(model) {
         checker.process(&system.body);
     }
+
+    // The processes of properties may share definitions and sets, so an action of any of them counts.
+    let sides = system.comparisons.iter().flat_map(|comparison| &comparison.sides);
+    for side in sides.chain(system.satisfactions.iter().map(|satisfaction| &satisfaction.process)) {
+        checker.add_actions(side);
+    }
+    let mut checked = FxHashSet::from_iter(reach.definitions.iter().copied());
+    for process in compared(model) {
+        checker.process(process);
+        for position in reach::from(scope, process).definitions {
+            if checked.insert(position) {
+                checker.process(&scope.definitions[position].body);
+            }
+        }
+    }
+
+    for set in std::mem::take(&mut checker.sets) {
+        for name in &scope.sets[set.as_str()].members {
+            checker.name("restricted", &name.text, name.span);
+        }
+    }
 }
 
 struct UnusedActions<'a, 'r> {
     /// The actions that occur, as pairs of a name and whether it is the co-action.
     alphabet: FxHashSet<(&'a str, bool)>,
+    /// The names of the sets that restrictions have used so far.
+    sets: BTreeSet<String>,
     report: &'r mut Report,
 }
 
-impl UnusedActions<'_, '_> {
+impl<'a> UnusedActions<'a, '_> {
+    fn add_actions(&mut self, system: &'a System) {
+        let occurs = property::alphabet(system);
+        for (id, label) in system.labels.enumerate() {
+            if let Label::Action { name, is_co } = label
+                && occurs[id.index()]
+            {
+                self.alphabet.insert((name, *is_co));
+            }
+        }
+    }
+
     /// Checks the operators in `process`. The parser's nesting limit bounds the recursion.
     fn process(&mut self, process: &Process) {
         match &process.kind {
@@ -73,7 +101,8 @@ impl UnusedActions<'_, '_> {
                                 self.name("relabeled", &renaming.old.text, renaming.old.span);
                             }
                         }
-                        PostfixKind::RestrictSet(_) | PostfixKind::Power(_) => {}
+                        PostfixKind::RestrictSet(name) => _ = self.sets.insert(name.text.clone()),
+                        PostfixKind::Power(_) => {}
                     }
                 }
             }

@@ -20,9 +20,9 @@ const MAX_PARTS: usize = 200;
 /// Warns about the vacuous properties of `system`.
 pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
     let restricted = restricted(system);
-    for (item, check) in
-        checks(model).filter(|item| !matches!(item.goal, ast::Goal::Comparison(..))).zip(&system.checks)
-    {
+    let items = checks(model)
+        .filter(|item| !matches!(item.goal, ast::Goal::Comparison(..) | ast::Goal::Satisfaction { .. }));
+    for (item, check) in items.zip(&system.checks) {
         let (ast::Goal::Always(written) | ast::Goal::Eventually(written) | ast::Goal::Ltl(written)) =
             &item.goal
         else {
@@ -55,7 +55,7 @@ pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
 }
 
 /// Returns the labels that the outermost restrictions forbid.
-fn restricted(system: &System) -> BTreeSet<LabelId> {
+pub(super) fn restricted(system: &System) -> BTreeSet<LabelId> {
     let mut restricted = BTreeSet::new();
     let mut root = system.root;
     // This terminates because a term has a greater id than its operands.
@@ -67,7 +67,7 @@ fn restricted(system: &System) -> BTreeSet<LabelId> {
 }
 
 /// Warns about `action` if all its labels are restricted.
-fn warn_if_restricted(
+pub(super) fn warn_if_restricted(
     action: &Action,
     labels: &[LabelId],
     restricted: &BTreeSet<LabelId>,

@@ -31,6 +31,22 @@ fn codes_of(text: &str, language: Language) -> Vec<&'static str> {
 }
 
 #[test]
+fn an_action_that_cannot_occur_is_reported_wherever_it_is_named() {
+    for (text, code) in [
+        ("system a.0; check p = system |= [b]ff;", "W0407"),
+        ("system a.0; check p = a.0 |= <<a, 'a>>tt;", "W0407"),
+        (r"system (a.0) \ {a}; check p = system |= [a]ff;", "W0403"),
+        (r"system (a.0) \ {a}; check p = system |= tt; check q = always !did a;", "W0403"),
+        (r"set L = {a, b}; system ((a.0) \ L) \ L;", "W0402"),
+        (r"system a.0; check p = system ~ (a.0) \ {b};", "W0402"),
+        ("P = (a.0)[c/b]; system a.0; check p = P ~ P;", "W0402"),
+    ] {
+        let diagnostics = load(text, Language::Ccs).diagnostics;
+        assert_eq!(Vec::from_iter(diagnostics.iter().map(|diagnostic| diagnostic.code.id)), [code], "{text}");
+    }
+}
+
+#[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     for code in
         paramcheck_ccs_model::codes::syntax::ALL.iter().chain(paramcheck_ccs_model::codes::meaning::ALL)
