@@ -19,6 +19,8 @@ mod draw;
 #[cfg(feature = "thorough")]
 mod engines;
 #[cfg(feature = "thorough")]
+mod exports;
+#[cfg(feature = "thorough")]
 mod figures;
 #[cfg(feature = "thorough")]
 mod instances;

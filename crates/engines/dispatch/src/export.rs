@@ -13,7 +13,9 @@ use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
 use paramcheck_emulation::{Structure, dot, table};
 use paramcheck_equivalence::Error;
 use paramcheck_equivalence::compare::reduce;
-use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};
+use paramcheck_interface::{
+    About, Bug, Failure, Fairness, Inclusion, Needs, Output, Property, PropertyId, Settings,
+};
 use paramcheck_reference::Incomplete;
 use paramcheck_reference::lts::Lts;
 use paramcheck_symbolic::{Circuit, Sequential};
@@ -26,7 +28,7 @@ use paramcheck_text::nearest::nearest;
 use crate::comparison;
 
 /// The default state limit for an exported transition system.
-const DEFAULT_LTS_STATES: usize = 1_000_000;
+pub const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// The action of the loop that marks where bounds may hide a step. Its arguments are the bounds.
 pub const MAY_EXCEED: &str = "may_exceed";
@@ -92,19 +94,18 @@ pub fn no_query() -> Query {
     Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
 }
 
-/// Writes a program in a format for which [`is_program`] holds. Only C has a `shape`, and a choice of `engine`.
+/// Writes a program in a format for which [`is_program`] holds. Only C has a choice of `engine`.
 ///
 /// # Errors
 /// The format cannot express the program, or a limit is reached.
 pub fn program(
     format: &str,
     program: &Program<'_>,
-    shape: Shape,
     engine: Option<&str>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
     let is_eventually = matches!(program.query.demand, Demand::Eventually(_));
-    let in_c = |target, liveness| c::c(program, c::Options { target, shape, liveness }, budget);
+    let in_c = |target, liveness| c::c(program, c::Options { target, shape: Shape::Loop, liveness }, budget);
     if engine.is_some() && format != C.name && format != C_LASSO.name {
         return Err(Failure::invalid(format!("--engine has no effect on `--as {format}`"), "leave it out"));
     }
@@ -159,6 +160,22 @@ pub fn reject_properties(format: &str, about: &About<'_>) -> Result<(), Failure>
         return Ok(());
     }
     Err(Failure::invalid(format!("`--as {format}` contains no properties"), "omit --property and --error"))
+}
+
+/// Rejects a fairness assumption for a format that is not a program. Each writer of programs decides for itself.
+///
+/// # Errors
+/// The format cannot express the assumption.
+pub fn reject_fairness(format: &str, settings: &Settings) -> Result<(), Failure> {
+    if is_program(format) || settings.fairness.unwrap_or_default() == Fairness::None {
+        return Ok(());
+    }
+    Err(ignored_option(format, "--fairness"))
+}
+
+/// The failure for an option that may change a verdict, but that `format` cannot express.
+pub fn ignored_option(format: &str, option: &str) -> Failure {
+    Failure::invalid(format!("{option} has no effect on `--as {format}`"), "omit it")
 }
 
 /// Writes the triples of `model` as [`TRIPLES`] or [`TRIPLES_GRAPH`], or their state space as in [`lts`].

@@ -231,7 +231,8 @@ pub fn write(names: &[&str], sections: &[Section]) -> String {
         let [entries, guards, actions, exits] =
             [0, 1, 2, 3].map(|at| column(lines.iter().map(|line| line[at])));
         for [entry, guard, action, exit, note] in lines {
-            let guard = if guards == 0 { String::new() } else { format!("  {guard:<guards$}") };
+            let guard =
+                if guards == 0 && guard.is_empty() { String::new() } else { format!("  {guard:<guards$}") };
             let line = format!("  {entry:<entries$}{guard}  {action:<actions$}  {exit:<exits$}  {note}");
             let _ = writeln!(text, "{}", line.trim_end());
         }

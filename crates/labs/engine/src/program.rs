@@ -30,6 +30,7 @@ use paramcheck_text::limits::Budget;
 
 use super::machine::Tuple;
 use super::triples::{self, Texts};
+use super::unsupported::MAX_STEPS;
 use super::{Engine, Unsupported};
 
 mod act;
@@ -62,6 +63,10 @@ pub fn program(
     steps: Option<usize>,
     budget: &Budget,
 ) -> Result<AgentProgram, Unsupported> {
+    if steps > Some(MAX_STEPS) {
+        return Err(Unsupported::Steps);
+    }
+
     let engine = Engine::new(system, rules, budget)?;
     let kinds = engine.triples();
     let machine = engine.machine();

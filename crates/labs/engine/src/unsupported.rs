@@ -7,6 +7,9 @@ use paramcheck_text::limits::Stop;
 /// The maximum number of triples of a program, which has one for each combination of choices.
 pub(crate) const MAX_CHOICES: usize = 20_000;
 
+/// The greatest bound on steps that a program can have.
+pub(crate) const MAX_STEPS: usize = 1 << 20;
+
 /// The reason why there is no state space, no verdict or no program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {
@@ -45,6 +48,9 @@ pub enum Unsupported {
         "there would be more than {MAX_CHOICES} combinations of choices: give `[lo..hi]` and `pick` fewer values"
     )]
     Choices,
+    /// The bound on steps is too large for a program.
+    #[error("--max-steps exceeds {MAX_STEPS}")]
+    Steps,
     /// A program cannot express that a scope stays open forever.
     #[error("a scope that may stay open can only be translated with --max-steps")]
     StaysOpen,

@@ -5,6 +5,7 @@ mod disabled;
 mod editor;
 mod emit;
 mod family;
+mod graph;
 mod model;
 mod pictures;
 mod semantics;

@@ -120,6 +120,14 @@ impl Triples {
         self.structure.triples.push(triple.with_data(guard, Vec::new()));
     }
 
+    /// Adds a step with this label that changes nothing, and is enabled where some step has a fault.
+    pub fn add_fault_loop(&mut self, label: String) {
+        assert!(self.numerals.is_none(), "the variables are the slots");
+        if self.fault != FALSE {
+            self.add_loop(label, self.fault.clone());
+        }
+    }
+
     /// Translates a condition on slots.
     fn over_variables(&self, condition: Expression) -> Expression {
         match &self.numerals {

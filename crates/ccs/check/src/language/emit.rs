@@ -7,8 +7,7 @@ use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, show};
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::writers::c::Shape;
-use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_interface::{About, Failure, Needs, Output, Schedule};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;
@@ -39,6 +38,12 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
+    export::reject_properties(format, about)?;
+    export::reject_fairness(format, &model.settings)?;
+    if model.settings.schedule != Schedule::Any && !export::is_program(format) {
+        return Err(export::ignored_option(format, "--schedule"));
+    }
+
     let system = &model.system;
     let name = &model.source.name;
     let structure = || encode(system, budget).map_err(export::not_encoded);
@@ -62,7 +67,7 @@ pub(super) fn emit(
                 },
             };
             let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
-            return export::program(format, &program, Shape::Loop, about.engine, budget);
+            return export::program(format, &program, about.engine, budget);
         }
         _ => Err(model.info.no_such_output(format)),
     };

@@ -171,6 +171,15 @@ pub(crate) const KEYWORDS: &[&str] = &[
     "terminated", "violated", "words",
 ];
 
+/// The prefixes of the identifiers that the program derives from numbers and from other identifiers.
+const PREFIXES: [&str; 7] = ["able", "acted", "can", "idle", "new", "past", "saved"];
+
+/// Returns a stem for the functions of an action, such that no suffix turns it into a derived identifier.
+fn function_stem(word: String) -> String {
+    let first = word.split('_').next().unwrap_or_default();
+    if PREFIXES.contains(&first) { format!("do_{word}") } else { word }
+}
+
 impl<'a> Writer<'a> {
     fn new(program: &'a Program<'a>, options: Options, budget: &'a Budget) -> Result<Self, NotWritable> {
         let structure = program.structure;
@@ -186,7 +195,7 @@ impl<'a> Writer<'a> {
         let mut names = Names::new(KEYWORDS);
         let DataNames { counters, variables, arrays, definitions } = structure.names("pc_", true, &mut names);
         let triples = structure.triples.enumerate().map(|(id, triple)| {
-            let name = names.take(&format!("{}_{}", structure.word(triple), id.index()));
+            let name = names.take(&format!("{}_{}", function_stem(structure.word(triple)), id.index()));
             let may = names.take(&format!("may_{name}"));
             [name, may]
         });

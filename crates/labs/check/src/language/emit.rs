@@ -3,7 +3,6 @@
 use paramcheck_dispatch::export::{
     format, {self},
 };
-use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_labs_engine::program::{Goal, cadp};
 use paramcheck_labs_engine::triples::{MAX_TRIPLES, dot, encode, table};
@@ -14,6 +13,7 @@ use paramcheck_text::limits::Budget;
 
 use super::{INFO, LabsModel, Meaning};
 use crate::verdict::NoStart;
+use crate::verdict::verifiers::UNTESTED_ASSUMPTION;
 
 /// The default state limit for an exported transition system, which is built with the slow reference
 /// semantics.
@@ -40,11 +40,20 @@ pub(super) fn emit(
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
     let LabsModel { source, system, rules, .. } = model;
+    export::reject_fairness(format, &model.settings)?;
+    if format != "mcl" {
+        export::reject_properties(format, about)?;
+    }
+    // The triples are those of the agent types, without initial values.
+    if format != export::TRIPLES.name {
+        check_start(model, budget)?;
+    }
+
     if export::is_program(format) {
         return program(model, format, about, budget);
     }
     if about.options.max_steps.is_some() {
-        return Err(Failure::invalid(format!("--max-steps has no effect on `--as {format}`"), "omit it"));
+        return Err(export::ignored_option(format, "--max-steps"));
     }
     let text = match format {
         "triples" if !about.as_dot => {
@@ -75,6 +84,18 @@ pub(super) fn emit(
     text.map(Vec::from)
 }
 
+/// Rejects a model that a check rejects for its initial states. Another tool would prove anything about it.
+fn check_start(model: &LabsModel, budget: &Budget) -> Result<(), Failure> {
+    let translation = model.translation(None);
+    let no_start = |reason| model.no_start(reason);
+    translation.find_start(budget).map_err(no_start)??;
+    if !translation.has_safe_assumptions(budget).map_err(no_start)? {
+        budget.check()?;
+        return Err(export::not_writable(UNTESTED_ASSUMPTION));
+    }
+    Ok(())
+}
+
 /// The meaning of the property to export, or `None` if the format needs no property.
 fn meaning<'a>(
     model: &'a LabsModel,
@@ -87,21 +108,19 @@ fn meaning<'a>(
 
 fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
     let meaning = meaning(model, format, about)?;
-    let max_steps = about.options.max_steps;
     let goal = match meaning {
         Some(Meaning::Written(property)) => Goal::Property(property),
         Some(Meaning::Fault) | None => Goal::Fault,
         Some(Meaning::Deadlock) => Goal::Deadlock,
     };
-    let translation = model.translation(max_steps);
+    let translation = model.translation(about.options.max_steps);
     let mut program = translation.program(goal, budget).map_err(|unknown| {
         unknown.reason.stop().map_or_else(|| export::not_writable(&unknown.text), Failure::from)
     })?;
     if meaning.is_none() {
         program.query = export::no_query();
     }
-    let shape = max_steps.and_then(|steps| u32::try_from(steps).ok()).map_or(Shape::Loop, Shape::Base);
-    export::program(format, &translation.sequential(&program), shape, about.engine, budget)
+    export::program(format, &translation.sequential(&program), about.engine, budget)
 }
 
 fn not_encoded(reason: Unsupported) -> Failure {

@@ -28,6 +28,10 @@ use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, within_bound};
 /// The maximum number of initial states that are listed to rule out a runtime error in an assumption.
 const MAX_TESTED: usize = 100_000;
 
+/// The reason why nothing is concluded if there are more.
+pub(crate) const UNTESTED_ASSUMPTION: &str =
+    "an assumption may cause a runtime error, and there are too many initial states to test";
+
 /// The least work of a turn that takes seconds.
 const LONG_TURN: u64 = 1 << 24;
 
@@ -97,17 +101,11 @@ impl Translation<'_> {
         max_work: Option<u64>,
         budget: &Budget,
     ) -> Result<Replies, NoStart> {
-        match initial_values(self.system, &self.rules, 1, budget) {
-            Ok(values) if values.is_empty() => return Err(NoStart::NoInitialState),
-            Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
-            Err(NoSpace::Foreign) => unreachable!("a loaded system calls no C function"),
-            Err(NoSpace::Stopped(stop)) => {
-                return Ok(Replies {
-                    fault: Finding::unknown(stop),
-                    properties: vec![Finding::unknown(stop); goals.len()],
-                });
-            }
-            Ok(_) | Err(NoSpace::TooMany) => {}
+        if let Err(stop) = self.find_start(budget)? {
+            return Ok(Replies {
+                fault: Finding::unknown(stop),
+                properties: vec![Finding::unknown(stop); goals.len()],
+            });
         }
 
         let mut early = Vec::new();
@@ -126,9 +124,7 @@ impl Translation<'_> {
 
         let mut fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
         if fault.is_proved() && !self.has_safe_assumptions(budget)? {
-            let text =
-                "an assumption may cause a runtime error, and there are too many initial states to test";
-            fault = Finding::unknown(Unknown::new(Reason::Inconclusive, text));
+            fault = Finding::unknown(Unknown::new(Reason::Inconclusive, UNTESTED_ASSUMPTION));
         }
         let formulas: Vec<_> = goals.iter().map(|goal| self.formula_fault(verifier, *goal, budget)).collect();
         if fault.violation().is_none()
@@ -171,8 +167,19 @@ impl Translation<'_> {
         }
     }
 
+    /// Checks that there is an initial state. The inner error is the limit that has left this open.
+    pub(crate) fn find_start(&self, budget: &Budget) -> Result<Result<(), Stop>, NoStart> {
+        match initial_values(self.system, &self.rules, 1, budget) {
+            Ok(values) if values.is_empty() => Err(NoStart::NoInitialState),
+            Ok(_) | Err(NoSpace::TooMany) => Ok(Ok(())),
+            Err(NoSpace::Fault(fault)) => Err(NoStart::Assumption(fault)),
+            Err(NoSpace::Foreign) => unreachable!("a loaded system calls no C function"),
+            Err(NoSpace::Stopped(stop)) => Ok(Err(stop)),
+        }
+    }
+
     /// Whether no assumption causes a runtime error. A program omits the initial values for which one does.
-    fn has_safe_assumptions(&self, budget: &Budget) -> Result<bool, NoStart> {
+    pub(crate) fn has_safe_assumptions(&self, budget: &Budget) -> Result<bool, NoStart> {
         let is_safe = |program: AgentProgram| !program.may_fault_initially;
         if self.system.assumptions.is_empty() || self.program(Goal::Fault, budget).is_ok_and(is_safe) {
             return Ok(true);

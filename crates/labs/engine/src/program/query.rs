@@ -33,9 +33,6 @@ pub enum Goal<'a> {
 /// The name of the query for runtime errors.
 pub const FAULT: &str = "fault";
 
-/// The greatest bound on steps.
-const MAX_STEPS: i64 = 1 << 20;
-
 /// The values of the variable `scope`.
 const OUTSIDE: i64 = Phase::Outside as i64;
 const UNSATISFIED: i64 = Phase::Unsatisfied as i64;
@@ -62,7 +59,7 @@ impl Needed {
         };
         let modality = if let Goal::Property(property) = goal { Some(&property.modality) } else { None };
         let is_scope = matches!(modality, Some(Modality::Scope { .. }));
-        let most = steps.map(|steps| i64::try_from(steps).unwrap_or(i64::MAX).min(MAX_STEPS));
+        let most = steps.map(|steps| steps as i64);
         // For an open scope or a deadlock it matters whether the run ends at the bound, which takes one more step
         // to find out.
         let most = most.map(|most| if is_scope || matches!(goal, Goal::Deadlock) { most + 1 } else { most });

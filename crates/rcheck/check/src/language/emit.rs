@@ -2,17 +2,18 @@
 
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::smv::smv;
+use paramcheck_rcheck_model::model::System;
+use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 
-use super::INFO;
 use super::model::RcheckModel;
-use crate::verdict::{Goal, started};
+use super::{INFO, graph};
+use crate::verdict::{Goal, no_start, started};
 
 pub(super) const RWS: Output = Output {
     name: "rws",
@@ -39,6 +40,11 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
+    export::reject_properties(format, about)?;
+    export::reject_fairness(format, &model.settings)?;
+    // Without an initial state, another tool would prove anything.
+    check_start(&model.system)?;
+
     let system = &model.system;
     let source = &model.source;
     let text = match format {
@@ -53,13 +59,14 @@ pub(super) fn emit(
             let Sequential { structure, query, .. } =
                 &Sequential::with_integers(&engine, goal, integers, budget).map_err(not_programmed)?;
             let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
-            return export::program(format, &program, Shape::Loop, about.engine, budget);
+            return export::program(format, &program, about.engine, budget);
         }
         "rws" => Err(Failure::unsupported(
             "`--as rws` translates a system with any number of agents",
             "add TYPE=any for an agent type",
         )),
-        "triples" | "lts" => {
+        "lts" => export::lts(&graph::state_space(model, about, budget)?, about, budget),
+        "triples" => {
             let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
             export::structure(
                 format,
@@ -72,6 +79,17 @@ pub(super) fn emit(
         _ => Err(INFO.no_such_output(format)),
     };
     text.map(Vec::from)
+}
+
+/// Checks that each instance has initial values, without listing them all.
+fn check_start(system: &System) -> Result<(), Failure> {
+    for id in system.instances.indices() {
+        let values = initial_values(system, id, Quota { wanted: 1, ..Quota::ALL });
+        if values.map_err(|reason| no_start(Some(reason)))?.is_empty() {
+            return Err(no_start(None));
+        }
+    }
+    Ok(())
 }
 
 /// The positions of the selected SPECs, or else of all, if the direct translation to SMV can express them. It has

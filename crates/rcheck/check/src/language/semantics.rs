@@ -38,7 +38,7 @@ pub(super) struct Rules<'a> {
 
 impl<'a> Rules<'a> {
     /// Creates the semantics without initial states, which suffices to record a run.
-    fn new(model: &'a RcheckModel) -> Self {
+    pub(super) fn new(model: &'a RcheckModel) -> Self {
         Rules { model, system: &model.system, initial: IndexVec::new(), expanded: None, condition: None }
     }
 

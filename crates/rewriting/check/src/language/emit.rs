@@ -8,6 +8,7 @@ mod programs;
 
 use std::sync::Arc;
 
+use paramcheck_dispatch::export;
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::property::Goal;
@@ -27,6 +28,9 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
+    let settings = &model.core.settings;
+    export::reject_fairness(format, settings)?;
+
     let text = if net::FORMATS.iter().chain(&net::GRAPHS).any(|output| output.name == format) {
         return of_instance(model, format, about, budget);
     } else if model.selected.is_some() {
@@ -34,6 +38,10 @@ pub(super) fn emit(
         return Err(Failure::unsupported(message, "omit --size and --tree"));
     } else if format != expanded::RWS.name {
         verification_condition(model, format, about, budget)
+    } else if settings.fairness.is_some() {
+        Err(export::ignored_option(format, "--fairness"))
+    } else if let Some((name, value)) = settings.parameters.first_key_value() {
+        Err(export::ignored_option(format, &format!("`{name}={value}`")))
     } else if model.dialect.is_imported {
         imported::translation(&model.core.source)
     } else {
@@ -54,7 +62,7 @@ fn of_instance(
     }
     let selected = model.selection(budget)?;
     let unfolded = selected.one(&model.core.system, budget)?;
-    paramcheck_dispatch::export::reject_properties(format, about)?;
+    export::reject_properties(format, about)?;
     net::emit(&model.core, &unfolded, &net_errors(model, about)?, format, about, budget)
 }
 

@@ -3,7 +3,6 @@
 use paramcheck_dispatch::export;
 use paramcheck_driver::text::plural;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_engine::export::emit;
@@ -75,7 +74,7 @@ pub(in crate::language) fn emit(
                 }
             };
             let program = Program { model, structure: &structure()?, query: &query, schedule: Schedule::Any };
-            return export::program(format, &program, Shape::Loop, about.engine, budget);
+            return export::program(format, &program, about.engine, budget);
         }
         _ => export::structure(format, model, &structure()?, about, budget),
     };

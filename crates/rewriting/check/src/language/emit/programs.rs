@@ -5,7 +5,6 @@ use itertools::Itertools;
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::triple::TripleId;
-use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::writers::{Legend, promela, smv};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
@@ -86,6 +85,7 @@ pub(super) fn emit(
     }
 
     if format == export::LTS.name {
+        triples.add_fault_loop(FAULT.to_owned());
         triples.check_enumerable().map_err(not_built)?;
         let mut lts = export::state_space(&triples.structure, about, budget);
         if model.protocol.passive.has_free_start && lts.incomplete.is_none() {
@@ -118,7 +118,7 @@ pub(super) fn emit(
         let selected = export::property(format, about, &model.properties)?;
         let query = &selected.map_or_else(|| translate(FAULT, &Violation::Fault), query)?;
         let program = Program { model: name, structure, query, schedule: Schedule::Any };
-        let mut bytes = export::program(format, &program, Shape::Loop, about.engine, budget)?;
+        let mut bytes = export::program(format, &program, about.engine, budget)?;
         if format == "aiger" && model.protocol.has_passive_types() {
             // This format has no header, so a comment at its end states the bounds.
             bytes.extend(format!("c\n{line}").bytes());

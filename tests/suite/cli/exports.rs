@@ -1,0 +1,191 @@
+//! An export describes the system and the property that a check with the same arguments decides, or it is rejected.
+
+use paramcheck::languages::ALL;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::tools::Session;
+
+use super::{Run, file, folder, run};
+
+const LEVELS: &str = "tests/cases/labs/commands/levels.labs";
+const IDLE: &str = "tests/cases/ccs/syntax/idle-action.ccs";
+
+/// Agents whose behavior depends on every option of LAbS.
+const AGENTS: &str = "system { extern = _n  spawn = A: 2 }
+stigmergy S { link = true  s: 0 }
+agent A { interface = x: 0  stigmergies = S
+  Behavior = s = id -> s <~ _n; x <- 200 + s; x <- x * 200 }
+check { Live = finally forall A a, x of a > 0  Safe = always forall A a, x of a < 100 }";
+
+/// Agents whose second step leaves a range.
+const COUNTERS: &str = "message-structure: V : 0..1
+agent A local: n : 0..1 init: n = 0 repeat: ( up: {true} *! (true)(V := n)[n := n + 1] )
+system = A(a, true)
+SPEC F a-n = 1;";
+
+fn formats(path: &str) -> impl Iterator<Item = &'static str> + use<> {
+    let language = paramcheck_driver::language_of(ALL, path, None).unwrap();
+    language.info().formats.iter().map(|format| format.name)
+}
+
+/// Returns an export without the lines of its header that merely name the options, or `None` if it is rejected.
+fn exported(path: &str, format: &str, options: &str) -> Option<Vec<u8>> {
+    let output = format!("{path}.out");
+    let mut call = vec!["emit", path, "--as", format, "--output", &output];
+    call.extend(options.split_whitespace());
+    let emitted = run(&call);
+    if emitted.code == 2 {
+        return None;
+    }
+
+    assert_eq!(emitted.code, 0, "{call:?}: {emitted:?}");
+    let bytes = std::fs::read(output).unwrap();
+    let lines = bytes.split_inclusive(|byte| *byte == b'\n');
+    Some(
+        lines
+            .filter(|line| !String::from_utf8_lossy(line).contains("schedule:"))
+            .flatten()
+            .copied()
+            .collect(),
+    )
+}
+
+/// Asserts that each option changes each export, or is rejected. Each format gets the first of `bases` that it accepts.
+fn assert_honored(name: &str, text: &str, bases: &[&str], options: &[&str], exempt: &[&str]) {
+    let path = file(&folder(&format!("exports-{name}")), name, text);
+    let mut compared = 0;
+    let mut ignored = Vec::new();
+    for format in formats(&path).filter(|format| !exempt.contains(format)) {
+        let Some((base, plain)) = bases.iter().find_map(|base| Some((base, exported(&path, format, base)?)))
+        else {
+            continue;
+        };
+        compared += 1;
+        for option in options {
+            if exported(&path, format, &format!("{base} {option}")).as_ref() == Some(&plain) {
+                ignored.push((format, option));
+            }
+        }
+    }
+    assert!(compared >= 4 && ignored.is_empty(), "{name}, {compared} formats: {ignored:?}");
+}
+
+#[test]
+fn fairness_is_honored_or_rejected() {
+    let options = ["--fairness weak", "--fairness strong"];
+    // One finite run is neither fair nor unfair.
+    let exempt = ["c-standalone"];
+    assert_honored("fair.ccs", &corpus::read(IDLE).text, &["-p e", ""], &options, &exempt);
+    assert_honored("fair.labs", AGENTS, &["n=1 -p Live", "n=1"], &options, &exempt);
+    assert_honored("fair.rcp", COUNTERS, &["-p 1", ""], &options, &exempt);
+}
+
+#[test]
+fn the_options_of_processes_are_honored_or_rejected() {
+    let bases = ["-p deadlock", "-p e", ""];
+    let options = ["--schedule round-robin", "--max-steps 2"];
+    assert_honored("m.ccs", "system a.0 | b.0; check e = eventually did b;", &bases, &options, &[]);
+    assert_honored("m.chor", "system a@x || b@y; check e = eventually did b;", &bases, &options, &[]);
+}
+
+#[test]
+fn the_options_of_labs_are_honored_or_rejected() {
+    let options = [
+        "--schedule round-robin",
+        "--schedule strict-turns",
+        "--semantics sliver",
+        "--sync",
+        "--int-bits 32",
+        "--wrap",
+        "--max-steps 2",
+    ];
+    // These have only the property, or only the behavior of each agent type.
+    let exempt = ["mcl", "triples"];
+    assert_honored("m.labs", AGENTS, &["n=1 -p Safe", "n=1 -p Live", "n=1"], &options, &exempt);
+}
+
+#[test]
+fn the_options_of_rcheck_are_honored_or_rejected() {
+    assert_honored("m.rcp", COUNTERS, &["-p 1", ""], &["--as-rcheck", "A=2", "A=any"], &[]);
+}
+
+#[test]
+fn the_options_of_rewriting_systems_are_honored_or_rejected() {
+    let text = "const N = 1; component P { var n: 0..3 = 0; } action up(p: P) when p.n < N { p.n += 1; }
+        system many P; invariant low = forall p in P: p.n < 2;";
+    assert_honored("m.rws", text, &["-p low", ""], &["N=2", "--size 1"], &[]);
+
+    let text = text.replace("0..3", "nat").replace("N = 1", "N = 2");
+    assert_honored("bounded.rws", &text, &["--size 1 -p low", "--size 1"], &["--bound 1"], &[]);
+}
+
+#[test]
+fn a_model_without_an_initial_state_is_not_exported() {
+    let folder = folder("exports-start");
+    let labs = corpus::read("tests/cases/labs/commands/no-initial-state.labs").text;
+    let paths = [
+        file(&folder, "empty.labs", &labs),
+        file(
+            &folder,
+            "faulty.labs",
+            labs.replace("0..2\n", "0..9\n").replace("x of a = 2", "8 / (8 - x of a) > 0"),
+        ),
+        file(&folder, "empty.rcp", COUNTERS.replace("A(a, true)", "A(a, n = 1)")),
+    ];
+    let error = |run: Run| run.errors.lines().find(|line| line.starts_with("error")).map(str::to_owned);
+    for path in &paths {
+        let expected = error(run(&[path]));
+        assert!(expected.is_some(), "{path}");
+        for format in formats(path).filter(|format| *format != "triples") {
+            assert_eq!(error(run(&["emit", path, "--as", format])), expected, "{path} as {format}");
+        }
+    }
+}
+
+#[test]
+fn a_state_space_shows_runtime_errors_and_messages() {
+    let graph = |path| run(&["emit", path, "--as", "lts"]).output_of(0);
+    let buffer = graph("tests/cases/rewriting/searches/overflowing-buffer.rws");
+    assert!(buffer.contains("(2, \"fault\", 2)") && buffer.matches("fault").count() == 1, "{buffer}");
+
+    let folder = folder("exports-graph");
+    let one = file(&folder, "one.rcp", COUNTERS);
+    assert_eq!(graph(&one), "des (0, 2, 2)\n(0, \"a: up *(V = 0)\", 1)\n(1, \"fault\", 1)\n");
+    let two = file(&folder, "two.rcp", COUNTERS.replace("n = 0", "true"));
+    assert!(graph(&two).starts_with("des (0, 4, 3)\n(0, \"begin\", 1)\n(0, \"begin\", 2)\n"));
+}
+
+#[test]
+fn a_bound_on_steps_is_never_lowered() {
+    assert!(run(&["emit", LEVELS, "--as", "c", "--max-steps", "2000000"]).errors_of(2).contains("exceeds"));
+}
+
+#[test]
+#[ignore = "runs CBMC"]
+fn synchronous_messages_are_no_steps_of_a_bounded_program() {
+    for (steps, code, result) in [("2", 3, "VERIFICATION SUCCESSFUL"), ("3", 1, "VERIFICATION FAILED")] {
+        let check = [LEVELS, "--sync", "--max-steps", steps];
+        assert_eq!(run(&check).code, code);
+
+        let program = run(&[&["emit", "--as", "c", "--engine", "cbmc"], &check[..]].concat()).output_of(0);
+        let mut session = Session::new();
+        session.write("program.c", &program);
+        let printed = session.output("cbmc", &["program.c", "--unwind", "20", "--no-standard-checks"]);
+        assert!(printed.contains(result), "{printed}");
+    }
+}
+
+#[test]
+#[ignore = "runs a C compiler"]
+fn no_action_takes_the_name_of_a_generated_variable() {
+    let folder = folder("exports-names");
+    for name in ["idle", "acted", "able", "able_in_loop"] {
+        let path = file(&folder, "m.ccs", corpus::read(IDLE).text.replace("idle", name));
+        for fairness in ["weak", "strong"] {
+            let program = run(&["emit", &path, "--as", "c-lasso", "--fairness", fairness]).output_of(0);
+            let mut session = Session::new();
+            session.write("program.c", &program);
+            let printed = session.output("gcc", &["-fsyntax-only", "-w", "program.c"]);
+            assert_eq!(printed, "", "{name}");
+        }
+    }
+}
