@@ -377,3 +377,17 @@ fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
         assert_eq!(live["trace"]["steps"][0]["participants"][1]["action"], "no");
     }
 }
+
+#[test]
+#[ignore = "runs Spin"]
+fn spin_searches_long_runs_and_whole_states() {
+    let long = "tests/cases/rewriting/searches/long-count.rws";
+    for (arguments, code) in [
+        (&[long, "--size", "1", "-p", "low"][..], 1),
+        (&[long, "--size", "1", "--error", "high = n > 20000"], 0),
+        (&["tests/cases/labs/searches/unread-variable.labs", "-p", "Ends"], 1),
+    ] {
+        let found = super::run(&[arguments, &["--engine", "spin", "--quiet"]].concat());
+        assert_eq!(found.code, code, "{found:?}");
+    }
+}

@@ -1,7 +1,7 @@
 //! The Spin back end: explicit-state model checking with the C verifier that Spin generates.
 //!
-//! *Never* uses breadth-first search, which finds a shortest counterexample and needs no depth bound.
-//! *Eventually* uses depth-first search for an acceptance cycle, and retries with a larger bound if
+//! *Never* uses breadth-first search, which finds a shortest counterexample.
+//! *Eventually* uses depth-first search for an acceptance cycle. Both retry with a larger depth if
 //! necessary. Spin then prints the counterexample from its trail. Fairness is rejected, because Spin's
 //! fairness applies to processes and the program has only one.
 
@@ -40,7 +40,10 @@ impl Backend for Spin {
         let is_live = matches!(program.query.demand, Demand::Eventually(_));
         let [written, compiled, searches @ ..] = done else {
             let Some(written) = done.first() else {
-                let job = Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("-a {FILE}")) };
+                // Spin omits the variables that are never read, unless it gets `-o2`. A cycle must restore them too.
+                let options = if is_live { "-o2 -a" } else { "-a" };
+                let job =
+                    Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("{options} {FILE}")) };
                 return job.with_program(FILE, promela(program, budget));
             };
             if written.code != Some(0) {
@@ -57,7 +60,7 @@ impl Backend for Spin {
         // The remaining outputs are the searches, followed by the trail.
         for (position, output) in searches.iter().enumerate() {
             match read(output) {
-                Search::Clean if is_live || position == 0 => return Next::Done(BackendResult::Proved),
+                Search::Clean => return Next::Done(BackendResult::Proved),
                 Search::Violated => {
                     return match searches.get(position + 1) {
                         None => Next::Run(Job::new(Command::Tool(0), &format!("-t {FILE}"))),
@@ -69,12 +72,17 @@ impl Backend for Spin {
                     let reason = format!("some runs are longer than {} steps", DEPTHS[DEPTHS.len() - 1]);
                     return Next::Done(BackendResult::Unknown(Unknown::Inconclusive(reason)));
                 }
-                Search::Clean | Search::Failed => {
+                Search::Failed => {
                     return Next::Done(output.failure("the search failed"));
                 }
             }
         }
-        let kind = if is_live { format!("-a -m{}", DEPTHS[searches.len()]) } else { String::new() };
+        let kind = match searches.len() {
+            attempt if is_live => format!("-a -m{}", DEPTHS[attempt]),
+            // Shortest paths rarely exceed Spin's default depth of 10,000.
+            0 => String::new(),
+            attempt => format!("-m{}", DEPTHS[attempt]),
+        };
         Next::Run(Job::new(Command::Made(VERIFIER), &format!("-n -w18 {kind}")))
     }
 }
