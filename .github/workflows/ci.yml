@@ -29,5 +29,5 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup update stable
-      - run: cargo build --locked --all-targets
+      - run: cargo build --locked --all-targets --features thorough
       - run: packaging/smoke target/debug/paramcheck

@@ -275,6 +275,7 @@ fn slow_bodies_time_out() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn unfinished_requests_do_not_lock_out_the_page() {
     let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);
     for start in ["GET / HTTP/1.1\r\nHost", &served.head("Content-Length: 9")] {
@@ -292,6 +293,7 @@ fn unfinished_requests_do_not_lock_out_the_page() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn unfinished_bodies_hold_bounded_memory() {
     let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);
     let spaces = " ".repeat(15 << 20);

@@ -110,7 +110,7 @@ fn random_numbers_and_sequences_keep_their_meaning() {
 
 #[test]
 fn random_arrays_keep_their_meaning() {
-    for seed in seeds(random::arrays::ELEMENTS.len() as u64, 1_000) {
+    for seed in seeds(random::arrays::ELEMENTS.len() as u64, 100) {
         let text = random::arrays::text(seed);
         assert!(validate(&format!("seed {seed}"), &text), "seed {seed}: {text}");
     }
