@@ -222,7 +222,7 @@ impl StateOptions {
 #[derive(Args)]
 pub(super) struct ScopeOptions {
     /// Select the instances with N, or A to B, components, or as in Server=3,Client=2. Commands that need one
-    /// use the most balanced
+    /// use a balanced one
     #[arg(long, value_name = "N|A..B", value_parser = values::parse_sizes, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true, conflicts_with_all = ["max_size", "tree"])]
     size: Option<Selection>,

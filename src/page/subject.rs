@@ -50,7 +50,7 @@ impl ModelText {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct InstanceChoice {
-    /// The number of components. The most balanced instance of this size is used.
+    /// The number of components. A balanced instance of this size is used.
     pub size: Option<usize>,
     /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size.
     pub tree: Option<String>,

@@ -657,7 +657,7 @@ export type Gallery = {
 export type InstanceChoice = {
   /** The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree. */
   bounds?: Record<string, number> | null;
-  /** The number of components. The most balanced instance of this size is used. */
+  /** The number of components. A balanced instance of this size is used. */
   size?: number | null;
   /** A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size. */
   tree?: string | null;

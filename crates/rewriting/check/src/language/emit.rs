@@ -50,7 +50,7 @@ pub(super) fn emit(
     text.map(Vec::from)
 }
 
-/// Exports the most balanced selected instance.
+/// Exports a balanced selected instance.
 fn of_instance(
     model: &RewritingModel,
     format: &str,

@@ -92,7 +92,7 @@ impl RewritingModel {
             .into())
     }
 
-    /// Returns the most balanced selected instance of the largest size or, if the assumptions exclude it, another one.
+    /// Returns a balanced selected instance of the largest size or, if the assumptions exclude it, another one.
     pub(super) fn representative(&self, budget: &Budget) -> Result<instance::Instance, Failure> {
         let selected = self.selection(budget)?;
         let balanced = selected.one(&self.core.system, budget)?.into_owned();

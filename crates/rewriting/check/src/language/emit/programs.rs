@@ -35,7 +35,7 @@ const MAX_INITIAL_STATES: usize = 10_000;
 /// The purpose of the join triple.
 const RENUMBERING: &str = "renumbers the opaque and ordered values";
 
-/// Exports the most balanced selected instance.
+/// Exports a balanced selected instance.
 pub(super) fn emit(
     model: &RewritingModel,
     format: &str,

@@ -46,7 +46,7 @@ pub(in crate::language) struct Instance {
 }
 
 impl Instance {
-    /// Returns the selected instance. If several are selected, returns the most balanced one of the largest
+    /// Returns the selected instance. If several are selected, returns a balanced one of the largest
     /// size.
     pub(in crate::language) fn select(
         system: &System,
@@ -191,7 +191,7 @@ impl Selected {
         format!("{}, {}", system.name(), self.components(system))
     }
 
-    /// The most balanced instance of the largest selected size.
+    /// A balanced instance of the largest selected size.
     pub(in crate::language) fn one(
         &self,
         system: &System,
