@@ -72,6 +72,10 @@ pub(super) fn loops(locals: Vec<Local>, body: Statement) -> Statement {
     locals.into_iter().rfold(body, |body, local| Statement::For(local, vec![body]))
 }
 
+fn may_be_none(value: &Value) -> bool {
+    matches!(value, Value::Scalar(scalar) if scalar.ty.is_optional)
+}
+
 impl<'a> Scope<'a> {
     /// Lowers an expression that must be a set.
     pub(super) fn set(&mut self, expression: &Expression) -> Lowering<Box<Set>> {
@@ -222,7 +226,6 @@ impl<'a> Scope<'a> {
     }
 
     fn is_listed(&mut self, subject: &Value, members: &[Value], span: Span) -> Lowering<Expr> {
-        let may_be_none = |value: &Value| matches!(value, Value::Scalar(scalar) if scalar.ty.is_optional);
         if may_be_none(subject) && members.iter().any(may_be_none) {
             let message = "both the tested value and a member of the set may be `none`";
             let help = "`none` is in no set, but it equals `none`; write `x == a | x == b`, and `x != none` to exclude it";
@@ -318,6 +321,11 @@ impl<'a> Scope<'a> {
     pub(super) fn inclusion(&mut self, left: &Set, right: &Set, span: Span) -> Lowering<Vec<Expr>> {
         let Some(member) = &left.member else { return Ok(Vec::new()) };
         if let Form::Listed(members) = &left.form {
+            if members.iter().any(may_be_none) {
+                let message = "a member of this set may be `none`";
+                let help = "`none` is in no set; test the member by itself, as in `a == none | a in s`";
+                return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help));
+            }
             return members.iter().map(|member| self.contains(right, member, span)).collect();
         }
         let (candidate, locals) = self.candidate(member, span)?;

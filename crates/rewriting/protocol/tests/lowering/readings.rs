@@ -161,6 +161,12 @@ fn none_is_never_found_in_a_listed_set() {
             ("E1110", "error e = a in s + {b};"),
             ("E1110", "def both = {b, c}; error e = a in both;"),
             ("E1110", "error e = {a} <= {b};"),
+            ("E1110", "error e = {a} != {};"),
+            ("E1110", "error e = s != {a};"),
+            ("E1110", "error e = !({a} <= s);"),
+            ("E1110", "error e = s >= {c, a};"),
+            ("E1110", "error e = s + {a} <= s;"),
+            ("", "error e = s <= {a, b} | {c} == s;"),
             ("", "error e = c in {a, b} | a in {c} | a in s;"),
         ],
     );
