@@ -10,7 +10,8 @@ use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
 
 use crate::declarations::text;
-use crate::state::{Interpreter, Variable};
+use crate::state::{Interpreter, Place, Variable};
+use crate::update::Target;
 use crate::value::{MARGIN, Type, Value, limited};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
 
@@ -29,6 +30,8 @@ pub(crate) struct Scope<'a, 's> {
     pub(crate) margin: i64,
     /// The arrays that the block has assigned as a whole.
     pub(crate) copied: Vec<Variable<'a>>,
+    /// The other places that the block has assigned.
+    pub(crate) assigned: Vec<(Place<'a>, Target<'a>)>,
     depth: usize,
 }
 
@@ -45,7 +48,8 @@ pub(crate) enum Role<'a> {
     Chosen,
     /// A parameter of a definition, with its type. A runtime error in the argument occurs where the name is used.
     Argument(Type<'a>),
-    Let,
+    /// A `let`, with its right side.
+    Let(&'a Expression),
 }
 
 impl<'a, 's> Scope<'a, 's> {
@@ -62,13 +66,14 @@ impl<'a, 's> Scope<'a, 's> {
             bindings: Vec::new(),
             margin: MARGIN,
             copied: Vec::new(),
+            assigned: Vec::new(),
             depth: 0,
         }
     }
 
     /// Returns the scope of a top-level declaration that is used here.
     pub(crate) fn global(&self) -> Self {
-        Scope { owner: None, bindings: Vec::new(), copied: Vec::new(), ..*self }
+        Scope { owner: None, bindings: Vec::new(), copied: Vec::new(), assigned: Vec::new(), ..*self }
     }
 
     pub(crate) fn bind(&mut self, name: &'a str, value: Value<'a>) {
@@ -420,7 +425,7 @@ impl<'a, 's> Scope<'a, 's> {
         }
         let ty = Type::Component(self.interpreter.architecture.components[component].ty.name);
         any(&self.bindings, |binding| match &binding.role {
-            Role::Let => Ok(false),
+            Role::Let(_) => Ok(false),
             Role::Argument(declared)
                 if *declared != ty && *declared != Type::Optional(Box::new(ty.clone())) =>
             {

@@ -31,6 +31,7 @@ mod history;
 mod liveness;
 mod state;
 mod step;
+mod update;
 mod value;
 
 use paramcheck_text::limits::Stop;

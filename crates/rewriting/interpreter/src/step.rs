@@ -244,16 +244,12 @@ impl<'a> Scope<'a, '_> {
         let is_enabled = self.all_hold(transition.guard)?;
         assert!(is_enabled, "the transition is ready");
 
-        // The arrow takes effect first, but is not an assignment of the block.
-        let mut of_block = Vec::new();
-        self.run(transition.block, &mut of_block)?;
-
         let mut writes = Vec::new();
         if let Some(target) = transition.to {
             let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
             store(place, Value::Symbol(target), &mut writes)?;
         }
-        writes.extend(of_block);
+        self.run(transition.block, &mut writes)?;
         Ok(writes)
     }
 
@@ -278,23 +274,28 @@ impl<'a> Scope<'a, '_> {
                 Err(Halt::Fault) if self.interpreter.has_empty_type() && self.may_be_compound(&sides[0]) => {
                     Err(deferred_fault())
                 }
-                Ok(place) if sides[1].contains_path(&sides[0]) && self.is_assigned(&place, writes) => {
-                    Err(Halt::Fault)
+                place => {
+                    let place = place?;
+                    self.note_assignment(&place, &sides[0], Some(&sides[1]))?;
+                    self.assign(place, &sides[1], writes)
                 }
-                place => self.assign(place?, &sides[1], writes),
             },
             StatementKind::Update(operator, sides) => {
                 let operand = self.value(&sides[1])?;
                 let inserts = *operator == Arithmetic::Add && operand != Value::Set(BTreeSet::new());
                 match self.place(&sides[0]) {
                     Err(Halt::Fault) if !inserts && self.may_be_compound(&sides[0]) => Err(deferred_fault()),
-                    place => self.update(place?, *operator, operand, writes),
+                    place => {
+                        let place = place?;
+                        self.note_assignment(&place, &sides[0], None)?;
+                        self.update(place, *operator, operand, writes)
+                    }
                 }
             }
             StatementKind::Assert(condition) => self.holds(condition)?.then_some(()).ok_or(Halt::Fault),
             StatementKind::Let(name, expression) => {
                 let value = Ok(self.value(expression)?);
-                self.bindings.push(Binding { name: text(name), value, role: Role::Let });
+                self.bindings.push(Binding { name: text(name), value, role: Role::Let(expression) });
                 Ok(())
             }
 
@@ -310,12 +311,6 @@ impl<'a> Scope<'a, '_> {
                 self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
             }
         }
-    }
-
-    /// Whether the block has assigned a part of `place`. An update of it is then a runtime error.
-    fn is_assigned(&self, place: &Place<'a>, writes: &[Write<'a>]) -> bool {
-        self.copied.contains(&self.interpreter.elements[place.element].variable)
-            || writes.iter().any(|write| write.place.overlaps(place))
     }
 
     fn place(&mut self, target: &'a Expression) -> Outcome<Place<'a>> {
@@ -400,9 +395,6 @@ impl<'a> Scope<'a, '_> {
         writes: &mut Vec<Write<'a>>,
     ) -> Outcome<()> {
         let Type::Set(member) = &place.ty else {
-            if self.is_assigned(&place, writes) {
-                return Err(Halt::Fault);
-            }
             let value = match self.interpreter.read(&place, self.state).clone() {
                 sequence @ Value::Sequence(_) => function("append", vec![sequence, operand])?,
                 number => arithmetic(operator, number, operand)?,

@@ -120,7 +120,7 @@ fn random_arrays_keep_their_meaning() {
 fn a_lost_update_is_a_runtime_error() {
     let common = "type R = {a, b: bool}; system P, P; var x, y: nat = 0; var m[nat]: nat = 0;
         component P { var n: 0..2 = 1; var s: seq of bool = []; var t: set of P = {}; var r: R = {a: true, b: true}; var row[nat]: nat = 0; }
-        var done: bool = false;";
+        var done: bool = false; def inc(e: P) = e.n + 1; def next(k: 0..2) = k + 1; def get(e: P) = e.n;";
     for (is_lost, block) in [
         (true, "p.n -= 1; q.n += 1;"),
         (true, "p.n := 0; q.n := 2 - q.n;"),
@@ -131,6 +131,20 @@ fn a_lost_update_is_a_runtime_error() {
         (true, "p.r.a := false; q.r := {a: q.r.b, b: q.r.a};"),
         (true, "m[x + 9] := 1; m[y + 9] += 1;"),
         (true, "p.row := m; q.row[x + 1] += 1;"),
+        (true, "let rest = take(p.s, 1); for j in P { j.s += true; } p.s := rest;"),
+        (true, "let old = q.n; p.n -= 1; q.n := old + 1;"),
+        (true, "let both = {k: q.n + 1}; p.n -= 1; q.n := both.k;"),
+        (true, "let k = q; p.n -= 1; k.n := q.n + 1;"),
+        (true, "p.n -= 1; q.n := inc(q);"),
+        (true, "p.n -= 1; q.n := next(get(q));"),
+        (true, "p.row[0] += 1; q.row[0] := (q).row[0] + 1;"),
+        (true, "for j in P { j.n += 1; } for j in P { if j == p { j.n := p.n - 1; } }"),
+        (true, "let old = q.t; p.t += p; q.t := {j in old: j != q};"),
+        (false, "let old = p.n; p.n := q.n; q.n := old;"),
+        (false, "let old = get(p); p.n := get(q); q.n := (old);"),
+        (false, "let old = m[x]; m[x] := m[y]; m[y] := old;"),
+        (false, "let low = p.n - 1; p.n := low; if p == q { p.n := low + 2; }"),
+        (false, "let n = 1; p.n := 0; q.n := n + 1;"),
         (false, "if p != q { p.n -= 1; q.n += 1; }"),
         (false, "if p == q { } else { p.n -= 1; } q.n += 1;"),
         (false, "for j in P { if j left of p { j.s += true; } } p.s += false;"),

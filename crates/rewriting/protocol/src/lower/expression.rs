@@ -16,7 +16,7 @@ use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sequences::FUNCTIONS;
 use super::types::resolve_optional;
-use super::updates::Written;
+use super::updates::{Mentions, Written};
 use super::value::{Measure, Value};
 use super::{Global, NamedCondition, did_you_mean, history};
 use crate::codes;
@@ -93,6 +93,8 @@ pub(super) struct Scope<'a> {
     pub(super) bindings: Vec<Binding>,
     /// The places that the block has assigned so far.
     pub(super) written: Vec<Written>,
+    /// The `let` names in scope, with the mentions in their values.
+    pub(super) lets: Vec<(String, Mentions)>,
     /// The pairs of expressions that differ, according to the guard and the enclosing conditions.
     pub(super) distinct: Vec<[Expr; 2]>,
     /// The names that `let` has bound to a number that may be negative.
@@ -118,6 +120,7 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             written: Vec::new(),
+            lets: Vec::new(),
             distinct: Vec::new(),
             signed: Vec::new(),
             property: None,

@@ -13,6 +13,7 @@ use super::expression::{Context, Lowering, PRIME_HELP, Scope};
 use super::sequences::{self, Sequence, cell_place};
 use super::sets::{Form, Set, loops};
 use super::types::nat;
+use super::updates::Written;
 use super::value::{Measure, Value, record_field};
 use super::{Global, did_you_mean};
 use crate::codes;
@@ -127,7 +128,7 @@ impl<'a> Scope<'a> {
             self.check_changed_once(&array)?;
             let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
             statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
-            self.written.push(array.into());
+            self.written.push(Written::new(array, None));
         }
         Ok(statements)
     }

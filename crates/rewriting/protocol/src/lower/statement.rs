@@ -10,7 +10,7 @@ use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
-use super::updates::Enclosure;
+use super::updates::{Enclosure, Written};
 use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
@@ -25,6 +25,7 @@ const MAX_ASSIGNMENTS: usize = 2_000;
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
+        let outer_lets = self.lets.len();
         let earlier = self.written.len();
         let mut statements = Vec::new();
         let last_assertion = block.statements.iter().rposition(|statement| has_assertion(&statement.kind));
@@ -43,6 +44,7 @@ impl<'a> Scope<'a> {
             }?);
         }
         self.bindings.truncate(count);
+        self.lets.truncate(outer_lets);
 
         let lets = statements.iter().filter(|statement| matches!(statement, Statement::Let(..)));
         self.enclose(earlier, Enclosure::Lets(lets.cloned().collect()));
@@ -103,6 +105,8 @@ impl<'a> Scope<'a> {
                 set => leaves.push(set),
             }
         }
+
+        self.lets.push((name.text.clone(), self.mentions(written)));
         self.bind_value(name, Value::assembled(&ty, leaves), Origin::Let)?;
         Ok(statements)
     }
@@ -193,10 +197,11 @@ impl<'a> Scope<'a> {
         };
         let is_update = match operator {
             Some(_) => !matches!(target.ty, DataType::Set(_)),
-            None => sides[1].contains_path(&sides[0]),
+            None => self.is_update(sides),
         };
+        let spelling = self.spelling(&sides[0]);
         if is_update {
-            statements.extend(self.lost_update_tests(&unchecked)?);
+            statements.extend(self.lost_update_tests(&unchecked, &spelling)?);
         }
         if let Some(test) = has_position {
             statements =
@@ -209,7 +214,9 @@ impl<'a> Scope<'a> {
                 target.first.span,
             ));
         }
-        self.written.extend(target.leaves().into_iter().map(|leaf| leaf.first.into()));
+        for leaf in target.leaves() {
+            self.written.push(Written::new(leaf.first, Some(spelling.clone())));
+        }
         Ok(statements)
     }
 

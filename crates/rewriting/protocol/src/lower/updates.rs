@@ -1,16 +1,19 @@
 //! Makes a lost update a runtime error.
 //!
-//! An *update*, such as `q.n += 1`, computes the new value of a place from its old one. If the step has already assigned
+//! An *update*, such as `q.n += 1`, computes a value from the variable that it assigns. If the step has already assigned
 //! that place under another name, as in `p.n -= 1`, the update would discard that assignment. So it is followed by one
 //! test for each earlier assignment to the same variable, inside a copy of that assignment's conditions and loops.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_rewriting_syntax::ast::data::Block;
+use paramcheck_rewriting_syntax::ast::data::{self, Block, Expression, Kind};
+use paramcheck_rewriting_syntax::print::one_line;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::source::Span;
 
+use super::Global;
 use super::expression::{Lowering, Scope};
 use super::places::Target;
 use super::statement::is_same;
@@ -25,6 +28,8 @@ const LOST_UPDATE: &str =
 #[derive(Clone)]
 pub(super) struct Written {
     place: Place,
+    /// The target; `None` for a whole array.
+    spelling: Option<Spelling>,
     /// The constructs around the assignment that have ended since, innermost first.
     enclosures: Vec<Rc<Enclosure>>,
 }
@@ -37,9 +42,105 @@ pub(super) enum Enclosure {
     Lets(Vec<Statement>),
 }
 
-impl From<Place> for Written {
-    fn from(place: Place) -> Self {
-        Written { place, enclosures: Vec::new() }
+/// The text of a target, with the declarations of its local names.
+#[derive(Clone, PartialEq)]
+pub(super) struct Spelling(String, Vec<Span>);
+
+/// The names of the variables and fields in an expression, including those behind a `let` or a `def`.
+#[derive(Clone, Default)]
+pub(super) struct Mentions {
+    /// The last name, if the expression is a path.
+    copied: Option<String>,
+    /// The names at all other positions.
+    operands: BTreeSet<String>,
+}
+
+/// The computation of [`Mentions`].
+struct Collector<'s, 'a> {
+    scope: &'s Scope<'a>,
+    is_in_definition: bool,
+    /// The results for the definitions so far.
+    definitions: BTreeMap<String, Mentions>,
+}
+
+impl Written {
+    pub(super) fn new(place: Place, spelling: Option<Spelling>) -> Self {
+        Written { place, spelling, enclosures: Vec::new() }
+    }
+}
+
+impl Mentions {
+    fn copy_of(name: &str) -> Self {
+        Mentions { copied: Some(name.to_owned()), operands: BTreeSet::new() }
+    }
+
+    fn add_operand(&mut self, operand: Mentions) {
+        self.operands.extend(operand.copied);
+        self.operands.extend(operand.operands);
+    }
+}
+
+impl Collector<'_, '_> {
+    fn expression(&mut self, expression: &Expression) -> Mentions {
+        let mut operands = expression.operands();
+        let mut mentions = Mentions::default();
+        match &expression.kind {
+            Kind::Parenthesized(_) | Kind::Index(..) => mentions = self.expression(operands.remove(0)),
+            Kind::Name(name) => mentions = self.name(&name.text),
+            Kind::Call(name, _) => mentions = self.definition(&name.text),
+            Kind::Field(_, name) => mentions = Mentions::copy_of(&name.text),
+            Kind::Count(term) => match &term.component {
+                Some(owner) => {
+                    mentions.add_operand(self.name(&owner.text));
+                    mentions.operands.insert(term.state.text.clone());
+                }
+                None => mentions.add_operand(self.name(&term.state.text)),
+            },
+            Kind::Quantified(_, binder, _) | Kind::Cardinality(binder, _) | Kind::Filter(binder, _) => {
+                for group in binder.groups() {
+                    if let data::Type::Named(name) = &group.domain {
+                        mentions.add_operand(self.name(&name.text));
+                    }
+                }
+            }
+            _ => {}
+        }
+
+        for operand in operands {
+            mentions.add_operand(self.expression(operand));
+        }
+        mentions
+    }
+
+    fn name(&mut self, name: &str) -> Mentions {
+        if !self.is_in_definition {
+            if let Some((_, mentions)) = self.scope.lets.iter().find(|(own, _)| own == name) {
+                return mentions.clone();
+            }
+            if self.scope.own_variable(name).is_some() {
+                return Mentions::copy_of(name);
+            }
+        }
+        match self.scope.protocol.names.globals.get(name) {
+            Some((Global::Variable(_), _)) => Mentions::copy_of(name),
+            _ => self.definition(name),
+        }
+    }
+
+    fn definition(&mut self, name: &str) -> Mentions {
+        let Some((Global::Definition(definition), _)) = self.scope.protocol.names.globals.get(name) else {
+            return Mentions::default();
+        };
+        if !self.definitions.contains_key(name) {
+            // The body may mention a state or a type with the name of the definition.
+            self.definitions.insert(name.to_owned(), Mentions::default());
+
+            let outer = std::mem::replace(&mut self.is_in_definition, true);
+            let mentions = self.expression(&definition.body);
+            self.is_in_definition = outer;
+            self.definitions.insert(name.to_owned(), mentions);
+        }
+        self.definitions[name].clone()
     }
 }
 
@@ -52,6 +153,23 @@ fn inequalities(condition: &Expr) -> impl Iterator<Item = &[Expr; 2]> {
 }
 
 impl Scope<'_> {
+    pub(super) fn mentions(&self, expression: &Expression) -> Mentions {
+        Collector { scope: self, is_in_definition: false, definitions: BTreeMap::new() }
+            .expression(expression)
+    }
+
+    /// Whether `target := value` is an update.
+    pub(super) fn is_update(&self, [target, value]: &[Expression; 2]) -> bool {
+        self.mentions(target).copied.is_some_and(|name| self.mentions(value).operands.contains(&name))
+    }
+
+    pub(super) fn spelling(&self, target: &Expression) -> Spelling {
+        let names = target.names().into_iter().filter(|name| name.text != "self");
+        let locals = names.filter_map(|name| self.binding(&name.text));
+        let text = one_line(target).trim_start_matches("self.").to_owned();
+        Spelling(text, locals.map(|local| local.name.span).collect())
+    }
+
     /// Returns the places that the block has assigned so far.
     pub(super) fn written_places(&self) -> impl Iterator<Item = &Place> {
         self.written.iter().map(|written| &written.place)
@@ -74,11 +192,16 @@ impl Scope<'_> {
         }
     }
 
-    /// Returns the statements that fail if the step has already assigned a part of `target`.
-    pub(super) fn lost_update_tests(&mut self, target: &Target<'_>) -> Lowering<Vec<Statement>> {
+    /// Returns the statements that fail if the step has already assigned a part of `target` with another spelling.
+    pub(super) fn lost_update_tests(
+        &mut self,
+        target: &Target<'_>,
+        spelling: &Spelling,
+    ) -> Lowering<Vec<Statement>> {
         let mut tests = Vec::new();
         for Target { first: place, .. } in target.leaves() {
-            let candidates = self.written.iter().filter(|earlier| self.may_overlap(earlier, &place));
+            let others = self.written.iter().filter(|earlier| earlier.spelling.as_ref() != Some(spelling));
+            let candidates = others.filter(|earlier| self.may_overlap(earlier, &place));
             for earlier in candidates.cloned().collect_vec() {
                 let mut equations = Vec::new();
                 for (left, right) in earlier.place.operands().zip(place.operands()) {

@@ -9,7 +9,6 @@ use paramcheck_text::source::Span;
 
 use super::structure::Relation;
 use super::{CountTerm, ErrorExpression, StateSet};
-use crate::print::one_line;
 
 /// An expression. The parser bounds its depth.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -495,16 +494,6 @@ impl Expression {
             Kind::Binary(_, operands) | Kind::In(operands) => operands.iter().collect(),
             Kind::If(operands) => operands.iter().collect(),
         }
-    }
-
-    /// Whether `path`, such as `p.queue[i]`, occurs in the expression. A leading `self.` makes no difference.
-    pub fn contains_path(&self, path: &Expression) -> bool {
-        if let Kind::Parenthesized(inner) = &path.kind {
-            return self.contains_path(inner);
-        }
-        let is_path = matches!(self.kind, Kind::Name(_) | Kind::Field(..) | Kind::Index(..));
-        is_path && one_line(self).trim_start_matches("self.") == one_line(path).trim_start_matches("self.")
-            || self.operands().into_iter().any(|operand| operand.contains_path(path))
     }
 
     /// Returns the names that occur as operands, from left to right.
