@@ -82,6 +82,11 @@ impl Provisional {
         self.result.verdict() == Verdict::Proved
     }
 
+    /// Returns the reason, if the engine has found neither a proof nor a counterexample.
+    pub(super) fn unknown(&self) -> Option<&Unknown> {
+        if let Status::Unknown { unknown } = &self.result.status { Some(unknown) } else { None }
+    }
+
     /// Whether the verdict depends on a separate result for `fault`.
     fn needs_fault(&self, model: &RewritingModel) -> bool {
         self.has_proof()
@@ -237,13 +242,8 @@ impl Checker for Concluder<'_> {
     ) -> Result<Vec<Decided>, Failure> {
         let model = self.model;
         let fault_position = properties.iter().position(|id| Some(*id) == model.find(FAULT));
-        let mut call = Call {
-            checker: self,
-            budget,
-            fault: None,
-            is_within_bounds: None,
-            warnings: FxHashMap::default(),
-        };
+        let mut call =
+            Call { checker: self, budget, fault: None, hidden_step: None, warnings: FxHashMap::default() };
 
         // If the engine works on `fault` anyway, early proofs wait for it.
         let mut waiting = Vec::new();
@@ -285,8 +285,8 @@ struct Call<'a> {
     checker: &'a Concluder<'a>,
     budget: &'a Budget,
     fault: Option<Provisional>,
-    /// Whether the engine has shown that no run leaves the bounds, once it has been asked.
-    is_within_bounds: Option<bool>,
+    /// The result of [`default_bounds::hidden_step`], once it is needed.
+    hidden_step: Option<Option<Unknown>>,
     /// The warnings about each proof so far. A result can be concluded more than once.
     warnings: FxHashMap<PropertyId, Vec<Diagnostic>>,
 }
@@ -296,39 +296,39 @@ impl Call<'_> {
     fn without_bounds(&mut self, id: PropertyId, mut result: CheckResult) -> Result<CheckResult, Failure> {
         let model = self.checker.model;
         let (property, goal) = model.get(id)?;
+        let bounded = |text: &str| Some(Unknown::new(Reason::Bounded, text));
         let excess = match goal {
             // `conclude` has required all runs for a temporal property.
             Goal::Temporal(_) => None,
             _ if model.subject().is_typed(goal) => None,
             _ if !model.protocol.parameters.limits.is_empty() => {
-                Some("they limit a `param`, which may exclude sizes")
+                bounded("they limit a `param`, which may exclude sizes")
             }
-            _ if model.protocol.passive.has_free_start => Some("initial values may exceed them"),
+            _ if model.protocol.passive.has_free_start => bounded("initial values may exceed them"),
             _ if model.with_free_witness.contains(&property.name) => {
-                Some("the property ranges over values beyond them")
+                bounded("the property ranges over values beyond them")
             }
-            _ => (!self.is_within_bounds()?).then_some("runs may exceed them"),
+            _ => self.hidden_step()?,
         };
         let Some(excess) = excess else {
             result.scope.bounds.iter_mut().for_each(|bound| bound.max = None);
             return Ok(result);
         };
 
-        let text = format!("no counterexample within the default bounds, but {excess}");
-        let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
+        let text = format!("no counterexample within the default bounds, but {}", excess.text);
+        let mut result = withdrawn(result, Unknown::new(excess.reason, text));
         let mut command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];
         command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
-        result
-            .advice
-            .push(Advice { text: "to accept a result within these bounds, give them:".to_owned(), command });
+        let hint = "raise these bounds to search further, or give them to accept the result:";
+        result.advice.push(Advice { text: hint.to_owned(), command });
         Ok(result)
     }
 
-    fn is_within_bounds(&mut self) -> Result<bool, Failure> {
-        if self.is_within_bounds.is_none() {
-            self.is_within_bounds = Some(default_bounds::cut_no_step(self.checker, self.budget)?);
+    fn hidden_step(&mut self) -> Result<Option<Unknown>, Failure> {
+        if self.hidden_step.is_none() {
+            self.hidden_step = Some(default_bounds::hidden_step(self.checker, self.budget)?);
         }
-        Ok(self.is_within_bounds == Some(true))
+        Ok(self.hidden_step.clone().flatten())
     }
 
     /// Concludes a result, after deciding `fault` if necessary.
@@ -344,7 +344,7 @@ impl Call<'_> {
             result = self.without_bounds(id, result)?;
         }
         if result.verdict() != Verdict::Violated {
-            result.remarks.extend(model.skipped_by_bounds(self.budget));
+            result.warnings.extend(model.skipped_by_bounds(self.budget));
         }
         if result.verdict() != Verdict::Proved {
             return Ok(result);

@@ -1,8 +1,8 @@
 //! Searches with bounds that the user has not chosen. They prove something only if the bounds make no difference.
 
 use paramcheck_interface::{
-    Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId, Selection,
-    Verdict,
+    Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId, Reason,
+    Selection, Unknown, Verdict,
 };
 use paramcheck_rewriting_instance::term::WITH;
 use paramcheck_rewriting_model::system::System;
@@ -32,9 +32,9 @@ pub(super) fn is_used(system: &System, selection: &Selection) -> bool {
     }
 }
 
-/// Whether the engine of `checker` proves that the selected instances reach no state in which the bounds may hide a step.
-pub(super) fn cut_no_step(checker: &Concluder<'_>, budget: &Budget) -> Result<bool, Failure> {
-    let Some(open) = checker.model.protocol.passive.open.clone() else { return Ok(true) };
+/// Returns the reason why the bounds may hide a step of the selected instances; `None` if the engine proves that they do not.
+pub(super) fn hidden_step(checker: &Concluder<'_>, budget: &Budget) -> Result<Option<Unknown>, Failure> {
+    let Some(open) = checker.model.protocol.passive.open.clone() else { return Ok(None) };
     let mut model = checker.model.clone();
     let property = Property::new(OPEN.to_owned(), Kind::Error, OPEN.to_owned(), Inclusion::OnRequest);
     let id = model.add(property, Goal::Safety(Violation::Condition(open)));
@@ -42,7 +42,12 @@ pub(super) fn cut_no_step(checker: &Concluder<'_>, budget: &Budget) -> Result<bo
     // Reaching such a state must not be recorded as a violation.
     let detached = Budget { progress: Progress::default(), ..budget.clone() };
     let engine = model.engine(&checker.name, &checker.options)?;
-    Ok(engine.decide_premise(id, &detached)?.has_proof())
+    let result = engine.decide_premise(id, &detached)?;
+    if let Some(unknown) = result.unknown() {
+        let text = format!("it is unknown whether runs exceed them ({})", unknown.text);
+        return Ok(Some(Unknown::new(unknown.reason, text)));
+    }
+    Ok((!result.has_proof()).then(|| Unknown::new(Reason::Bounded, "runs may exceed them")))
 }
 
 /// Replaces an unknown `result` for all sizes by a verdict from the default bounds, if the sizes are finitely many.

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_protocol::codes::CONTRADICTORY;
+use paramcheck_rewriting_protocol::codes::{CONTRADICTORY, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -104,16 +104,18 @@ impl RewritingModel {
         Ok(balanced)
     }
 
-    /// Returns a remark on the first selected instance that the assumptions exclude, if the bounds may be the cause.
-    pub(super) fn skipped_by_bounds(&self, budget: &Budget) -> Option<String> {
+    /// Warns about the first selected instance that the assumptions exclude, if the bounds may be the cause.
+    pub(super) fn skipped_by_bounds(&self, budget: &Budget) -> Option<Diagnostic> {
         let selected = self.selected.as_ref().filter(|_| !self.protocol.parameters.limits.is_empty())?;
         let mut instances = selected.all(&self.core.system, Signature::default());
         while let Ok(Some(net)) = instances.next(budget) {
             if self.subject().excludes(&net, budget) {
                 let components = super::sizes::of_net(&self.core.system, &net);
-                return Some(format!(
-                    "some instances were skipped, since no parameters within the bounds satisfy the assumptions; the first has {components}"
-                ));
+                let message = format!("some instances were skipped; the first has {components}");
+                let label = "no parameters within the bounds satisfy the assumptions";
+                let span = self.protocol.initial[0].span;
+                let warning = Diagnostic::new(&VACUOUS_INSTANCE, message, span, label);
+                return Some(warning.help("raise --bound, or select other sizes with --size"));
             }
         }
         None

@@ -18,6 +18,7 @@ mod steps;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
@@ -33,6 +34,9 @@ const MAX_WORK: usize = 1_000_000;
 
 /// The greatest constant that raises a default bound. Beyond it, an instance would be too large to search or draw.
 const MAX_CONSTANT: usize = 255;
+
+/// The greatest number of elements that raised default bounds may give the numeric indices of one variable.
+const MAX_ELEMENTS: usize = 4_096;
 
 /// Encodes the steps, the conditions and the properties of `protocol`.
 pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
@@ -92,12 +96,12 @@ pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering
 /// Records, for each type of natural numbers, the greatest constant in a comparison of the ideal `protocol`.
 fn note_constants(protocol: &mut Protocol) {
     let mut bounded = protocol.architecture.bounded.clone();
+    let limits = bounded.iter().map(|numbers| constant_limit(protocol, numbers.ty)).collect_vec();
     let mut note = |part: &Expr| {
         let ExprKind::Compare(_, sides) = &part.kind else { return };
-        for numbers in bounded.iter_mut().filter(|numbers| numbers.is_natural) {
+        for (numbers, limit) in bounded.iter_mut().zip_eq(&limits).filter(|(numbers, _)| numbers.is_natural) {
             if sides.iter().any(|side| side.ty.component() == Some(numbers.ty)) {
-                let constants =
-                    sides.iter().map(greatest_offset).filter(|constant| *constant <= MAX_CONSTANT);
+                let constants = sides.iter().map(greatest_offset).filter(|constant| constant <= limit);
                 numbers.greatest_constant = constants.fold(numbers.greatest_constant, usize::max);
             }
         }
@@ -111,6 +115,22 @@ fn note_constants(protocol: &mut Protocol) {
         side.visit(&mut note);
     }
     Arc::make_mut(&mut protocol.architecture).bounded = bounded;
+}
+
+/// Returns the greatest constant that may raise the default bound of `numbers`.
+fn constant_limit(protocol: &Protocol, numbers: TypeId) -> usize {
+    // Indices of other types of numbers count too, because their bounds may be raised as well.
+    let mut dimensions = 0;
+    for variable in protocol.variables.iter() {
+        if variable.indices.iter().any(|index| index.component() == Some(numbers)) {
+            let numeric = variable.indices.iter().filter(|index| protocol.natural(index).is_some());
+            dimensions = dimensions.max(numeric.count() as u32);
+        }
+    }
+
+    // The values range from 0 to the successor of the constant.
+    let is_small = |constant: &usize| (constant + 2).saturating_pow(dimensions) <= MAX_ELEMENTS;
+    (0..=MAX_CONSTANT).rfind(is_small).unwrap_or(0)
 }
 
 /// Returns an upper bound on the magnitude of the constant part of an ideal number.

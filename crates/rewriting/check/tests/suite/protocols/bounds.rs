@@ -3,7 +3,7 @@
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
-    About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict,
+    About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Verdict,
 };
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::{examine, replay};
@@ -100,6 +100,35 @@ fn default_bounds_prove_only_what_holds_without_them() {
             assert_eq!(names_bound, verdict == Unknown);
         }
     }
+}
+
+#[test]
+fn a_limit_is_not_mistaken_for_a_run_beyond_the_bounds() {
+    let text = "var x, y: nat = 0; var b: bool = false; action up() when x < 4 { x += 1; y += 1; }
+        action flip() when b { b := !b; } invariant it = !b;";
+    let mut model = sized(&*load(&source(text)), 1..=1).unwrap();
+    let id = select(&mut *model, "it");
+
+    // Some amount of work suffices for the property, but not for the bounds.
+    let mut reasons = String::new();
+    for exponent in 0..30 {
+        let options = Options { max_work: Some(1 << exponent), ..Options::default() };
+        let results = model.checker("ic3", &options).unwrap().decide(&[id], &Budget::unlimited());
+        let Status::Unknown { unknown } = results.unwrap().remove(0).unwrap().status else { break };
+        reasons += &unknown.text;
+    }
+    assert!(!reasons.contains("runs may exceed them"), "{reasons}");
+    assert!(reasons.contains("it is unknown whether runs exceed them"), "{reasons}");
+}
+
+#[test]
+fn default_bounds_keep_the_instance_small() {
+    let text = "type M = {a, b, c: nat}; var net: set of M = {}; var x: nat = 0;
+        action go() when x < 200 { net += {a: x, b: x, c: x}; x += 1; } invariant it = x < 2;";
+    let mut model = sized(&*load(&source(text)), 1..=1).unwrap();
+    let id = select(&mut *model, "it");
+    let results = model.checker("explicit", &Options::default()).unwrap().decide(&[id], &Budget::unlimited());
+    assert_eq!(results.unwrap().remove(0).unwrap().verdict(), Violated);
 }
 
 #[test]
