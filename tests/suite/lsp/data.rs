@@ -249,7 +249,6 @@ fn completion_in_unfinished_text() {
         "component C { states s; var own: Hub = any; s -> s with n: Node when ‸",
         "component C { states s; s -> s { own := any; self.own.‸ } var own: Hub = any; }",
         "component C { states s; var own: Hub = any; guard g: * when own.‸",
-        "component C { states s; s -put-> s; } action a(c: C) <‸",
         "type M = {to: Hub, n: Bit}; action a(m: M) when m.‸",
         "type M = {to: Hub}; var net: set of M = {}; action a() when net != {} & exists m in net: m.to.‸",
         "type M = {to: Hub}; var net: set of M = {}; action a() { net += {‸",

@@ -4,7 +4,7 @@
 use paramcheck_driver::editor::Cursor;
 
 use crate::language::editor::environment::{Environment, STATE_VARIABLE, TypeName};
-use crate::language::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PORT, PREDICATE, RECORD_FIELD, STATE, TYPE};
+use crate::language::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PREDICATE, RECORD_FIELD, STATE, TYPE};
 
 /// The maximum number of bound names that are tracked. The limit keeps the time linear in the size of the text.
 const MAX_BINDINGS: usize = 256;
@@ -58,8 +58,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
         (Mode::Names | Mode::Type | Mode::Values, _) => {}
         (_, "within") => cursor.symbols(&[PREDICATE]),
         (_, ".") => scope.operand.iter().for_each(|ty| entities(cursor, environment, ty)),
-        (_, "<" | ")") if is_header && tokens.contains(&"<") => cursor.symbols(&[PORT]),
-        (_, ">" | ")") if is_header => cursor.keywords(&["when"]),
+        (_, ")") if is_header => cursor.keywords(&["when"]),
         _ if is_complete && cursor.back(1) != "within" => {}
         _ => {
             for binding in scope.bindings.iter().rev() {
