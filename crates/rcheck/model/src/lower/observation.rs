@@ -14,6 +14,9 @@ use crate::ast::{Expr, ExprKind, Level, Operator, Word};
 use crate::codes::meaning as codes;
 use crate::model::{Action, MessageAtom, Observation, System, Type};
 
+/// The roles in a message that are not keywords, so that a declaration can have the same name.
+const ROLES: [&str; 3] = ["supplier", "producer", "initiator"];
+
 /// Lowers `expr` as an observation.
 pub(super) fn lower(
     context: &mut Context<'_>,
@@ -104,9 +107,7 @@ impl ObservationLowering<'_, '_> {
 
     fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
         if let Some(role) = self.hidden_role(expr) {
-            let message = format!("`{role}` is ambiguous here, because an instance has that name");
-            let help = "rename the instance or the quantified variable";
-            context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, expr.span, "").help(help));
+            context.report(self.ambiguous(role, expr.span));
             return None;
         }
 
@@ -136,13 +137,32 @@ impl ObservationLowering<'_, '_> {
         }
     }
 
-    /// Finds an instance that is named like a role in a message and is compared with an instance. As a constant,
-    /// `producer = k` would not depend on the message.
+    /// Builds the diagnostic for a name that is both built in and declared.
+    fn ambiguous(&self, name: &str, span: Span) -> Diagnostic {
+        let what = self.names.global(name).map_or("a quantified variable", |global| global.what());
+        let message = format!("`{name}` is ambiguous here, because {what} has that name");
+        let help = format!("rename it: in an observation, `{name}` also has a built-in meaning");
+        Diagnostic::new(&codes::MISPLACED_NAME, message, span, "").help(help)
+    }
+
+    /// Returns the name in `expr`, if it denotes an instance or a declaration that is named like a role.
+    fn participant<'e>(&self, expr: &'e Expr) -> Option<&'e str> {
+        if let ExprKind::Name(name) = &expr.kind
+            && ROLES.contains(&name.as_str())
+            && self.names.global(name).is_some()
+        {
+            return Some(name);
+        }
+        self.instance_name(expr)
+    }
+
+    /// Finds a declaration that is named like a role and is compared with another such name or with an instance. As a
+    /// constant, `producer = k` would not depend on the message.
     fn hidden_role<'e>(&self, expr: &'e Expr) -> Option<&'e str> {
         let ExprKind::Chain(left, rest) = &expr.kind else { return None };
         let [(_, right)] = &rest[..] else { return None };
-        let sides = [self.instance_name(left.bare())?, self.instance_name(right.bare())?];
-        sides.into_iter().find(|name| matches!(*name, "supplier" | "producer" | "initiator"))
+        let sides = [self.participant(left.bare())?, self.participant(right.bare())?];
+        sides.into_iter().find(|name| ROLES.contains(name))
     }
 
     /// Resolves a comparison of an ambiguous `sender` with an instance, which may be the one with that name.
@@ -195,6 +215,10 @@ impl Scope for ObservationLowering<'_, '_> {
             return Some(value);
         }
         let atom = match (global, name) {
+            (Some(Global::Message(_) | Global::Property(_)), _) if name == "p2p" || ROLES.contains(&name) => {
+                context.report(self.ambiguous(name, span));
+                return None;
+            }
             (Some(Global::Message(id)), _) => {
                 return Some(Value::atom(MessageAtom::Message(id), self.system.messages.get(id)?.ty));
             }

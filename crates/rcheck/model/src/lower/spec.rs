@@ -162,6 +162,16 @@ impl SpecLowering<'_, '_> {
                 false => agents.push(self.names.agent(context, kind)?),
             }
         }
+
+        if let Some(kind) = kinds.iter().find(|kind| kind.text == "Agent")
+            && self.system.agents.indices().any(|agent| !agents.contains(&agent))
+        {
+            let message = "`Agent` is ambiguous here, because an agent type has that name";
+            let help = "rename the type: in a quantifier, `Agent` also means all types";
+            context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, kind.span, "").help(help));
+            return None;
+        }
+
         let mut lowered = Vec::new();
         let mut is_error_free = true;
         for (instance, declared) in self.system.instances.enumerate() {

@@ -236,3 +236,38 @@ fn no_instance_silently_hides_a_role() {
         assert_eq!(with("b", "[[# = a]] false"), [""; 0]);
     }
 }
+
+#[test]
+fn no_declaration_silently_hides_an_atom_of_observations() {
+    let ambiguous = [crate::codes::meaning::MISPLACED_NAME.id];
+    let with = |declaration: &str, observation: &str| {
+        let system = "agent A repeat: {true} *? [] system = A(a, true)";
+        codes(&format!("{declaration} {system} SPEC [[{observation}]] false"))
+    };
+    for section in ["message-structure", "property-variables"] {
+        assert_eq!(with(&format!("{section}: p2p : bool"), "p2p"), ambiguous);
+        for role in ["supplier", "producer", "initiator"] {
+            let declaration = format!("{section}: {role} : location");
+            assert_eq!(with(&declaration, &format!("{role} = a")), ambiguous);
+            assert_eq!(with(&declaration, &format!("sender != {role}")), ambiguous);
+            assert_eq!(with(&declaration, "sender = a"), [""; 0]);
+        }
+    }
+
+    let cases = "enum role {producer, supplier} message-structure: KIND : role";
+    assert_eq!(with(cases, "producer = supplier"), ambiguous);
+    assert_eq!(with(cases, "KIND = producer"), [""; 0]);
+}
+
+#[test]
+fn a_type_named_agent_does_not_hide_the_other_types() {
+    let with = |other: &str, kinds: &str| {
+        let system = "agent Agent repeat: {true} *? [] system = Agent(a, true)";
+        codes(&format!("{other} {system} SPEC forall k : {kinds} . [[sender = k]] false"))
+    };
+    let ambiguous = crate::codes::meaning::MISPLACED_NAME.id;
+    let other = "agent B repeat: {true} *? []";
+    assert!(with(other, "Agent").contains(&ambiguous));
+    assert!(!with(other, "Agent | B").contains(&ambiguous));
+    assert_eq!(with("", "Agent"), [""; 0]);
+}
