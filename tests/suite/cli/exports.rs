@@ -22,6 +22,9 @@ agent A local: n : 0..1 init: n = 0 repeat: ( up: {true} *! (true)(V := n)[n := 
 system = A(a, true)
 SPEC F a-n = 1;";
 
+/// The formats in which an instance of a rewriting system has properties.
+const PROGRAMS: [&str; 6] = ["promela", "smv", "c", "c-standalone", "chc", "aiger"];
+
 fn formats(path: &str) -> impl Iterator<Item = &'static str> + use<> {
     let language = paramcheck_driver::language_of(ALL, path, None).unwrap();
     language.info().formats.iter().map(|format| format.name)
@@ -115,7 +118,49 @@ fn the_options_of_rewriting_systems_are_honored_or_rejected() {
     assert_honored("m.rws", text, &["-p low", ""], &["N=2", "--size 1"], &[]);
 
     let text = text.replace("0..3", "nat").replace("N = 1", "N = 2");
-    assert_honored("bounded.rws", &text, &["--size 1 -p low", "--size 1"], &["--bound 1"], &[]);
+    let path = file(&folder("exports-bounded"), "bounded.rws", text);
+    let mut compared = 0;
+    for format in formats(&path) {
+        for base in ["--size 1 -p low", "--size 1"] {
+            let within = |bound| exported(&path, format, &format!("{base} --bound {bound}"));
+            let Some(larger) = within(3) else { continue };
+            assert_ne!(within(1), Some(larger), "{format}");
+            compared += 1;
+        }
+    }
+    assert!(compared >= PROGRAMS.len());
+}
+
+#[test]
+fn no_program_has_a_default_bound() {
+    let text =
+        "component P { } system many P; var x: nat = 0; action up() { x += 1; } invariant low = x < 9;";
+    let path = file(&folder("exports-default-bound"), "m.rws", text);
+    for format in PROGRAMS {
+        for size in [&[][..], &["--size", "1"]] {
+            let errors = run(&[&["emit", &path, "--as", format, "-p", "low"], size].concat()).errors_of(2);
+            assert!(errors.contains("--bound nat=10"), "{format}: {errors}");
+        }
+        assert!(exported(&path, format, "-p low --size 1 --bound nat=10").is_some(), "{format}");
+    }
+}
+
+#[test]
+fn a_program_says_if_it_ignores_runtime_errors() {
+    let folder = folder("exports-fault");
+    for (body, property, expected) in [
+        ("x += 1;", "low", true),
+        ("assert x < 2; x := 2;", "low", true),
+        ("x += 1;", "fault", false),
+        ("x := 2;", "low", false),
+    ] {
+        let items = "component P { } system many P; var x: 0..2 = 0; invariant low = x <= 2;";
+        let path = file(&folder, "m.rws", format!("{items} action up() {{ {body} }}"));
+        for format in PROGRAMS {
+            let bytes = exported(&path, format, &format!("--size 1 -p {property}")).unwrap();
+            assert_eq!(String::from_utf8_lossy(&bytes).contains("`-p fault`"), expected, "{format}: {body}");
+        }
+    }
 }
 
 #[test]

@@ -35,6 +35,10 @@ const MAX_INITIAL_STATES: usize = 10_000;
 /// The purpose of the join triple.
 const RENUMBERING: &str = "renumbers the opaque and ordered values";
 
+/// The line of the header that qualifies the claim of a program without the property `fault`.
+const FAULT_CAVEAT: &str =
+    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
+
 /// Exports a balanced selected instance.
 pub(super) fn emit(
     model: &RewritingModel,
@@ -54,6 +58,15 @@ pub(super) fn emit(
     let system = &model.core.system;
     let name = &model.core.source.name;
     let unfolded = model.representative(budget)?;
+    let bounds = system.bounds_text(&system.bounds(&unfolded.tree));
+    let are_bounds_given = model.selected.is_some() && !model.has_default_bound;
+    if export::is_program(format) && model.protocol.has_passive_types() && !are_bounds_given {
+        return Err(Failure::unsupported(
+            format!("`--as {format}` needs --bound, because the export omits all runs beyond the bounds"),
+            format!("select a size and add `--bound {bounds}`, or larger bounds"),
+        ));
+    }
+
     let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
     let prepared =
         model.subject().prepare(&unfolded.net, &limits).map_err(|invalid| model.failure(invalid))?;
@@ -72,13 +85,16 @@ pub(super) fn emit(
 
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
-    let line =
+    let mut notes =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
-    triples.structure.notes.insert_str(0, &line);
+    let needs_fault = omits_fault(model, format, about);
+    if needs_fault {
+        notes += FAULT_CAVEAT;
+    }
+    triples.structure.notes.insert_str(0, &notes);
 
     // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
-    let may_exceed =
-        format!("{}({})", export::MAY_EXCEED, system.bounds_text(&system.bounds(&unfolded.tree)));
+    let may_exceed = format!("{}({bounds})", export::MAY_EXCEED);
     if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| format == export::LTS.name) {
         let open = ground::error_condition(instance, open, budget).map_err(not_built)?;
         triples.add_loop(may_exceed.clone(), open.if_live);
@@ -119,14 +135,21 @@ pub(super) fn emit(
         let query = &selected.map_or_else(|| translate(FAULT, &Violation::Fault), query)?;
         let program = Program { model: name, structure, query, schedule: Schedule::Any };
         let mut bytes = export::program(format, &program, about.engine, budget)?;
-        if format == "aiger" && model.protocol.has_passive_types() {
-            // This format has no header, so a comment at its end states the bounds.
-            bytes.extend(format!("c\n{line}").bytes());
+        if format == "aiger" && (needs_fault || model.protocol.has_passive_types()) {
+            // This format has no header, so a comment at its end states the bounds and the caveat.
+            bytes.extend(format!("c\n{notes}").bytes());
         }
         Ok(bytes)
     } else {
         export::structure(format, name, structure, about, budget).map(Vec::from)
     }
+}
+
+/// Whether the export is a program that may have runtime errors, but does not check for them.
+fn omits_fault(model: &RewritingModel, format: &str, about: &About<'_>) -> bool {
+    let ids = if about.properties.is_empty() { defaults(model) } else { about.properties.to_vec() };
+    let has_fault = ids.iter().any(|id| model.is_fault(&model.properties[id.index()]));
+    export::is_program(format) && model.protocol.can_fault() && !has_fault
 }
 
 /// Copies a complete state space, and adds a loop to its root, which lacks the steps to some initial states.
