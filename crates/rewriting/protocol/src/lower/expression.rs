@@ -93,6 +93,8 @@ pub(super) struct Scope<'a> {
     pub(super) bindings: Vec<Binding>,
     /// The places that the block has assigned so far.
     pub(super) written: Vec<Written>,
+    /// The variables of the updates among these assignments.
+    pub(super) updated: Vec<VariableId>,
     /// The `let` names in scope, with the mentions in their values.
     pub(super) lets: Vec<(String, Mentions)>,
     /// The pairs of expressions that differ, according to the guard and the enclosing conditions.
@@ -120,6 +122,7 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             written: Vec::new(),
+            updated: Vec::new(),
             lets: Vec::new(),
             distinct: Vec::new(),
             signed: Vec::new(),

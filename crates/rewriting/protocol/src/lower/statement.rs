@@ -121,11 +121,12 @@ impl<'a> Scope<'a> {
         }
 
         let earlier = self.written.len();
+        let earlier_updates = self.updated.len();
         let filters: Vec<_> = bound.iter().filter_map(|(_, is_included)| is_included.as_ref()).collect();
         let mut body = self.block_under(&filters, body)?;
         self.bindings.truncate(count);
         for (local, is_included) in bound.into_iter().rev() {
-            check_rounds(self.protocol, &local, &body)?;
+            check_rounds(self.protocol, &local, &body, &self.updated[earlier_updates..])?;
             if let Some(is_included) = is_included {
                 self.enclose(earlier, Enclosure::If(is_included.clone()));
                 body = vec![Statement::If(is_included, body, Vec::new())];
@@ -202,6 +203,7 @@ impl<'a> Scope<'a> {
         let spelling = self.spelling(&sides[0]);
         if is_update {
             statements.extend(self.lost_update_tests(&unchecked, &spelling)?);
+            self.updated.extend(target.leaves().iter().map(|leaf| leaf.first.variable));
         }
         if let Some(test) = has_position {
             statements =
@@ -429,7 +431,14 @@ fn is_monotone(variable: VariableId, body: &[Statement]) -> bool {
 }
 
 /// Checks that the order of the rounds of the loop over `local` does not matter.
-fn check_rounds(protocol: &Protocol, local: &Local, body: &[Statement]) -> Lowering<()> {
+///
+/// Rounds cannot share a set that is among the `updated` variables: their order would decide whether an update is lost.
+fn check_rounds(
+    protocol: &Protocol,
+    local: &Local,
+    body: &[Statement],
+    updated: &[VariableId],
+) -> Lowering<()> {
     // A place is known by its variable and by the local names among its owner and its indices.
     let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
     let mut shared = None;
@@ -441,7 +450,9 @@ fn check_rounds(protocol: &Protocol, local: &Local, body: &[Statement]) -> Lower
             assigned.push(own.clone());
             let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
             let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other))
-                || protocol.is_set(place.variable) && is_monotone(place.variable, body);
+                || protocol.is_set(place.variable)
+                    && !updated.contains(&place.variable)
+                    && is_monotone(place.variable, body);
             if !commutes {
                 shared = shared.or(Some(place.span));
             }

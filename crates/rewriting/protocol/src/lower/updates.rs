@@ -132,7 +132,7 @@ impl Collector<'_, '_> {
             return Mentions::default();
         };
         if !self.definitions.contains_key(name) {
-            // The body may mention a state or a type with the name of the definition.
+            // This placeholder guards against cycles.
             self.definitions.insert(name.to_owned(), Mentions::default());
 
             let outer = std::mem::replace(&mut self.is_in_definition, true);

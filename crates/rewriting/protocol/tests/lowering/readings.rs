@@ -40,6 +40,18 @@ fn the_rules_for_blocks_do_not_depend_on_the_form_of_an_operand() {
 }
 
 #[test]
+fn rounds_share_no_set_that_they_update() {
+    assert_codes(
+        "type R = {s: set of P, b: bool}; component P { var r: R = {s: {}, b: false}; } system many P;",
+        &[
+            ("E1108", "action f(p: P) { for j in P { j.r := {s: {}, b: !j.r.b}; p.r.s -= j; } }"),
+            ("", "action f(p: P) { for j in P { j.r := {s: {}, b: true}; p.r.s -= j; } }"),
+            ("", "action f() { for j in P { j.r := {s: {}, b: !j.r.b}; } }"),
+        ],
+    );
+}
+
+#[test]
 fn a_misspelled_value_is_never_a_declaration() {
     assert_codes(
         "component P { } system many P; type K = {ask, grant}; var kind: K = any; var s: set of K = {};",
