@@ -157,9 +157,9 @@ groups! {
     counters: "tests/cases/rewriting/", ["counters"];
     unbounded: "tests/cases/rewriting/", ["unbounded"];
     caveats: "tests/cases/rewriting/", ["caveats", "premises", "commands", "syntax"];
-    processes: "tests/cases/ccs/", ["models"];
+    processes: "tests/cases/ccs/", ["models", "syntax"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
-    labs_points: "tests/cases/labs/", ["points"];
+    labs_points: "tests/cases/labs/", ["points", "caveats"];
     rcheck: "tests/cases/rcheck/", ["models", "upstream", "syntax"];
     bad_in_other_languages: "tests/cases/", ["ccs/bad", "labs/bad", "rcheck/bad"];
     bad: "tests/cases/rewriting/", ["bad", "quantified/bad", "structure/bad", "liveness/bad", "fairness/bad"];
