@@ -53,13 +53,24 @@ fn wait_until_it_catches(child: &mut Process) {
     }
 }
 
+/// The number of the system call `read`.
+const READ: &str = if cfg!(target_arch = "x86_64") { "0" } else { "63" };
+
+/// The contents of the file `name` in `/proc`, for each thread of the program for which it can be read.
+pub(super) fn of_threads(child: &Process, name: &str) -> Vec<String> {
+    let threads = fs::read_dir(format!("/proc/{}/task", child.id())).into_iter().flatten().flatten();
+    threads.filter_map(|thread| fs::read_to_string(thread.path().join(name)).ok()).collect()
+}
+
 /// Waits until the program, which already catches signals, blocks on its standard input.
 fn wait_until_it_reads(child: &mut Process) {
-    let call = format!("/proc/{}/syscall", child.id());
-    // The number of the system call, then its arguments: the first is the file descriptor.
-    while child.try_wait().unwrap().is_none()
-        && fs::read_to_string(&call).is_ok_and(|call| call.split(' ').nth(1) != Some("0x0"))
-    {
+    while child.try_wait().unwrap().is_none() {
+        // The number of the system call, then its arguments: the first is the file descriptor.
+        let calls = of_threads(child, "syscall");
+        let is_reading = |call: &String| matches!(call.split(' ').collect::<Vec<_>>()[..], [READ, "0x0", ..]);
+        if calls.is_empty() || calls.iter().any(is_reading) {
+            return;
+        }
         std::thread::sleep(Duration::from_millis(1));
     }
 }

@@ -66,7 +66,7 @@ const MEMORY_MIB: u64 = 60;
 #[derive(Debug, Default)]
 struct Used {
     peak_mib: u64,
-    /// The processor time of its main thread.
+    /// The processor time of its busiest thread.
     seconds: u64,
 }
 
@@ -78,9 +78,10 @@ fn observe(child: &mut Process, mut on_poll: impl FnMut(&Process)) -> (Option<i3
         let status = read(child.id(), "status");
         let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next());
         used.peak_mib = peak.map_or(used.peak_mib, |kib| kib.parse::<u64>().unwrap() >> 10);
-        let stat = read(child.id(), &format!("task/{}/stat", child.id()));
-        let ticks = stat.rsplit(") ").next().and_then(|fields| fields.split(' ').nth(11));
-        used.seconds = ticks.map_or(used.seconds, |ticks| ticks.parse::<u64>().unwrap() / 100);
+        for stat in super::signals::of_threads(child, "stat") {
+            let ticks = stat.rsplit(") ").next().and_then(|fields| fields.split(' ').nth(11));
+            used.seconds = used.seconds.max(ticks.map_or(0, |ticks| ticks.parse::<u64>().unwrap() / 100));
+        }
         if let Some(status) = child.try_wait().unwrap() {
             return (status.code(), used);
         }
@@ -202,7 +203,7 @@ fn results_survive_although_they_are_not_reported_yet() {
 
 #[test]
 fn a_report_that_cannot_be_finished_prints_its_verdicts() {
-    let stuck = pipe(&folder("supervisor-report"), "report.md");
+    let stuck = pipe(&folder("supervisor-report"), "report.html");
     let call = |limit: &str| run(&["report", MUX, "--output", &stuck, "--time-limit", limit]);
     let line = format!("{MUX}: proved    deadlock\n");
     let errors = with_enough_time(call, |run| run.errors.contains(&line)).errors_of(3);
