@@ -398,7 +398,7 @@ pub(super) fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
 }
 
 #[test]
-fn assumptions_are_rejected_if_and_only_if_no_instance_satisfies_them() {
+fn there_is_a_proof_if_and_only_if_some_instance_satisfies_the_assumptions() {
     let architectures = [
         "S() <- (Two()) | (Two(), S());",
         "S() <- (Two()) | (Two(), Two(), One());",
@@ -429,8 +429,16 @@ fn assumptions_are_rejected_if_and_only_if_no_instance_satisfies_them() {
             let count = types.filter(|ty| ty.name == "A").count();
             holds(count, net.components().len() - count)
         });
-        let is_accepted = lower::load(&format!("{text} assume {assumption};")).protocol.is_some();
-        assert_eq!(is_accepted, is_satisfiable, "{rules} {assumption}");
+
+        let text = format!("{text} assume {assumption}; invariant it = true;");
+        let Some(model) = try_load(&source(&text)).model else {
+            assert!(!is_satisfiable, "{rules} {assumption}");
+            continue;
+        };
+        let budget = &Budget::unlimited().with_work(50_000);
+        let results = check_with_defaults(&*model, &named(&*model, "it"), &Options::default(), budget);
+        let is_proved = results.is_ok_and(|results| results[0].verdict() == Verdict::Proved);
+        assert_eq!(is_proved, is_satisfiable, "{rules} {assumption}");
     }
 }
 

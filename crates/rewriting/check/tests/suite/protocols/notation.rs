@@ -43,7 +43,7 @@ const CONDITIONS: &str = "
     p in (if r.n == 0 then s else {r.to})  ~ if rn == 0 then s[p] else p == rto
     s == {}                                ~ forall j in P: !s[j]
     {} != net                              ~ exists j in P: net[j, req] | net[j, ack]
-    s == {p, r.to}                         ~ rto != none & forall j in P: s[j] <=> j == p | j == rto
+    s == {j in P: j in {p, r.to}}          ~ forall j in P: s[j] <=> j == p | j == rto
     s != t                                 ~ exists j in P: s[j] != t[j]
     s <= t                                 ~ forall j in P: s[j] => t[j]
     s >= t - {p}                           ~ forall j in P: t[j] & j != p => s[j]
