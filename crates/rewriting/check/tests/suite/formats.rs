@@ -194,7 +194,7 @@ fn all_agree_on_structure() {
     let cases =
         ["structure/flip-two.rws", "structure/two-servers.rws"].map(|name| (name.to_owned(), case(name)));
     let mut count = 0;
-    for (name, system) in cases.into_iter().chain(seeds(1, 1).map(random::structure::system)) {
+    for (name, system) in cases.into_iter().chain(seeds(3, 3).map(random::structure::system)) {
         let Some(tree) = (4..=5).find_map(|size| trees(&system, size).next()) else { continue };
         let Some(explored) = Explored::new(&name, &system, tree) else { continue };
         check_with_solvers(&explored);

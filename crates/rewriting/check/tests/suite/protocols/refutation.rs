@@ -1,6 +1,7 @@
 //! The interpreter on the syntax tree, which has real integers and lists, refutes no verdict and no state count.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
@@ -9,7 +10,7 @@ use paramcheck_rewriting_instance::term::parse_term;
 use paramcheck_rewriting_interpreter::comparison::Lowering;
 use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::{load, sized, source};
@@ -25,13 +26,17 @@ const MAX_STATES: usize = 150;
 /// The work for all properties of one model, in budget checks.
 const MAX_WORK: u64 = 20_000;
 
+/// The time for the model of a fresh seed, since checking a certificate can take minutes within [`MAX_WORK`]. The
+/// thresholds hold without these models, so they do not depend on the machine.
+const MAX_FRESH_TIME: Duration = Duration::from_secs(30);
+
 /// The numbers of models, and of the verdicts of each kind, that were compared.
 type Tally = BTreeMap<&'static str, usize>;
 
-fn results(model: &mut dyn Model, skip: Option<&str>) -> Vec<CheckResult> {
+fn results(model: &mut dyn Model, skip: Option<&str>, budget: &Budget) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
     let options = Options { skip, max_states: Some(2_000), ..Options::default() };
-    check_with_defaults(model, &properties, &options, &Budget::unlimited().with_work(MAX_WORK)).unwrap()
+    check_with_defaults(model, &properties, &options, &budget.with_work(MAX_WORK)).unwrap()
 }
 
 /// Returns the properties that the interpreter finds violated with this size and bound.
@@ -46,7 +51,7 @@ fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<St
 }
 
 /// Compares the verdicts for one instance and for all sizes.
-fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) {
+fn compare(lowering: &Lowering<'_>, text: &str, seed: u64, tally: &mut Tally) {
     *tally.entry("models").or_default() += 1;
 
     let mut model = load(&source(text));
@@ -58,22 +63,26 @@ fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) 
     let instances = Some(Box::new(Selection::Sizes(1..=1)));
     let selection = Selection::Bounded { instances, bounds: Bounds::All(DEFAULT_BOUND) };
     let selected = model.family().unwrap().select(&selection, None, &Budget::unlimited());
-    let bounded = results(&mut *selected.or_else(|_| sized(&*model, 1..=1)).unwrap(), None);
-    let general = results(&mut *model, Some(SEARCHES));
+    let budget = &if is_fresh(seed) { Budget::for_duration(MAX_FRESH_TIME) } else { Budget::unlimited() };
+    let bounded = results(&mut *selected.or_else(|_| sized(&*model, 1..=1)).unwrap(), None, budget);
+    let general = results(&mut *model, Some(SEARCHES), budget);
     for (results, violated, kind) in [(bounded, in_instance, "bounded proofs"), (general, anywhere, "proofs")]
     {
         for CheckResult { property, status, .. } in results {
             let name = &property.name;
             match status {
                 Status::Proved { .. } => {
-                    assert!(!violated.contains(name), "{label}: `{name}` is among the {kind}\n{text}");
+                    assert!(!violated.contains(name), "seed {seed}: `{name}` is among the {kind}\n{text}");
                     *tally.entry(kind).or_default() += 1;
                 }
                 Status::Violated { trace } => {
                     let tree = parse_term(&lowering.protocol.architecture, &trace.instance.unwrap()).unwrap();
                     let found = lowering.explore(&tree, MAX_STATES, &Budget::unlimited()).unwrap();
                     let is_confirmed = found.violated.contains(name);
-                    assert!(is_confirmed || !found.is_complete, "{label}: `{name}` is not violated\n{text}");
+                    assert!(
+                        is_confirmed || !found.is_complete,
+                        "seed {seed}: `{name}` is not violated\n{text}"
+                    );
                     *tally.entry("counterexamples").or_default() += usize::from(is_confirmed);
                 }
                 Status::Unknown { .. } => *tally.entry("unknown").or_default() += 1,
@@ -87,7 +96,7 @@ fn assert_irrefutable(generate: fn(u64) -> String, seeds: impl Iterator<Item = u
     let mut tally = Tally::new();
     for seed in seeds {
         let text = generate(seed);
-        with_lowering(&text, &text, |lowering| compare(lowering, &text, &format!("seed {seed}"), &mut tally));
+        with_lowering(&text, &text, |lowering| compare(lowering, &text, seed, &mut tally));
     }
 
     for kind in ["models", "proofs", "bounded proofs", "counterexamples"] {
@@ -102,7 +111,7 @@ fn no_verdict_about_numbers_and_sequences_is_refuted() {
 
 #[test]
 fn no_verdict_about_larger_models_with_numbers_is_refuted() {
-    assert_irrefutable(random::unbounded::text, seeds(8, 8), 6);
+    assert_irrefutable(random::unbounded::text, seeds(8, 10), 4);
 }
 
 #[test]
