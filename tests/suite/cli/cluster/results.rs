@@ -153,12 +153,12 @@ fn one_instance_with_reductions() {
 fn random_systems() {
     let folder = folder("cluster-random");
     let mut shared = [0; 2];
-    for (seed, text, _) in random::mixed(scale::seeds(2, 2)) {
+    for (seed, text, _) in random::mixed(scale::seeds(scale::count(2, 16), 2)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
-    for seed in scale::seeds(2, 2) {
+    for seed in scale::seeds(scale::count(2, 16), 2) {
         let (extension, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),
@@ -167,7 +167,7 @@ fn random_systems() {
         shared[1] +=
             usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{extension}"), text + checks)]));
     }
-    scale::assert_enough!(shared.iter().all(|count| *count > 0), "{shared:?}");
+    scale::assert_enough!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
 }
 
 #[test]
