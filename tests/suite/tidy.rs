@@ -160,6 +160,22 @@ fn an_edit_to_the_logic_recompiles_neither_the_front_end_nor_the_engine() {
     }
 }
 
+#[test]
+fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
+    let mut files = files();
+    files.retain(|(name, _)| name.starts_with("crates/rewriting/protocol/src/model"));
+    assert!(files.len() >= 10);
+
+    for (name, text) in files {
+        let root = if name.ends_with("src/model.rs") { "super::" } else { "super::super::" };
+        for line in text.lines().filter(|line| !line.trim_start().starts_with("//")) {
+            for path in line.replace(root, "crate::").split("crate::").skip(1) {
+                assert!(path.starts_with("model::") || path.starts_with("numbers::"), "{name}: {line}");
+            }
+        }
+    }
+}
+
 /// Only the root, and the crates of a language itself, depend on a language or on the root.
 #[test]
 fn building_or_testing_one_language_compiles_no_other() {

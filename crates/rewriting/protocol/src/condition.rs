@@ -12,21 +12,14 @@ pub use precondition::{Rewriter, Time};
 
 use self::precondition::{Binding, Bindings, bindings};
 use crate::model::build::{all, exists, not, truth, value, values};
-use crate::model::{ActionId, Body, Expr, ExprKind, Local, Protocol, Reads, Statement, VariableId};
+use crate::model::{
+    ActionId, Body, Condition, Expr, ExprKind, Local, Protocol, Reads, Statement, VariableId,
+};
 
 /// An expression has no translation.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 #[error("a condition is too large, or mentions `deadlock`")]
 pub struct Inexpressible;
-
-/// A condition on a state and on some values. It never has a fault.
-#[derive(Clone, Debug)]
-pub struct Condition {
-    /// The names of the values. Their ids are their positions.
-    pub names: Vec<Local>,
-    /// The condition.
-    pub body: Expr,
-}
 
 impl Condition {
     /// Returns the condition that `body`, whose free names are among `names`, is true and has no fault.

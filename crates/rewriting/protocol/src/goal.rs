@@ -2,8 +2,7 @@
 
 use paramcheck_rewriting_model::live::Liveness;
 
-use crate::model::Expr;
-use crate::temporal::Response;
+use crate::model::{Expr, Response};
 
 /// A safety property, as its error condition.
 #[derive(Clone, Copy, Debug)]

@@ -30,7 +30,7 @@ mod passive;
 mod places;
 mod sequences;
 mod sets;
-pub(crate) mod statement;
+mod statement;
 mod steps;
 mod temporal;
 mod types;
@@ -41,21 +41,16 @@ use std::collections::BTreeMap;
 
 pub use counts::compare_count;
 use expression::Scope;
-use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::{Constants, expand_shape};
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::{ast, parse};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
 pub use sequences::FUNCTIONS;
 pub use temporal::{lower_ltl, lower_response};
 
 use crate::lint;
-use crate::model::notation::{DataType, Notation};
-use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, VariableId};
-use crate::temporal::Response;
+use crate::model::{Protocol, Response, Safety};
 
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
@@ -70,58 +65,6 @@ pub struct Lowered {
     pub protocol: Option<Protocol>,
     /// The errors and warnings, sorted by span.
     pub diagnostics: Vec<Diagnostic>,
-}
-
-/// The symbol tables of a protocol.
-#[derive(Clone, Debug, Default)]
-pub struct Names {
-    constants: Constants,
-    /// The names that expressions can use anywhere, each with its first declaration.
-    pub(crate) globals: FxHashMap<String, (Global, Span)>,
-    /// The variables of the component types, by name.
-    fields: FxHashMap<String, Vec<VariableId>>,
-    types: FxHashMap<String, DataType>,
-    /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
-    declared: FxHashMap<VariableId, DataType>,
-    pub(crate) notation: Notation,
-    /// The `final when` conditions, which `deadlock` excludes.
-    termination: Vec<ast::data::Expression>,
-    links: FxHashMap<String, LinkId>,
-    /// The error conditions, which properties can use as operands.
-    errors: FxHashMap<String, NamedCondition>,
-}
-
-impl Names {
-    /// Returns the names that the LTL properties of a system without variables can use.
-    pub fn of_system(system: &System) -> Self {
-        let mut names = Names::default();
-        for (id, ty) in system.types.enumerate() {
-            names.types.insert(ty.name.clone(), DataType::Scalar(Domain::Component(id).into()));
-        }
-        // The definitions come last, because an invariant's name denotes its condition as written.
-        for named in system.errors.iter().chain(&system.definitions) {
-            names.errors.insert(named.name.clone(), NamedCondition::Formula(named.formula.clone()));
-        }
-        names
-    }
-}
-
-/// The meaning of a global name.
-#[derive(Clone, Debug)]
-pub(crate) enum Global {
-    Constant(i64),
-    Variable(VariableId),
-    Symbol(SymbolId),
-    Definition(Box<ast::data::Definition>),
-}
-
-/// The definition of a safety property.
-#[derive(Clone, Debug)]
-enum NamedCondition {
-    Expression(ast::data::Safety),
-    Counts(ast::ErrorExpression),
-    /// `critical`, a group of `forbid` patterns, or any condition of a system without variables.
-    Formula(ErrorFormula),
 }
 
 /// Lowers a syntax tree, with these values for its constants. This function is total.

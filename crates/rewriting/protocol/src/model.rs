@@ -8,6 +8,7 @@ pub mod counters;
 mod expression;
 mod faults;
 pub mod hints;
+pub mod names;
 pub(crate) mod notation;
 pub mod passive;
 pub mod plain;
@@ -16,6 +17,7 @@ mod types;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+pub(crate) use expression::is_same;
 pub use expression::{Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::linear::Inequality;
@@ -80,7 +82,7 @@ pub struct Protocol {
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
     /// The liveness properties whose sides are conditions. The others are those of the architecture.
-    pub responses: Vec<crate::temporal::Response>,
+    pub responses: Vec<Response>,
     /// The hints, by the name of their property.
     pub hints: BTreeMap<String, hints::Hints>,
     /// The sets that the search for a proof tries first. Only a copy of the protocol for one property has any.
@@ -90,7 +92,7 @@ pub struct Protocol {
     /// The fairness declarations.
     pub fairness: Fairness,
     /// The symbol tables, for properties that are defined later.
-    pub names: crate::lower::Names,
+    pub names: names::Names,
 }
 
 /// The symbolic parameters of a protocol. Each is a shared variable that no step assigns, and the assumptions constrain
@@ -239,6 +241,33 @@ pub struct Safety {
     pub has_free_witness: bool,
     /// The position of the declaration, unless the property is a group of `forbid` patterns.
     pub span: Option<Span>,
+}
+
+/// A liveness property `forall x in T: from ~> to`, whose sides are conditions.
+#[derive(Clone, Debug)]
+pub struct Response {
+    /// The name.
+    pub name: String,
+    /// The definition on one line.
+    pub text: String,
+    /// The quantified names, which both sides may use.
+    pub locals: Vec<Local>,
+    /// The condition with which a wait begins. A fault counts as true. It is `None` for `eventually`, whose only wait
+    /// begins with the run.
+    pub from: Option<Expr>,
+    /// The condition with which it ends. A fault counts as false.
+    pub to: Expr,
+    /// The position in the model, if it is declared there.
+    pub span: Option<Span>,
+}
+
+/// A condition on a state and on some values. It never has a fault.
+#[derive(Clone, Debug)]
+pub struct Condition {
+    /// The names of the values. Their ids are their positions.
+    pub names: Vec<Local>,
+    /// The condition.
+    pub body: Expr,
 }
 
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]

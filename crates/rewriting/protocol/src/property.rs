@@ -19,9 +19,9 @@ use crate::goal;
 use crate::goal::LiveGoal;
 use crate::lower::hints::check_absent;
 use crate::lower::{FAULT, lower_ltl, lower_response, lower_safety};
-use crate::model::plain;
 use crate::model::{Expr, Protocol, Safety, SafetyKind};
-use crate::temporal::{Ltl, Response};
+use crate::model::{Response, plain};
+use crate::temporal::Ltl;
 
 /// The name of the built-in property that no deadlock is reachable.
 pub const DEADLOCK: &str = "deadlock";

@@ -13,33 +13,14 @@ use paramcheck_rewriting_model::rule::InteractionId;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::index::Idx;
-use paramcheck_text::source::Span;
 
 use crate::instance::{Instance, NotBuilt, Participant, component, reference};
 use crate::model::build::{any, constant, equal, read, truth};
-use crate::model::{ActionId, Domain, Expr, ExprKind, Local, PortTransitionId, Protocol, Quantifier};
+use crate::model::{ActionId, Domain, Expr, ExprKind, PortTransitionId, Protocol, Quantifier, Response};
 use crate::semantics::Origin;
 
 /// The maximum number of obligations of one response in one instance.
 const MAX_RESPONSES: usize = 1 << 16;
-
-/// A liveness property `forall x in T: from ~> to`, whose sides are conditions.
-#[derive(Clone, Debug)]
-pub struct Response {
-    /// The name.
-    pub name: String,
-    /// The definition on one line.
-    pub text: String,
-    /// The quantified names, which both sides may use.
-    pub locals: Vec<Local>,
-    /// The condition with which a wait begins. A fault counts as true. It is `None` for `eventually`, whose only wait
-    /// begins with the run.
-    pub from: Option<Expr>,
-    /// The condition with which it ends. A fault counts as false.
-    pub to: Expr,
-    /// The position in the model, if it is declared there.
-    pub span: Option<Span>,
-}
 
 /// An LTL property.
 #[derive(Clone, Debug)]

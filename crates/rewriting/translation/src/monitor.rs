@@ -12,7 +12,8 @@ use std::slice;
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, Strength};
-pub use paramcheck_rewriting_protocol::condition::{Condition, Inexpressible, Rewriter, StepKind, Time};
+pub use paramcheck_rewriting_protocol::condition::{Inexpressible, Rewriter, StepKind, Time};
+pub use paramcheck_rewriting_protocol::model::Condition;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 

@@ -4,9 +4,9 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::live::{Liveness, Places};
 use paramcheck_rewriting_protocol::instance::State;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Response};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_protocol::temporal::{Atom, Ltl, Response};
+use paramcheck_rewriting_protocol::temporal::{Atom, Ltl};
 use paramcheck_rewriting_syntax::ast::property::PropertyAtom;
 
 use super::{Compared, Pair};

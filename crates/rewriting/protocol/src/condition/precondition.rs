@@ -10,13 +10,13 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
-use super::{Condition, Inexpressible, StepKind};
+use super::{Inexpressible, StepKind};
 use crate::model::build::{
     all, any, choice, compare, constant, decided, equal, exists, fits, forall, having, is, junction, not,
     read, truth, value,
 };
 use crate::model::{
-    Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Quantifier, Statement, VariableId,
+    Condition, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Quantifier, Statement, VariableId,
 };
 
 /// The maximum number of nodes of a rewritten expression.

@@ -8,12 +8,12 @@ use paramcheck_rewriting_syntax::ast::{Comparison, Count, CountTerm, ErrorExpres
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::Global;
 use super::expression::{Context, Lowering, Scope, ambiguous, too_large};
 use super::places::not_local;
 use super::types::value_count;
 use super::value::Value;
 use crate::codes;
+use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Place, Quantifier, Type};
 

@@ -23,10 +23,10 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
-use super::statement::is_same;
 use super::value::Measure;
-use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Safety, Type, build};
-use crate::temporal::Response;
+use crate::model::{
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Response, Safety, Type, build, is_same,
+};
 use facts::Facts;
 
 /// The maximum number of subexpressions that the encoding of one item may visit or create.

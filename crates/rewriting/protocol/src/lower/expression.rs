@@ -18,8 +18,9 @@ use super::sequences::FUNCTIONS;
 use super::types::resolve_optional;
 use super::updates::{Mentions, Written};
 use super::value::{Measure, Value};
-use super::{Global, NamedCondition, did_you_mean, history};
+use super::{did_you_mean, history};
 use crate::codes;
+use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
 use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, VariableId};
 

@@ -11,11 +11,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 
 use super::expression::{Context, Lowering, Scope, ambiguous};
-use super::{Global, did_you_mean, items};
+use super::{did_you_mean, items};
 use crate::codes::{BAD_HINT, UNKNOWN_NAME};
-use crate::condition::Condition;
 use crate::model::hints::{HintedSet, Hints};
-use crate::model::{Expr, Local, Protocol};
+use crate::model::names::Global;
+use crate::model::{Condition, Expr, Local, Protocol};
 
 const USAGE: &str = "name a set or an order, such as `def ahead(a, b: Node) = …;`, or a liveness property";
 

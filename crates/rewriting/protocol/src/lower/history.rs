@@ -10,16 +10,16 @@ use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::Global;
 use super::declarations::check_unreserved;
 use super::expression::{Context, Lowering, Origin, Scope};
 use super::types::resolve_optional;
 use crate::codes::BAD_HISTORY;
-use crate::condition::{Condition, Inexpressible, Rewriter, StepKind, Time};
+use crate::condition::{Inexpressible, Rewriter, StepKind, Time};
 use crate::model::build::{all, any, equal, exists, forall, not, place, read, truth, value, values};
 use crate::model::hints::History;
+use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{Expr, Initial, Local, Protocol, Statement, Type, Variable, VariableId};
+use crate::model::{Condition, Expr, Initial, Local, Protocol, Statement, Type, Variable, VariableId};
 
 /// The name of the operator, unless the model has a definition or a link of that name.
 pub const LONGER: &str = "longer";

@@ -9,14 +9,15 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::declarations::field;
+use super::did_you_mean;
 use super::expression::{Context, Lowering, PRIME_HELP, Scope};
 use super::sequences::{self, Sequence, cell_place};
 use super::sets::{Form, Set, loops};
 use super::types::nat;
 use super::updates::Written;
 use super::value::{Measure, Value, record_field};
-use super::{Global, did_you_mean};
 use crate::codes;
+use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{Expr, LocalId, Place, Protocol, Statement, Variable, VariableId};
 

@@ -16,7 +16,7 @@ use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::passive::NO_ELEMENT;
 use crate::model::{
-    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
+    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build, is_same,
 };
 
 /// The maximum number of assignments on one path through a block.
@@ -380,39 +380,6 @@ fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>)
 pub(super) fn is_same_place(left: &Place, right: &Place) -> bool {
     left.variable == right.variable
         && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
-}
-
-/// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
-pub(crate) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
-    let has_same_operator = match (&left.kind, &right.kind) {
-        (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
-        (ExprKind::Local(left), ExprKind::Local(right)) => {
-            let binder = bound.iter().rfind(|(first, second)| first == left || second == right);
-            binder.map_or(left == right, |pair| *pair == (*left, *right))
-        }
-        (ExprKind::Read(left), ExprKind::Read(right)) => left.variable == right.variable,
-        (ExprKind::Count(left), ExprKind::Count(right)) => left == right,
-        (ExprKind::Formula(left), ExprKind::Formula(right)) => left == right,
-        (ExprKind::Size(left), ExprKind::Size(right)) => left == right,
-        (ExprKind::Arithmetic(left, _), ExprKind::Arithmetic(right, _)) => left == right,
-        (ExprKind::Compare(left, _), ExprKind::Compare(right, _)) => left == right,
-        (ExprKind::Related(left, _), ExprKind::Related(right, _)) => left == right,
-        (ExprKind::Quantified(left, ..), ExprKind::Quantified(right, ..)) => left == right,
-        (left, right) => std::mem::discriminant(left) == std::mem::discriminant(right),
-    };
-
-    let mut bound = bound.to_vec();
-    if let (Some(left), Some(right)) = (left.kind.bound_name(), right.kind.bound_name()) {
-        if left.ty != right.ty {
-            return false;
-        }
-        bound.push((left.id, right.id));
-    }
-    let left = left.operands();
-    let right = right.operands();
-    has_same_operator
-        && left.len() == right.len()
-        && left.iter().zip(right).all(|(left, right)| is_same(left, right, &bound))
 }
 
 /// Whether `body` only inserts into the set `variable`, or only removes from it, so that its changes commute.

@@ -23,8 +23,9 @@ use super::places::known_field;
 use super::sequences;
 use super::types::{check_bindable, resolve_optional};
 use super::value::{Value, field_values};
-use super::{Global, did_you_mean, history, items};
+use super::{did_you_mean, history, items};
 use crate::codes;
+use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, Place, PortTransition, Protocol,

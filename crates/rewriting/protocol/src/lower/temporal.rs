@@ -24,8 +24,8 @@ use super::types::unbounded_range;
 use super::{did_you_mean, encoding, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::model::notation::DataType;
-use crate::model::{ActionId, Arrow, Expr, Protocol, Reads};
-use crate::temporal::{Atom, Ltl, Response, Selector};
+use crate::model::{ActionId, Arrow, Expr, Protocol, Reads, Response};
+use crate::temporal::{Atom, Ltl, Selector};
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
 pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {

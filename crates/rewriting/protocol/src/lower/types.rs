@@ -8,9 +8,10 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::declarations::{defined_twice, symbol};
+use super::did_you_mean;
 use super::expression::{Lowering, too_large};
-use super::{Names, did_you_mean};
 use crate::codes;
+use crate::model::names::Names;
 use crate::model::notation::DataType;
 use crate::model::passive::NAT;
 use crate::model::{Domain, Protocol, Type};

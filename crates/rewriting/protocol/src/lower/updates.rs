@@ -13,12 +13,11 @@ use paramcheck_rewriting_syntax::print::one_line;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::source::Span;
 
-use super::Global;
 use super::expression::{Lowering, Scope};
 use super::places::Target;
-use super::statement::is_same;
 use super::value::Measure;
-use crate::model::{Expr, ExprKind, Local, Place, Statement, build};
+use crate::model::names::Global;
+use crate::model::{Expr, ExprKind, Local, Place, Statement, build, is_same};
 
 /// The runtime error of an update.
 const LOST_UPDATE: &str =

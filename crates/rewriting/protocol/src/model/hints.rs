@@ -1,7 +1,6 @@
 //! The parts of a protocol that serve its proofs, and change none of its runs.
 
-use super::{Expr, Initial, Protocol, Statement, VariableId};
-use crate::condition::Condition;
+use super::{Condition, Expr, Initial, Protocol, Statement, VariableId};
 
 /// The names after the `by` of one property, in source order.
 #[derive(Clone, Debug, Default)]

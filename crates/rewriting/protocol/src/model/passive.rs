@@ -6,8 +6,7 @@
 
 use paramcheck_rewriting_model::component::TypeId;
 
-use super::{Expr, ExprKind, Initial, Protocol, Type, VariableId};
-use crate::lower::statement::is_same;
+use super::{Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
 pub const NAT: &str = "nat";

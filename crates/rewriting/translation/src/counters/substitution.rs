@@ -9,9 +9,9 @@ use itertools::Itertools;
 use paramcheck_rewriting_protocol::lower::compare_count;
 use paramcheck_rewriting_protocol::model::build::{choice, constant, equal};
 use paramcheck_rewriting_protocol::model::{
-    Action, Arithmetic, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
+    Action, Arithmetic, Domain, Expr, ExprKind, Local, LocalId, Protocol, Response, Statement, Type,
+    VariableId,
 };
-use paramcheck_rewriting_protocol::temporal::Response;
 use paramcheck_text::source::Span;
 
 use super::Equation;

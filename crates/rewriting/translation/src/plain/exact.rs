@@ -13,6 +13,7 @@ use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::model::names::Names;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
@@ -22,7 +23,6 @@ use super::{Builder, Digit, Edges};
 use paramcheck_rewriting_protocol::instance::{
     Instance, Interaction, NotBuilt, Participant, State, reference,
 };
-use paramcheck_rewriting_protocol::lower::Names;
 use paramcheck_rewriting_protocol::model::{
     ActionId, Initial, PortTransition, PortTransitionId, Protocol, States,
 };

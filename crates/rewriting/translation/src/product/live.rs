@@ -26,8 +26,7 @@ use super::rules::{Builder, Origin, hidden};
 use super::{NoProduct, Variables};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::build::truth;
-use paramcheck_rewriting_protocol::model::{Expr, Protocol, VariableId};
-use paramcheck_rewriting_protocol::temporal::Response;
+use paramcheck_rewriting_protocol::model::{Expr, Protocol, Response, VariableId};
 
 /// The product of a protocol for one liveness property.
 #[derive(Clone, Debug)]

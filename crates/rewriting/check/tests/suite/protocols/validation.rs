@@ -4,8 +4,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::lower::load;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_protocol::temporal::Response;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Response};
 use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{

@@ -12,10 +12,9 @@ use itertools::Itertools;
 use paramcheck_text::comparison::Comparison;
 
 use super::facts::holds;
-use crate::lower::statement::is_same;
 use crate::model::{
     Arithmetic, Domain, Evaluation, Expr, ExprKind, Local, LocalId, OwnFault, Place, Protocol, Quantifier,
-    Statement, Type,
+    Statement, Type, is_same,
 };
 
 /// An upper bound on the faults of some code for the values above K.

@@ -8,8 +8,7 @@ use paramcheck_text::comparison::Comparison;
 
 use crate::lower::expression::{Lowering, too_large};
 use crate::lower::numbers::no_arithmetic;
-use crate::lower::statement::is_same;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, LocalId, MAX_COUNT, Protocol, build};
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, LocalId, MAX_COUNT, Protocol, build, is_same};
 
 /// The maximum number of facts. Further ones are ignored.
 const MAX_FACTS: usize = 32;

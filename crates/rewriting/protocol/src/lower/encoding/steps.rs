@@ -9,8 +9,9 @@ use super::Encoder;
 use super::beyond::may_fault;
 use super::confinement::{self, free_parameters, holds_beyond};
 use crate::lower::expression::Lowering;
-use crate::lower::statement::is_same;
-use crate::model::{Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build};
+use crate::model::{
+    Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build, is_same,
+};
 
 /// Encodes all actions and transitions, and sets the conditions `cut` and `open`.
 pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
