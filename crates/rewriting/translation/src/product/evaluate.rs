@@ -357,9 +357,27 @@ impl<'r, 'a> Run<'r, 'a> {
             ExprKind::Arithmetic(Arithmetic::Add, both) => {
                 return Ok(self.sum(&both[0], counted)? + self.sum(&both[1], counted)?);
             }
+            ExprKind::Arithmetic(Arithmetic::Multiply, both) => match (&both[0].kind, &both[1].kind) {
+                (&ExprKind::Constant(factor @ 0..), _) => return self.multiple(factor, &both[1], counted),
+                (_, &ExprKind::Constant(factor @ 0..)) => return self.multiple(factor, &both[0], counted),
+                _ => return self.value(expression),
+            },
             _ => return self.value(expression),
         }
         Ok(0)
+    }
+
+    /// Like [`Self::sum`], for a sum with a nonnegative factor.
+    fn multiple(&mut self, factor: i64, expression: &Expr, counted: &mut Places) -> Running<i64> {
+        let mut once = Vec::new();
+        let rest = self.sum(expression, &mut once)?;
+        for place in once {
+            for _ in 0..factor {
+                self.splitter.spend(1)?;
+                counted.push(place);
+            }
+        }
+        Ok(factor * rest)
     }
 
     fn compare(&mut self, comparison: Comparison, both: &[Expr; 2]) -> Running<bool> {
