@@ -2,7 +2,7 @@
 //!
 //! Engines, certificate checkers and the reference semantics all start from the lowered model, so none of them can
 //! notice that lowering has changed the meaning of a text. This interpreter shares only the parser with them. It
-//! follows `docs/reference/language.md` and `docs/reference/variables.md`, and keeps sets, records, ports, links and
+//! follows the description of the language in `docs/reference`, and keeps sets, records, ports, links and
 //! `final` as they are written. No proof depends on it.
 //!
 //! | module | content |

@@ -114,5 +114,7 @@ fn no_product(format: &str, reason: NoProduct) -> Failure {
         return stop.into();
     }
     let message = format!("the model cannot be written as `{format}`, because {reason}");
-    Failure::input(&NOT_WRITABLE, message, "use `--as promela` or `--as smv`, which keep the variables")
+    let help = "docs/guides/workflow.md says which models have a formula and a net; check the others \
+        with the default engine, or write one size with `--as promela`";
+    Failure::input(&NOT_WRITABLE, message, help)
 }

@@ -414,7 +414,9 @@ impl<'r, 'a> Run<'r, 'a> {
                 return Ok(true);
             }
             (Relation::Link(_), _) => {
-                return Err(Exit::Unsupported("tests a link other than as its one required link"));
+                return Err(Exit::Unsupported(
+                    "looks at more neighbors than those of one link that must hold",
+                ));
             }
             (Relation::Tree(TreeRelation::Left), &[x, y]) if x == y => return Ok(false),
             (Relation::Tree(relation @ (TreeRelation::Left | TreeRelation::Within(_))), &[x, y]) => {
@@ -427,7 +429,9 @@ impl<'r, 'a> Run<'r, 'a> {
             || ![x, y].contains(&anchor.participant)
             || anchor.participant == GENERIC
         {
-            return Err(Exit::Unsupported("tests positions other than by one relation to one component"));
+            return Err(Exit::Unsupported(
+                "mixes `within` with another relation, or compares positions with several components",
+            ));
         }
         let system = &self.splitter.layout.protocol.architecture;
         if self.premises.anchor.is_none() && !is_region(system, self.named[anchor.participant].ty, relation) {

@@ -407,8 +407,11 @@ impl<'a> Builder<'a> {
 
     /// Adds the interactions for a case of the step `name`, and records their `origin`.
     fn add_case(&mut self, name: &str, case: &Case, origin: Option<usize>) -> Result<(), NoProduct> {
-        let misplaced =
-            || NoProduct::Unsupported(format!("the step `{name}` tests a position that is not a region"));
+        let misplaced = || {
+            NoProduct::Unsupported(format!(
+                "the step `{name}` tests a position that `all` and `some` cannot express"
+            ))
+        };
         let shared = &case.named[SHARED];
         let is_idle =
             shared.moves.iter().copied().eq(self.splitter.states(shared.ty).map(|state| (state, state)));
