@@ -32,6 +32,8 @@ pub(crate) struct Scope<'a, 's> {
     pub(crate) copied: Vec<Variable<'a>>,
     /// The other places that the block has assigned.
     pub(crate) assigned: Vec<(Place<'a>, Target<'a>)>,
+    /// The conditions that the enclosing `if` statements have evaluated.
+    pub(crate) tested: Vec<&'a Expression>,
     depth: usize,
 }
 
@@ -67,13 +69,21 @@ impl<'a, 's> Scope<'a, 's> {
             margin: MARGIN,
             copied: Vec::new(),
             assigned: Vec::new(),
+            tested: Vec::new(),
             depth: 0,
         }
     }
 
     /// Returns the scope of a top-level declaration that is used here.
     pub(crate) fn global(&self) -> Self {
-        Scope { owner: None, bindings: Vec::new(), copied: Vec::new(), assigned: Vec::new(), ..*self }
+        Scope {
+            owner: None,
+            bindings: Vec::new(),
+            copied: Vec::new(),
+            assigned: Vec::new(),
+            tested: Vec::new(),
+            ..*self
+        }
     }
 
     pub(crate) fn bind(&mut self, name: &'a str, value: Value<'a>) {

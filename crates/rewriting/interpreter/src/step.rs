@@ -300,12 +300,19 @@ impl<'a> Scope<'a, '_> {
             }
 
             StatementKind::If(branches, otherwise) => {
+                let outer = self.tested.len();
+                let mut chosen = otherwise.as_ref();
                 for (condition, block) in branches {
+                    self.tested.push(condition);
                     if self.holds(condition)? {
-                        return self.run(Some(block), writes);
+                        chosen = Some(block);
+                        break;
                     }
                 }
-                self.run(otherwise.as_ref(), writes)
+
+                let outcome = self.run(chosen, writes);
+                self.tested.truncate(outer);
+                outcome
             }
             StatementKind::For(binder, block) => {
                 self.for_each(binder, &mut |scope| scope.run(Some(block), writes))

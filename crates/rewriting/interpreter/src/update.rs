@@ -37,8 +37,7 @@ struct Search<'a, 's> {
 
 impl Target<'_> {
     fn is_spelled_like(&self, other: &Self) -> bool {
-        let [left, right] = [self.path, other.path].map(one_line);
-        self.locals == other.locals && left.trim_start_matches("self.") == right.trim_start_matches("self.")
+        self.locals == other.locals && have_same_text(self.path, other.path)
     }
 }
 
@@ -63,7 +62,10 @@ impl<'a> Scope<'a, '_> {
         let discards = self.copied.contains(&self.interpreter.elements[place.element].variable)
             || overlapping.any(|(_, earlier)| !earlier.is_spelled_like(&target));
         let is_update = || match source {
-            Some(source) => self.computes_from(source, last_name(path)),
+            Some(source) => {
+                self.computes_from(source, last_name(path))
+                    || self.tested.iter().chain([&source]).any(|read| occurs_in(path, read))
+            }
             None => !matches!(place.ty, Type::Set(_)),
         };
         if discards && is_update() {
@@ -136,6 +138,16 @@ impl<'a> Search<'a, '_> {
     fn in_body(&mut self, name: &'a str, body: &'a Expression, position: Position) -> bool {
         self.expanded.insert((name, position)) && self.in_expression(body, position)
     }
+}
+
+fn have_same_text(left: &Expression, right: &Expression) -> bool {
+    one_line(left).trim_start_matches("self.") == one_line(right).trim_start_matches("self.")
+}
+
+fn occurs_in(path: &Expression, expression: &Expression) -> bool {
+    let is_path = matches!(expression.kind, Kind::Name(_) | Kind::Field(..) | Kind::Index(..));
+    is_path && have_same_text(path, expression)
+        || expression.operands().into_iter().any(|operand| occurs_in(path, operand))
 }
 
 /// Returns the name of the variable or the field that a target selects.

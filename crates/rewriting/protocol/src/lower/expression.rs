@@ -96,6 +96,8 @@ pub(super) struct Scope<'a> {
     pub(super) written: Vec<Written>,
     /// The variables of the updates among these assignments.
     pub(super) updated: Vec<VariableId>,
+    /// The paths in the conditions of the enclosing `if` statements, as they are written.
+    pub(super) tested: Vec<String>,
     /// The `let` names in scope, with the mentions in their values.
     pub(super) lets: Vec<(String, Mentions)>,
     /// The pairs of expressions that differ, according to the guard and the enclosing conditions.
@@ -124,6 +126,7 @@ impl<'a> Scope<'a> {
             bindings: Vec::new(),
             written: Vec::new(),
             updated: Vec::new(),
+            tested: Vec::new(),
             lets: Vec::new(),
             distinct: Vec::new(),
             signed: Vec::new(),

@@ -10,7 +10,7 @@ use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
-use super::updates::{Enclosure, Written};
+use super::updates::{Enclosure, Written, paths};
 use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
@@ -147,6 +147,9 @@ impl<'a> Scope<'a> {
         if guards_assertion(branches, otherwise) {
             self.check_asserted(&condition, tested.span)?;
         }
+        let outer_tests = self.tested.len();
+        self.tested.extend(paths(tested));
+
         let count = self.written.len();
         let then = self.block_under(&[&condition], then)?;
         self.enclose(count, Enclosure::If(condition.clone()));
@@ -160,6 +163,7 @@ impl<'a> Scope<'a> {
         };
         self.enclose(count, Enclosure::If(condition.clone().negated()));
         self.written.extend(written);
+        self.tested.truncate(outer_tests);
         Ok(Statement::If(condition, then, otherwise))
     }
 

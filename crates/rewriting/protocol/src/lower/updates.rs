@@ -1,8 +1,9 @@
 //! Makes a lost update a runtime error.
 //!
-//! An *update*, such as `q.n += 1`, computes a value from the variable that it assigns. If the step has already assigned
-//! that place under another name, as in `p.n -= 1`, the update would discard that assignment. So it is followed by one
-//! test for each earlier assignment to the same variable, inside a copy of that assignment's conditions and loops.
+//! An *update*, such as `q.n += 1` or `if q.n == 1 { q.n := 2; }`, depends on the variable that it assigns. If the step
+//! has already assigned that place under another name, as in `p.n -= 1`, the update would discard that assignment. So it
+//! is followed by one test for each earlier assignment to the same variable, inside a copy of that assignment's
+//! conditions and loops.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -151,6 +152,20 @@ fn inequalities(condition: &Expr) -> impl Iterator<Item = &[Expr; 2]> {
     })
 }
 
+/// Returns the text of a path, without the optional `self`.
+fn path_text(path: &Expression) -> String {
+    one_line(path).trim_start_matches("self.").to_owned()
+}
+
+/// Returns the texts of all names, fields and elements in `expression`.
+pub(super) fn paths(expression: &Expression) -> Vec<String> {
+    let mut texts = expression.operands().into_iter().flat_map(paths).collect_vec();
+    if matches!(expression.kind, Kind::Name(_) | Kind::Field(..) | Kind::Index(..)) {
+        texts.push(path_text(expression));
+    }
+    texts
+}
+
 impl Scope<'_> {
     pub(super) fn mentions(&self, expression: &Expression) -> Mentions {
         Collector { scope: self, is_in_definition: false, definitions: BTreeMap::new() }
@@ -159,14 +174,17 @@ impl Scope<'_> {
 
     /// Whether `target := value` is an update.
     pub(super) fn is_update(&self, [target, value]: &[Expression; 2]) -> bool {
+        let text = path_text(target);
+        if self.tested.contains(&text) || paths(value).contains(&text) {
+            return true;
+        }
         self.mentions(target).copied.is_some_and(|name| self.mentions(value).operands.contains(&name))
     }
 
     pub(super) fn spelling(&self, target: &Expression) -> Spelling {
         let names = target.names().into_iter().filter(|name| name.text != "self");
         let locals = names.filter_map(|name| self.binding(&name.text));
-        let text = one_line(target).trim_start_matches("self.").to_owned();
-        Spelling(text, locals.map(|local| local.name.span).collect())
+        Spelling(path_text(target), locals.map(|local| local.name.span).collect())
     }
 
     /// Returns the places that the block has assigned so far.
