@@ -83,6 +83,13 @@ fn default_bounds_prove_only_what_holds_without_them() {
         (stopping, "invariant it = forall t in nat: t < x + 9", Unknown),
         ("var x: nat = 0; action up() { x += 1; }", "invariant it = x < 9", Unknown),
         ("var x: nat = 0; action set(t: nat) { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(t: nat) when t < 2 { x := t; }", "invariant it = x < 9", Proved),
+        ("var x: nat = 0; action set(t: nat) when 5 >= t { x := t; }", "invariant it = x < 9", Proved),
+        ("var x: nat = 0; action set(t: nat) when t < 999 { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(t: nat) when t == x + 1 { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(s, t: nat) when s < 2 { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(s, t: nat) when t < s { x := t; }", "invariant it = x < 9", Unknown),
+        ("var x: nat = 0; action set(t: nat) when t < 2 { x := any; }", "invariant it = x < 9", Unknown),
         ("var x: nat = any;", "invariant it = x < 9", Unknown),
         ("param W; var x: nat = 0; action stay() when x < W;", "invariant it = W < 9", Unknown),
     ] {

@@ -1,6 +1,7 @@
 //! Encodes guards and blocks, and derives the conditions under which an instance lacks a step of the model.
 
 use itertools::Itertools;
+use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -74,15 +75,27 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     let mut may_choose = build::truth(false);
     let mut does_choose = build::truth(false);
     let unknown = [&sorted[..], &free].concat();
-    if !free.is_empty() || chooses_value(protocol, &body.block) {
+    let assigns_any = chooses_value(protocol, &body.block);
+    if !free.is_empty() || assigns_any {
         let conjuncts = body
             .guard
             .conjuncts()
             .into_iter()
-            .take_while(|own| !(own.uses(&unknown) && may_fault(protocol, own)));
-        let weakened = conjuncts.filter(|own| !own.uses(&unknown)).cloned().collect();
+            .take_while(|own| !(own.uses(&unknown) && may_fault(protocol, own)))
+            .collect_vec();
+        let weakened = conjuncts.iter().copied().filter(|own| !own.uses(&unknown)).cloned().collect();
         let weakened = encoder.expression(&Expr::all(weakened, span))?;
-        may_choose = encoder.may_hold(weakened, span)?;
+
+        let mut reasons = vec![build::truth(assigns_any)];
+        for &parameter in &free {
+            let mut limits =
+                conjuncts.iter().filter_map(|conjunct| upper_limit(protocol, conjunct, parameter));
+            let limit = limits.find(|limit| !limit.uses(&unknown));
+            // A limit that cannot be stored, such as `x - y`, is assumed to exceed the bound.
+            let exceeds = limit.and_then(|limit| encoder.exceeds(limit).ok());
+            reasons.push(exceeds.unwrap_or_else(|| build::truth(true)));
+        }
+        may_choose = encoder.may_hold(build::all([weakened, build::any(reasons)]), span)?;
     }
 
     // They certainly exist if the guard accepts all such values, as in `t > n.term` or `!(id in used)`.
@@ -107,6 +120,23 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     body.block = block;
     let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
     Ok(Lacking { surely: either([does_choose, surely]), possibly: either([may_choose, possibly]) })
+}
+
+/// Returns a natural number that `parameter` cannot exceed if `condition` holds, as the `2` in `k < 2`.
+fn upper_limit<'e>(protocol: &Protocol, condition: &'e Expr, parameter: LocalId) -> Option<&'e Expr> {
+    let ExprKind::Compare(comparison, sides) = &condition.kind else { return None };
+    let [left, right] = &**sides;
+    if protocol.natural(&left.ty).is_none() || left.ty != right.ty {
+        return None;
+    }
+
+    match comparison {
+        Comparison::Less | Comparison::AtMost | Comparison::Equal if left.is_local(parameter) => Some(right),
+        Comparison::Greater | Comparison::AtLeast | Comparison::Equal if right.is_local(parameter) => {
+            Some(left)
+        }
+        _ => None,
+    }
 }
 
 /// Returns the condition that some values of `parameters` satisfy `condition`.
