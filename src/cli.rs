@@ -88,7 +88,6 @@ const COMMANDS: &[Command] = &[
     api::COMMAND,
     man::COMMAND,
     lsp::COMMAND,
-    lsp::JOB,
 ];
 
 /// Runs the command line. `arguments` starts with the program's name.

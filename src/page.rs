@@ -14,7 +14,7 @@ mod report;
 mod run;
 mod subject;
 
-pub use check::{CheckRequest, Evidence, Outcome, StreamEvent, Suggestion, check};
+pub use check::{CheckRequest, Evidence, LocatedStep, Outcome, StreamEvent, Suggestion, check};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{Certification, CertifyRequest, Encoding, ExplainRequest, certify, explain, formula};
 pub use gallery::{Example, Gallery, SaveRequest, Saved};

@@ -1,16 +1,18 @@
 //! `paramcheck api`: handles one call of the web API. It reads one line of JSON and prints lines of JSON.
 //!
-//! [`page`] computes the responses; this module handles the streams and the limits. The language server's
-//! jobs use the same stream functions.
+//! [`page`] computes the responses; this module handles the streams and the limits.
 
 use std::io::{self, BufRead, Read, Write};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 use clap::{Args, ValueHint};
+use paramcheck_driver::language_of;
 use paramcheck_interface::{CheckResult, Extent, Failure, Property, Scope, Unknown};
+use paramcheck_language_server::analyze_and_format;
 use paramcheck_text::limits::Stop;
 use paramcheck_text::printable;
+use paramcheck_text::source::SourceFile;
 use serde::Serialize;
 
 use super::command::{Command, Run};
@@ -21,7 +23,7 @@ use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{Languages, files, gallery};
 use crate::page::api::{Call, TIME_LIMIT, parse};
-use crate::page::{self, CheckRequest, Outcome, Rejection, StreamEvent};
+use crate::page::{self, CheckRequest, ModelRequest, Outcome, Rejection, StreamEvent};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("api", "Handle one call of the web API").hidden();
@@ -70,6 +72,12 @@ impl Arguments {
     fn respond(&self, languages: Languages, request: &str) -> Result<(), Failure> {
         match (self.call, &self.root) {
             (Call::Check, _) => return check(languages, parse(request)?),
+            (Call::Analyze, _) => {
+                let ModelRequest { model } = parse(request)?;
+                let language = language_of(languages, &model.name, model.language.as_deref())?;
+                analyze_and_format(language, &Arc::new(SourceFile::new(model.name, model.text)));
+                print_last(&StreamEvent::Done);
+            }
             (Call::Gallery, Some(root)) => {
                 print_last(&gallery::load(languages, Some(root)).map_err(|it| it.diagnostic)?)
             }
@@ -83,7 +91,7 @@ impl Arguments {
 }
 
 /// Reads the request, which is one line of standard input.
-pub(super) fn read() -> Result<String, Failure> {
+fn read() -> Result<String, Failure> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
     read.map_err(|error| {
@@ -94,7 +102,7 @@ pub(super) fn read() -> Result<String, Failure> {
 
 /// Exits the process when its standard input closes. This happens when the parent exits, even if it is
 /// killed.
-pub(super) fn end_with_input() {
+fn end_with_input() {
     std::thread::spawn(|| {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
         end(Exit::Interrupted)
@@ -154,7 +162,7 @@ fn reject(failure: Failure) -> Exit {
 }
 
 /// Prints a single-line response and marks the output as complete, so that no rejection can follow.
-pub(super) fn print_last(value: &impl Serialize) {
+fn print_last(value: &impl Serialize) {
     print_last_line(&page::api::line(value));
 }
 
@@ -165,7 +173,7 @@ fn print_last_line(line: &str) {
 }
 
 /// Prints one line of JSON. Exits the process if standard output is closed.
-pub(super) fn print(value: &impl Serialize) {
+fn print(value: &impl Serialize) {
     print_line(&page::api::line(value));
 }
 

@@ -1,26 +1,23 @@
 //! `paramcheck lsp`: runs the language server on standard input and output.
 //!
-//! For each property, the server spawns this program with the hidden command `lsp-job`, which checks the
-//! property under the supervisor and prints the result.
+//! For each property, the server spawns `paramcheck api check`.
 
 use std::io::{self, BufReader};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use clap::Args;
-use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Job, JobKind, Reply, serve};
+use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, JobKind, serve};
 
+use super::api::ATTACHED;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::explain::glossary;
 use super::options::Limits;
 use super::session::Session;
 use super::supervisor::memory::{self, Resident};
-use super::{api, supervisor};
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
-pub(super) const JOB: Command =
-    Command::new::<Child>("lsp-job", "Run one job of the language server").hidden();
 
 /// The memory limit of the server's own process, in bytes.
 static MEMORY_LIMIT: OnceLock<Option<u64>> = OnceLock::new();
@@ -48,12 +45,18 @@ impl Run for Server {
         let limits = self.limits;
         let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
         // The server itself has no time limit, and stays below its memory limit by declining work.
-        MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::default_limit));
+        let memory_limit = *MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::default_limit));
         let job_command = move |kind: JobKind, time_limit: Duration| {
-            let left = memory_left().filter(|_| kind == JobKind::Trial).map(|bytes| (bytes >> 20).max(1));
-            let limits = Limits { time_limit: Some(time_limit), memory_limit: left.or(limits.memory_limit) };
+            let bytes = memory_left().filter(|_| kind == JobKind::Trial).or(memory_limit);
+            let mebibytes = bytes.map(|bytes| (bytes >> 20).max(1));
+            let limits = Limits { time_limit: Some(time_limit), memory_limit: mebibytes };
+            let call = match kind {
+                JobKind::Trial => "analyze",
+                JobKind::Check => "check",
+            };
+
             let mut command = std::process::Command::new(&program);
-            command.arg(JOB.name).args(limits.arguments());
+            command.env(ATTACHED, "1").args(["api", call]).args(limits.arguments());
             command
         };
         let configuration = Configuration {
@@ -67,27 +70,5 @@ impl Run for Server {
             session.console.problem(&format!("the session with the editor failed: {reason}"));
             Error::Reported
         })
-    }
-}
-
-#[derive(Args)]
-struct Child {
-    #[command(flatten)]
-    limits: Limits,
-}
-
-impl Run for Child {
-    fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::on_overrun(|stop| {
-            api::print(&Reply::Failed(stop.to_string()));
-            Ok(stop.into())
-        });
-        supervisor::enforce(self.limits)?;
-        let job = api::read().ok().and_then(|line| serde_json::from_str::<Job>(&line).ok());
-        let job = job.ok_or(Error::usage("expected a job from `paramcheck lsp` on standard input"))?;
-        api::end_with_input();
-        supervisor::handle_signals();
-        api::print_last(&job.run(session.languages, &supervisor::budget()));
-        Ok(())
     }
 }

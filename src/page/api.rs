@@ -13,7 +13,7 @@ use super::{Example, Gallery, Languages, ModelRequest, Report, ReportFile, Repor
 /// The default time limit of one call.
 pub const TIME_LIMIT: Duration = Duration::from_secs(20);
 
-/// The calls of the API. Each but `save` is the function of the same name in [`page`](super).
+/// The calls of the API. Each but `save` and `analyze` is the function of the same name in [`page`](super).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[cfg_attr(not(target_family = "wasm"), derive(clap::ValueEnum))]
 #[serde(rename_all = "lowercase")]
@@ -30,6 +30,7 @@ pub enum Call {
     Crosscheck,
     Report,
     Save,
+    Analyze,
 }
 
 /// Handles a call without any access to files, and passes each line of the response to `print`.
@@ -56,6 +57,9 @@ pub fn respond(
         Call::Step => line(&super::step(languages, &parse(request)?, budget)?),
         Call::Crosscheck => line(&super::crosscheck(languages, &parse(request)?, budget)?),
         Call::Report => line(&report(languages, parse(request)?, budget)?),
+        Call::Analyze => {
+            return Err(Failure::invalid("only the language server uses `analyze`", "call `model`"));
+        }
         Call::Save => {
             return Err(Failure::invalid("the built-in examples cannot be changed", "download the model"));
         }

@@ -6,15 +6,17 @@
 
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use itertools::Itertools;
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
-    Settings, Status, Verdict,
+    CheckResult, CheckedBy, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
+    Settings, Status, Trace, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, STACK_BYTES};
@@ -33,6 +35,8 @@ const ATTEMPT: Duration = Duration::from_millis(400);
 const MAX_ATTEMPTS: usize = 12;
 /// The number of threads that prepare evidence. With two, one slow explanation does not delay the others.
 const EVIDENCE_THREADS: usize = 2;
+/// The maximum number of steps that are listed with their positions.
+const MAX_STEPS: usize = 10_000;
 
 /// The request of the call `check`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
@@ -50,6 +54,8 @@ pub struct CheckRequest {
     pub bounds: Option<BTreeMap<String, usize>>,
     /// Whether evidence and advice follow each verdict; true by default.
     pub evidence: Option<bool>,
+    /// Whether each verdict lists the steps of its counterexample; false by default.
+    pub steps: Option<bool>,
     /// The time limit per property, in seconds. The properties share the total. The server's limit also
     /// applies.
     pub time_limit: Option<f64>,
@@ -118,6 +124,20 @@ pub struct Outcome {
     pub text: String,
     /// The advice, with complete commands.
     pub advice: Vec<Suggestion>,
+    /// The verdict line.
+    pub title: String,
+    /// The first steps of the counterexample, if they were requested.
+    pub steps: Vec<LocatedStep>,
+}
+
+/// A step of a counterexample.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct LocatedStep {
+    /// The description.
+    pub label: String,
+    /// The byte range of the action in the source.
+    pub span: Option<Range<usize>>,
 }
 
 /// A suggestion for what to try next.
@@ -143,7 +163,15 @@ impl Outcome {
             _ => text::claim(&result),
         };
         let text = text::result(&result, &text::Style::default(), &command_line);
-        Outcome { summary, text, advice: advice.collect(), result: Box::new(result) }
+        let title = text::verdict_line(&result, false).split_whitespace().join(" ");
+        Outcome {
+            title,
+            steps: Vec::new(),
+            summary,
+            text,
+            advice: advice.collect(),
+            result: Box::new(result),
+        }
     }
 }
 
@@ -183,6 +211,15 @@ pub fn check(
             None => driver::defaults(&*subject.model),
         };
         let with_evidence = request.evidence != Some(false);
+        let emit = &|mut event| {
+            if let StreamEvent::Verdict { outcome } = &mut event
+                && let Some(trace) = outcome.result.trace()
+                && request.steps == Some(true)
+            {
+                outcome.steps = subject.steps(trace, budget);
+            }
+            emit(event);
+        };
         let run = |model: &dyn Model| {
             CheckJob { subject, model, with_evidence, time, budget, emit }.run(&properties)
         };
@@ -343,6 +380,26 @@ impl Subject {
         id.ok_or_else(|| {
             Failure::invalid(format!("the model has no property `{name}`"), "has the model changed?")
         })
+    }
+
+    /// Returns the first steps of a counterexample. They have no source positions if the budget is exhausted.
+    fn steps(&self, trace: &Trace, budget: &Budget) -> Vec<LocatedStep> {
+        let mut prefix = Trace { property: None, witnesses: Vec::new(), end: End::Open, ..trace.clone() };
+        prefix.steps.truncate(MAX_STEPS);
+        // Engines need not record source positions, but replay adds them.
+        if prefix.steps.iter().all(|step| step.event.span.is_none()) {
+            let replay = |model: &dyn Model| Ok(driver::replay_on(model, &prefix, budget));
+            if let Ok(Ok(replayed)) = self.with_system(&super::run::instance_of(trace), budget, replay) {
+                prefix = replayed.trace;
+            }
+        }
+        let events = prefix.steps.into_iter().map(|step| step.event);
+        events
+            .map(|event| LocatedStep {
+                label: event.label,
+                span: event.span.map(|span| span.start..span.end),
+            })
+            .collect()
     }
 
     /// Prepares the evidence for `result`. Evidence that is too large or reaches a limit is replaced by a

@@ -170,7 +170,7 @@ pub fn step(
     })
 }
 
-fn instance_of(trace: &Trace) -> Selection {
+pub(super) fn instance_of(trace: &Trace) -> Selection {
     trace.instance.clone().map_or(Selection::Typical, Selection::Tree)
 }
 

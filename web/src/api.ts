@@ -41,6 +41,8 @@ export type Calls = {
       properties?: Array<string> | null;
       /** The number of components of the instances to check; if absent, all sizes. */
       size?: number | null;
+      /** Whether each verdict lists the steps of its counterexample; false by default. */
+      steps?: boolean | null;
       /** The time limit per property, in seconds. The properties share the total. The server's limit also applies. */
       time_limit?: number | null;
     };
@@ -686,10 +688,19 @@ export type Outcome = {
   }>;
   /** The result, as in `--json`. */
   result: CheckResult;
+  /** The first steps of the counterexample, if they were requested. */
+  steps: Array<{
+    /** The description. */
+    label: string;
+    /** The byte range of the action in the source. */
+    span: Range_of_uint | null;
+  }>;
   /** The claim and the method, in one line. */
   summary: string;
   /** The result as the command line prints it. */
   text: string;
+  /** The verdict line. */
+  title: string;
 };
 
 /** An overview of a model. */
@@ -754,6 +765,11 @@ export type Property = {
   kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
   /** The name, unique within the model. */
   property: string;
+};
+
+export type Range_of_uint = {
+  end: number;
+  start: number;
 };
 
 /** The reason why a call failed. It is sent with an HTTP status of 400 or more, or as the last event of a stream. */

@@ -63,6 +63,7 @@ fn violations(model: &ModelText) -> Vec<Run> {
         model: model.clone(),
         properties: None,
         evidence: None,
+        steps: None,
         size: None,
         counts: None,
         bounds: None,

@@ -1,5 +1,6 @@
 //! The analysis of one version of a document: diagnostics, index and properties.
 
+use std::hint::black_box;
 use std::sync::Arc;
 
 use paramcheck_driver::load;
@@ -79,6 +80,12 @@ impl Analysis {
             .collect();
         Analysis { index, diagnostics: loaded.diagnostics, properties, parameters, is_skipped: false }
     }
+}
+
+/// Does the work that the server does on a document in its own process, and discards the results.
+pub fn analyze_and_format(language: &'static dyn Language, source: &Arc<SourceFile>) {
+    let analysis = Analysis::new(language, source);
+    black_box((analysis, language.format(source).is_ok()));
 }
 
 /// Returns the position at which a diagnostic is shown.

@@ -11,7 +11,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use crate::Configuration;
 use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
-use crate::job::Job;
+use crate::job;
 use crate::positions::{Encoding, Lines};
 
 /// An open document.
@@ -108,7 +108,7 @@ impl Document {
         if let Some(reason) = self.dropped.clone().or_else(|| rejection(&source.text, &self.configuration)) {
             return Analysis::skipped(format!("{reason}; it is ignored until it is opened again"));
         }
-        match Job::new(self.language, source, None).trial(&self.configuration) {
+        match job::trial(&job::request(self.language, source), &self.configuration) {
             Ok(()) => Analysis::new(self.language, source),
             Err(reason) => Analysis::skipped(format!("the document is too complex ({reason})")),
         }

@@ -82,7 +82,7 @@ fn show_trace(document: &Document, anchor: &Anchor, report: &Report, allowance: 
     let argument = Argument {
         uri: document.uri.as_str(),
         name: &anchor.name,
-        verdict: report.verdict,
+        verdict: report.result.verdict,
         title: &report.title,
         text: &report.text,
         range: document.range(anchor.span),

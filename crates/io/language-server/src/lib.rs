@@ -4,7 +4,7 @@
 //! its [`Language`]. Diagnostics come from loading the model. Outline, hover,
 //! navigation and renaming come from its [`Index`](paramcheck_interface::editor::Index).
 //!
-//! Each property is checked by a child process (see [`Job`]), and the result is shown above its declaration. The
+//! Each property is checked by a child process, and the result is shown above its declaration. The
 //! child can be killed at the next edit or at a limit, and its crash does not affect the server. The server opens
 //! no file.
 //!
@@ -43,7 +43,8 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use job::{Job, JobKind, Reply};
+pub use analysis::analyze_and_format;
+pub use job::JobKind;
 use paramcheck_interface::Language;
 pub use server::serve;
 
@@ -55,7 +56,7 @@ pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);
 pub struct Configuration {
     /// The languages to serve.
     pub languages: &'static [&'static dyn Language],
-    /// Builds the command of a child process that runs one [`Job`] within the given time limit.
+    /// Builds the command of a child process that runs `paramcheck api check` within the given time limit.
     pub job_command: Arc<dyn Fn(JobKind, Duration) -> Command + Send + Sync>,
     /// The time limit for one property. A child process that overruns it by a second is killed.
     pub time_limit: Duration,

@@ -10,16 +10,17 @@ use std::thread;
 
 use lsp_server::Request;
 use rustc_hash::FxHashMap;
+use serde_json::{Value, json};
 
 use crate::Configuration;
 use crate::document::Document;
-use crate::job::{Job, JobKind, Process, Reply, Report};
+use crate::job::{self, JobKind, Process, Report};
 use crate::outgoing::Outgoing;
 
 /// The remaining work on a document.
 struct Task {
     uri: String,
-    job: Job,
+    request: Value,
     /// The properties that have not been started.
     properties: VecDeque<String>,
 }
@@ -88,7 +89,7 @@ impl Worker {
             let properties = analysis.properties.iter().map(|anchor| anchor.name.clone()).collect();
             state.tasks.push_back(Task {
                 uri,
-                job: Job::new(document.language, &document.source, None),
+                request: job::request(document.language, &document.source),
                 properties,
             });
             self.0.wake.notify_one();
@@ -113,27 +114,28 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
     let mut state = waited.unwrap_or_else(PoisonError::into_inner);
     let Some(mut task) = state.tasks.pop_front() else { return };
     let Some(property) = task.properties.pop_front() else { return };
-    task.job.property = Some(property.clone());
+    task.request["properties"] = json!([property]);
+    task.request["evidence"] = json!(false);
+    task.request["steps"] = json!(true);
     // The lock is held until the process is registered, so that no cancellation can miss it.
     let reply = match Process::start((configuration.job_command)(JobKind::Check, configuration.time_limit)) {
         Ok((process, pipes)) => {
             state.current = Some((task.uri.clone(), process));
             drop(state);
-            let reply = pipes.run(&task.job, configuration.time_limit);
+            let reply = pipes.run(&task.request, configuration.time_limit);
             state = shared.lock();
             if state.current.take().is_none() {
                 return;
             }
-            reply
+            reply.and_then(|reports| Report::combine(&property, reports))
         }
-        Err(error) => Reply::Failed(format!("cannot start a child process: {error}")),
+        Err(error) => Err(format!("cannot start a child process: {error}")),
     };
     let Some(reports) = state.reports.get_mut(&task.uri) else { return };
     reports.push(Arc::new(match reply {
-        Reply::Checked(report) if (configuration.memory_left)() > 0 => report,
-        Reply::Checked(report) => report.without_details(),
-        Reply::Failed(reason) => Report::unknown(&property, &reason),
-        Reply::Analyzed => Report::unknown(&property, "the child process did not check the property"),
+        Ok(report) if (configuration.memory_left)() > 0 => report,
+        Ok(report) => report.without_details(),
+        Err(reason) => Report::unknown(&property, &reason),
     }));
     state.tasks.push_back(task);
     if state.is_refreshing {
