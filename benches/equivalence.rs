@@ -89,25 +89,7 @@ fn composition() {
     std::fs::remove_file(path).expect("it is removed");
 }
 
-/// The search for a network invariant does not converge on a token ring, so it must give up early.
-fn token_ring() {
-    let system = paramcheck_rewriting_model::lower::load(include_str!("../examples/ring.rs"))
-        .system
-        .expect("the model is valid");
-    println!("\n| Token ring | Time to give up |\n| --- | ---: |");
-    for name in ["deadlock", "two_tokens"] {
-        let error = system.error_named(name).expect("it is declared");
-        let (seconds, found) = fastest(
-            || (),
-            |()| paramcheck_rewriting_network::search(&system, &error.formula, &Budget::unlimited()),
-        );
-        assert_eq!(found, Ok(None));
-        println!("| `{name}` | {seconds:.3} s |");
-    }
-}
-
 fn main() {
     minimization();
     composition();
-    token_ring();
 }

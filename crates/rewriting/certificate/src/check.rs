@@ -6,8 +6,7 @@
 //!
 //! Invariant: no code is shared with the engine. The checker imports only the model, its translations, the limits and
 //! the certificate format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are
-//! deliberately implemented a second time. The one exception is the meaning of an observation in a [`network`]
-//! invariant, which the checker defines and the search imports.
+//! deliberately implemented a second time.
 //!
 //! # Reading order
 //!
@@ -32,8 +31,7 @@
 //! 14. [`cases`]: proofs by cases.
 //! 15. [`clauses`]: proofs by clauses. It uses [`check`] for initial states.
 //! 16. [`lemmas`]: facts that have certificates of their own.
-//! 17. [`network`]: network invariants. It uses only `premises` and `rejection`.
-//! 18. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
+//! 17. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
 mod base;
 mod cases;
@@ -44,7 +42,6 @@ mod formula;
 mod kind;
 pub mod lemmas;
 pub mod live;
-pub mod network;
 mod premises;
 mod quantified_interaction;
 mod query;
@@ -86,9 +83,6 @@ pub fn check(
 ) -> Result<(), Rejection> {
     check_header(system, error, certificate)?;
     let (system, error) = &lemmas::check(system, error, &certificate.lemmas, budget)?;
-    if !certificate.network.is_empty() {
-        return network::check(system, &error.formula, &certificate.network, budget);
-    }
     let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
@@ -109,7 +103,7 @@ pub fn check(
 impl Certificate {
     /// Returns a certificate for `error` that has only its header.
     pub fn empty(system: &System, error: &NamedError) -> Self {
-        let (lemmas, dropped, proof, cases, network) = Default::default();
+        let (lemmas, dropped, proof, cases) = Default::default();
         Certificate {
             system: system.name().to_owned(),
             error: error.name.clone(),
@@ -118,7 +112,6 @@ impl Certificate {
             dropped,
             proof,
             cases,
-            network,
         }
     }
 }
@@ -264,11 +257,6 @@ impl Checker<'_> {
         proof: &Proof,
     ) -> Result<(), Rejection> {
         self.budget.check()?;
-        let parts = proof.parts.iter().filter(|part| part.kind.starts_with("linear"));
-        let mut weights = parts.flat_map(|part| part.weights.iter().flatten());
-        if weights.any(|weight| weight.unsigned_abs() > 1) && self.system.has_quantified_interactions() {
-            return Err(Rejection::Unsupported { what: "large weights together with `all` or `some`" });
-        }
         let query = Query {
             system: self.system,
             section,

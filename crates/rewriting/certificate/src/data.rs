@@ -18,7 +18,6 @@ pub mod clauses;
 pub mod document;
 pub mod induction;
 pub mod live;
-pub mod network;
 pub mod ranking;
 pub mod terms;
 
@@ -51,9 +50,6 @@ pub struct Certificate {
     /// The cases of the error, if it is proved by cases. Then `proof` is empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cases: Vec<Case>,
-    /// A network invariant, if it is the proof. Then there are no sets.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub network: Vec<network::Behaviors>,
 }
 
 impl Certificate {

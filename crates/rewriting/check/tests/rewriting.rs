@@ -33,7 +33,6 @@ mod suite {
     mod mona;
     mod mona_program;
     mod naive;
-    mod network;
     mod never;
     mod paths;
     mod picture;

@@ -446,9 +446,6 @@ impl<'e> Learner<'e, '_> {
                     Some(uniform) => {
                         refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?
                     }
-                    None if self.engine.has_large_weights && kind.is_weighted() => {
-                        refute::scaled::find(net, kind.cap(), &marked, budget)?
-                    }
                     None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
                 let Some(set) = found else { continue };

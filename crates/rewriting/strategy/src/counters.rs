@@ -29,7 +29,7 @@ pub struct Equations {
 }
 
 /// Whether a variable is an integer with too many values for the other methods to track it exactly.
-pub(crate) fn is_wide(protocol: &Protocol, variable: VariableId) -> bool {
+fn is_wide(protocol: &Protocol, variable: VariableId) -> bool {
     let Domain::Range { low, high } = protocol.variables[variable].ty.domain else { return false };
     high.abs_diff(low) >= MAX_VALUES as u64 && !protocol.parameters.variables.contains(&variable)
 }

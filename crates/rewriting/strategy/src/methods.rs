@@ -12,7 +12,6 @@ use Properties::{All, Liveness, Safety};
 use Start::{Each, Joint};
 
 mod clauses;
-mod counter;
 mod equations;
 mod exhaustive;
 mod guided;
@@ -20,7 +19,6 @@ mod instances;
 mod lemmas;
 mod limits;
 mod mona;
-mod network;
 mod ranking;
 mod sets;
 mod sizes;
@@ -42,7 +40,6 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("types",      Safety,   Each(types::start),        [    0,   FULL,      0,       0,       0, FULL]),
     Row::prover("mona",       Safety,   Each(mona::start),         [ FULL,   FULL,      0,       0,       0,    0]),
     Row::prover("equations",  All,      Joint(equations::start),   [    0,   FULL,   FULL,    FULL,    FULL,    0]),
-    Row::prover("counter",    Safety,   Each(counter::start),      [    0,  3_000,      0,  30_000, 100_000,    0]),
     Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    400,    600,   4_000,  25_000,    0]),
     Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500, 30_000,  40_000,  70_000,    0]),
     Row::prover("sets",       Safety,   Each(sets::start),         [4_000,  1_500, 30_000,  60_000, 110_000,    0]),
@@ -56,7 +53,6 @@ pub(crate) const TABLE: &[Row] = &[
     Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
     Row::prover("embedded",   Safety,   Each(clauses::embedded),   [    0,    200,    800,   4_000,  10_000,    0]),
     Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000, 200_000,    0]),
-    Row::prover("network",    Safety,   Each(network::start),      [    0,      0,    300,  10_000,       0,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 32_000,  20_000,  20_000,    0]),
     Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
     Row::search("ic3",        Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),

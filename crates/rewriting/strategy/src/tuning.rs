@@ -27,7 +27,6 @@ pub const INVARIANTS: &[Choice] = &[
     Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
     Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
     Choice { name: "clauses", help: "A few components are never in certain states together" },
-    Choice { name: "network", help: "Finitely many automata describe the behavior of all subtrees" },
     Choice { name: "dead", help: "Drop interactions that provably never fire" },
 ];
 
@@ -60,8 +59,6 @@ pub struct Tuning {
     pub engine: EngineChoice,
     /// The invariants that it may use.
     pub invariants: InvariantChoice,
-    /// Whether a network invariant is sought if the sets leave a safety property open.
-    pub network: bool,
     /// Whether the user has chosen the kinds of invariants, so that no other kind of proof is wanted.
     pub has_chosen_invariants: bool,
     /// Whether the provers go on beyond their default allowances, until the deadline.
@@ -99,7 +96,6 @@ impl Tuning {
 
         Ok(Tuning {
             invariants,
-            network: options.invariants.is_none_or(names_network),
             has_chosen_invariants: options.invariants.is_some(),
             uses_all_time: options.uses_all_time,
             skipped,
@@ -138,7 +134,6 @@ impl Default for Tuning {
         Tuning {
             engine: EngineChoice::default(),
             invariants: InvariantChoice::default(),
-            network: false,
             has_chosen_invariants: true,
             uses_all_time: false,
             skipped: Vec::new(),
@@ -168,7 +163,6 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
             None if name.is_empty() => return Err(invalid("a name is missing in the list".to_owned())),
             None if name == "dead" => dead_interactions = true,
             None if name == "clauses" => clauses = true,
-            None if name == "network" => {}
             None if name == "all" => kinds.extend(InvariantKind::all_up_to(2)),
             Some(("all", bound)) => match bound.parse() {
                 Ok(bound @ 1..=InvariantKind::MAX_BOUND) => kinds.extend(InvariantKind::all_up_to(bound)),
@@ -182,14 +176,10 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
             _ => kinds.push(name.parse().map_err(|reason| invalid(with_suggestion(name, reason)))?),
         }
     }
-    if kinds.is_empty() && !clauses && !names_network(text) {
+    if kinds.is_empty() && !clauses {
         return Err(invalid("`dead` needs another kind, as in trap,mutex,dead".to_owned()));
     }
     Ok(InvariantChoice { dead_interactions, clauses, ..InvariantChoice::only(kinds) })
-}
-
-fn names_network(invariants: &str) -> bool {
-    invariants.split(',').any(|name| name.trim() == "network")
 }
 
 fn with_suggestion(text: &str, reason: String) -> String {

@@ -4,7 +4,6 @@ use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::Extension;
-use paramcheck_rewriting_certificate::data::network::Behaviors;
 use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::record::QueryRecord;
@@ -66,11 +65,6 @@ impl Proved {
     /// Whether the proof needs clauses or lemmas.
     pub fn uses_clauses(&self) -> bool {
         self.clauses.is_some() || self.certificate.as_ref().is_some_and(|own| !own.lemmas.is_empty())
-    }
-
-    /// Returns the network invariant, which is empty unless it is the proof.
-    pub fn network(&self) -> &[Behaviors] {
-        self.certificate.as_ref().map_or(&[], |own| &own.network)
     }
 }
 

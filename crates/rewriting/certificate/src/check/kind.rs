@@ -75,7 +75,7 @@ impl Kind {
     /// Whether a place of θ may have this weight.
     pub(super) fn is_weight(self, weight: i64) -> bool {
         match self {
-            Kind::Linear(bound) => weight != 0 && (-bound..=bound).contains(&weight),
+            Kind::Linear(_) => matches!(weight, -1 | 1),
             Kind::Modulo(m) => (1..m).contains(&weight),
             _ => weight == 1,
         }

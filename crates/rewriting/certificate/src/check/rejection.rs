@@ -90,9 +90,6 @@ pub enum Rejection {
     /// A proof by rankings is malformed or fails.
     #[error("{0}")]
     Ranking(String),
-    /// A network invariant is malformed or fails.
-    #[error("network invariant: {0}")]
-    Network(String),
     /// A liveness proof assumes more fairness for a net transition than is granted.
     #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
     Fairness {

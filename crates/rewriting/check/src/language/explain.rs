@@ -68,7 +68,6 @@ pub(super) fn explain(
     let Some(verdict) = &evidence.on_nets else { return Ok(lines) };
     match &verdict.status {
         Status::Proved(Proved { clauses: Some(_), .. }) | Status::Violated(_) => Ok(lines),
-        Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
         Status::Proved(proved) => match explained(model, verdict, budget) {
             Ok(explained) => explainer.invariants(&explained, &proved.invariants, chosen),
             Err(reason) => Ok(Explanation { remarks: vec![format!("no explanation: {reason}")], ..lines }),
@@ -109,22 +108,6 @@ fn on_product(
         remarks: [&preface[..], &argument].concat(),
         ..Explanation::default()
     })
-}
-
-/// Describes a network invariant by the sizes of its automata.
-fn network(proved: &Proved) -> Explanation {
-    let sizes = proved.network().iter().filter(|own| !own.classes.is_empty()).map(|own| {
-        let count = plural(own.classes.len(), "behavior");
-        let largest = own.classes.iter().map(Vec::len).fold(0, usize::max);
-        format!(
-            "every subtree of `{}` has one of {count}, with at most {}",
-            own.predicate,
-            plural(largest, "state")
-        )
-    });
-    let argument = "this is a network invariant: every rule composes these behaviors to one of them, \
-        and none of the root allows the error";
-    Explanation { remarks: sizes.chain([argument.to_owned()]).collect(), ..Explanation::default() }
 }
 
 struct Explainer<'a> {

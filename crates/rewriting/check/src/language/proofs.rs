@@ -190,8 +190,7 @@ fn with_invariants(invariants: Vec<String>, otherwise: &str) -> Proof {
 
 fn by_invariant(proved: &Proved) -> Proof {
     let has_clauses = proved.clauses.as_ref().map_or(proved.uses_clauses(), |clauses| clauses.size > 0);
-    let mut invariants = kind_names(&proved.invariants, has_clauses);
-    invariants.extend((!proved.network().is_empty()).then(|| "network".to_owned()));
+    let invariants = kind_names(&proved.invariants, has_clauses);
 
     let proof = with_invariants(invariants, "no invariant needed");
     if proved.certificate.is_some() || proved.clauses.is_some() {
@@ -274,9 +273,7 @@ fn invariant_details(proved: &Proved) -> Vec<Detail> {
         if !certificate.lemmas.is_empty() {
             details.push(counted("lemmas", certificate.lemmas.len()));
         }
-        if certificate.network.is_empty() {
-            details.push(certificate_size([certificate], 0, 0));
-        }
+        details.push(certificate_size([certificate], 0, 0));
     }
     details
 }

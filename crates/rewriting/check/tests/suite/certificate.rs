@@ -116,7 +116,6 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
         dropped: Vec::new(),
         lemmas: Vec::new(),
         proof,
-        network: Vec::new(),
         cases: Vec::new(),
     }
 }

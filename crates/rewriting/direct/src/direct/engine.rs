@@ -18,7 +18,6 @@ pub struct Direct<'a> {
     pub(super) scale: Scale,
     pub(super) memory: Memory,
     pub(super) max_effort: u64,
-    pub(super) has_large_weights: bool,
 }
 
 impl<'a> Direct<'a> {
@@ -40,27 +39,13 @@ impl<'a> Direct<'a> {
         let places = Places::new(system);
         let grammar = Grammar::new(system, &places, step)?;
         let scale = Scale::of(system, &grammar);
-        Ok(Direct {
-            system,
-            places,
-            grammar,
-            scale,
-            memory: Memory::default(),
-            max_effort: u64::MAX,
-            has_large_weights: false,
-        })
+        Ok(Direct { system, places, grammar, scale, memory: Memory::default(), max_effort: u64::MAX })
     }
 
     /// Limits each proof attempt to `joins` join operations.
     #[must_use]
     pub fn with_effort(self, joins: u64) -> Self {
         Direct { max_effort: joins, ..self }
-    }
-
-    /// Lets the weights of a linear invariant be as large as its bound. They then depend only on the type and the state.
-    #[must_use]
-    pub fn with_large_weights(self) -> Self {
-        Direct { has_large_weights: true, ..self }
     }
 
     /// Sets whether to merge states that no rule distinguishes. By default they are merged only in large

@@ -7,7 +7,6 @@
 
 pub(super) mod catalog;
 mod quantified_interaction;
-pub(super) mod scaled;
 mod weighted;
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};

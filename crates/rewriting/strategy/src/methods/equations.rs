@@ -4,9 +4,10 @@
 use itertools::Itertools;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_protocol::model::{Domain, Protocol, VariableId};
 use paramcheck_text::index::Idx;
 
-use crate::counters::{candidates, is_wide};
+use crate::counters::candidates;
 use crate::methods::{JointMethod, Turn};
 use crate::problem::{Problem, ReducedView};
 use crate::schedule::Scheduler;
@@ -18,19 +19,27 @@ const METHODS: [&str; 5] = ["types", "clauses", "ranking", "hints", "orders"];
 /// The first round for a model whose counters all have small ranges. The other methods usually decide it before.
 const LATE_ROUND: usize = 3;
 
+/// The maximum number of values in a small range. A clause about a semaphore needs one component for each.
+const MAX_SMALL_RANGE: u64 = 5;
+
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let protocol = problem.subject.protocol;
     let counters = candidates(protocol);
     let mut search = None;
     Box::new(move |tasks, due, turn| {
         require(problem.tuning.uses_clauses() && !counters.is_empty())?;
-        if turn.round < LATE_ROUND && !counters.iter().any(|counter| is_wide(protocol, *counter)) {
+        if turn.round < LATE_ROUND && !counters.iter().any(|counter| has_many_values(protocol, *counter)) {
             return Err(Ending::Postponed);
         }
 
         let view = problem.reduce(turn.budget)?;
         search.get_or_insert_with(|| Search::new(view, tasks)).resume(tasks, due, turn)
     })
+}
+
+fn has_many_values(protocol: &Protocol, counter: VariableId) -> bool {
+    let Domain::Range { low, high } = protocol.variables[counter].ty.domain else { return false };
+    high.abs_diff(low) >= MAX_SMALL_RANGE
 }
 
 struct Search<'p, 's> {

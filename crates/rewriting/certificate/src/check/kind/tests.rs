@@ -180,8 +180,8 @@ fn no_reachable_weight_is_refuted() {
 fn weights() {
     let linear = Kind::Linear(4);
     assert!(linear.is_weighted() && linear.is_lower_bound());
-    assert!([1, -1, 4, -4].map(|weight| linear.is_weight(weight)) == [true; 4]);
-    assert!([0, 5, -5].map(|weight| linear.is_weight(weight)) == [false; 3]);
+    assert!([1, -1].map(|weight| linear.is_weight(weight)) == [true; 2]);
+    assert!([0, 2, -2].map(|weight| linear.is_weight(weight)) == [false; 3]);
     let modulo = Kind::Modulo(3);
     assert!(modulo.is_weighted() && !modulo.is_lower_bound());
     assert!(modulo.is_weight(1) && modulo.is_weight(2) && !modulo.is_weight(3) && !modulo.is_weight(-1));

@@ -54,7 +54,7 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
 
 /// Like [`result`], without the other provers.
 fn result_by_clauses(model: &dyn Model, property: &str) -> CheckResult {
-    let skip = Some("counter,control,sets,embedded,lemmas,network,linear");
+    let skip = Some("control,sets,embedded,lemmas,linear");
     let options = Options { max_states: Some(1), skip, ..Options::default() };
     check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }

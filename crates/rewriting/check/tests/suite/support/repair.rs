@@ -63,7 +63,6 @@ pub(crate) fn repair(
         dropped,
         lemmas: Vec::new(),
         proof: start.clone(),
-        network: Vec::new(),
         cases: Vec::new(),
     };
     for dropped in &mut certificate.dropped {
