@@ -81,7 +81,7 @@ fn the_verdict_and_the_explanation_name_the_same_kinds() {
     ] {
         let (text, _) = why(
             &std::fs::read_to_string(format!("examples/{model}")).unwrap(),
-            &[property, "--skip", "clauses,embedded"],
+            &[property, "--skip", "clauses"],
         );
         let (verdict, explanation) = text.split_once("invariant 1 ").unwrap();
         for kind in ["trap", "mutex", "siphon", "parity", "linear"] {
@@ -144,9 +144,8 @@ fn clocks() -> String {
 #[test]
 fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     let of = |call: &[&str]| {
-        let output =
-            run_with(&[&["-", "--why", "--skip", "clauses,embedded", "--error"], call].concat(), clocks())
-                .output_of(0);
+        let output = run_with(&[&["-", "--why", "--skip", "clauses", "--error"], call].concat(), clocks())
+            .output_of(0);
         output.split_whitespace().collect::<Vec<_>>().join(" ")
     };
     for call in [&["crowd"][..], &["here"], &["two = #busy >= 2 & #s7 >= 4"]] {

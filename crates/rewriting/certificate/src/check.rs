@@ -30,8 +30,7 @@
 //! 13. [`terms`]: structural formulas.
 //! 14. [`cases`]: proofs by cases.
 //! 15. [`clauses`]: proofs by clauses. It uses [`check`] for initial states.
-//! 16. [`lemmas`]: facts that have certificates of their own.
-//! 17. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
+//! 16. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
 mod base;
 mod cases;
@@ -40,7 +39,6 @@ mod closure;
 mod extension;
 mod formula;
 mod kind;
-pub mod lemmas;
 pub mod live;
 mod premises;
 mod quantified_interaction;
@@ -82,7 +80,6 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     check_header(system, error, certificate)?;
-    let (system, error) = &lemmas::check(system, error, &certificate.lemmas, budget)?;
     let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
@@ -103,12 +100,11 @@ pub fn check(
 impl Certificate {
     /// Returns a certificate for `error` that has only its header.
     pub fn empty(system: &System, error: &NamedError) -> Self {
-        let (lemmas, dropped, proof, cases) = Default::default();
+        let (dropped, proof, cases) = Default::default();
         Certificate {
             system: system.name().to_owned(),
             error: error.name.clone(),
             formula: print_formula(system, &error.formula),
-            lemmas,
             dropped,
             proof,
             cases,

@@ -6,7 +6,6 @@ use std::fmt::Display;
 
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::lower::history::with_definitions;
@@ -149,12 +148,14 @@ impl Subject<'_> {
         Ok(monitors)
     }
 
+    fn goal(&self, name: &str) -> Result<&Goal, Rejection> {
+        let found = self.properties.iter().find(|(known, _)| *known == name);
+        found.map(|(_, goal)| *goal).ok_or_else(|| Rejection::UndefinedProperty(name.to_owned()))
+    }
+
     fn temporal(&self, name: &str) -> Result<&Temporal, Rejection> {
-        match self.properties.iter().find(|(own, _)| *own == name) {
-            Some((_, Goal::Temporal(temporal))) => Ok(temporal),
-            Some(_) => Err(wrong_kind(name)),
-            None => Err(Rejection::UndefinedProperty(name.to_owned())),
-        }
+        let Goal::Temporal(temporal) = self.goal(name)? else { return Err(wrong_kind(name)) };
+        Ok(temporal)
     }
 
     /// Checks the proof of a safety property, against the translation that its kind is about.
@@ -175,27 +176,41 @@ impl Subject<'_> {
                 Violation::Condition(_) => Err(wrong_kind(name)),
             },
 
-            _ if self.is_plain => {
+            AnyProof::Sets(sets) if self.is_plain => {
                 let formula = violation.formula().ok_or_else(|| wrong_kind(name))?;
-                check_system(
+                check::check(
                     &protocol.architecture,
                     &NamedError { name: name.to_owned(), formula },
-                    proof,
+                    sets,
                     budget,
                 )
             }
+            AnyProof::Counters { .. } | AnyProof::Extended { .. } if self.is_plain => {
+                Err(inapplicable("it is about a model with variables"))
+            }
 
             AnyProof::Product { is_coarse, proof } => {
+                let AnyProof::Sets(sets) = &**proof else {
+                    return Err(inapplicable("a safety proof about a product must be by sets"));
+                };
                 let variables = if *is_coarse { Variables::Control } else { Variables::Cone };
                 let product = Product::new(protocol, &[(name, violation.goal())], variables, budget);
                 let product = product.map_err(no_product)?.system;
-                check_system(&product, &product.errors.as_slice()[0], proof, budget)
+                check::check(&product, &product.errors.as_slice()[0], sets, budget)
             }
 
             AnyProof::Clauses(clauses) => {
                 let mut translation = Translation::new(protocol, budget).map_err(no_theory)?;
                 let goal = translation.goal(violation.goal()).map_err(no_theory)?;
                 clauses::check(&translation.theory, name, &goal, clauses, budget)
+            }
+
+            AnyProof::Assuming { lemmas, proof } => {
+                let mut remaining = violation.clone();
+                for lemma in lemmas {
+                    remaining = self.assume(&remaining, lemma, budget)?;
+                }
+                self.check_safety(name, &remaining, proof, budget)
             }
 
             AnyProof::Extended { extension, proof } => {
@@ -215,6 +230,31 @@ impl Subject<'_> {
 
             AnyProof::Sets(_) => Err(inapplicable("it is about a model without variables")),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
+        }
+    }
+
+    /// Checks the proof of a safety lemma, and returns the part of `violation` that it does not exclude.
+    fn assume(
+        &self,
+        violation: &Violation,
+        lemma: &ProvedLemma,
+        budget: &Budget,
+    ) -> Result<Violation, Rejection> {
+        let ProvedLemma { property, proof } = lemma;
+        let Goal::Safety(excluded) = self.goal(property)? else { return Err(wrong_kind(property)) };
+
+        // The model's properties read the counters, which a reduced model no longer updates.
+        let has_all_variables = self.protocol.counters.eliminated.is_empty();
+        let Some(remaining) = violation.assuming(excluded, self.protocol).filter(|_| has_all_variables)
+        else {
+            return Err(inapplicable(format!("`{property}` cannot be assumed in this proof")));
+        };
+
+        // This check inherits no assumption, so a proof cannot be circular.
+        match self.check_safety(property, excluded, proof, budget) {
+            Ok(()) => Ok(remaining),
+            Err(Rejection::Stopped(stop)) => Err(stop.into()),
+            Err(reason) => Err(Rejection::Lemma { property: property.clone(), reason: reason.into() }),
         }
     }
 
@@ -309,7 +349,11 @@ impl Subject<'_> {
                 let AnyProof::Liveness(limits) = &**proof else { return Err(wrong_kind(name)) };
                 (LiveProduct::control(protocol, goal, budget), limits)
             }
-            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Product { .. } => {
+            AnyProof::Types
+            | AnyProof::Sets(_)
+            | AnyProof::Clauses(_)
+            | AnyProof::Assuming { .. }
+            | AnyProof::Product { .. } => {
                 return Err(wrong_kind(name));
             }
         };
@@ -323,23 +367,6 @@ impl Subject<'_> {
             granted: &product.fairness(&self.granted()),
         };
         live::check_claim(&claim, limits, budget)
-    }
-}
-
-/// Checks the proof that a system without variables does not reach `error`.
-fn check_system(
-    system: &System,
-    error: &NamedError,
-    proof: &AnyProof,
-    budget: &Budget,
-) -> Result<(), Rejection> {
-    match proof {
-        AnyProof::Sets(sets) => check::check(system, error, sets, budget),
-        AnyProof::Clauses(clauses) => clauses::check_system(system, error, clauses, budget),
-        AnyProof::Product { .. } | AnyProof::Counters { .. } | AnyProof::Extended { .. } => {
-            Err(inapplicable("it is about a model with variables"))
-        }
-        AnyProof::Types | AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(&error.name)),
     }
 }
 

@@ -40,9 +40,6 @@ pub struct Certificate {
     /// The error's printed definition, with references to other errors expanded (`deadlock`,
     /// `#Node.busy >= 2`, `pattern forbidden`).
     pub formula: String,
-    /// Lemmas. Each proof may assume the earlier ones, and the rest of the certificate assumes all.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub lemmas: Vec<Lemma>,
     /// Interactions that never fire. Each proof may assume that the earlier ones are dropped.
     pub dropped: Vec<DroppedInteraction>,
     /// The proof of the error itself. It may ignore the dropped interactions. Empty in a proof by cases.
@@ -63,27 +60,6 @@ impl Certificate {
         let whole = self.cases.is_empty().then_some((&self.proof, self.dropped.len()));
         whole.into_iter().chain(self.cases.iter().map(|case| (&case.proof, case.dropped)))
     }
-}
-
-/// A fact about all reachable markings, with its proof.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Lemma {
-    /// One set with one state, which no component is ever in. Or two sets, such that no component in a state of the
-    /// first is ever left of one in a state of the second.
-    pub never: Vec<Vec<Place>>,
-    /// The proof.
-    pub proof: LemmaProof,
-}
-
-/// The certificate of a lemma.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum LemmaProof {
-    /// A proof by traps, mutexes and other sets.
-    Sets(Box<Certificate>),
-    /// A proof by clauses.
-    Clauses(Box<clauses::ClauseCertificate>),
 }
 
 /// One disjunct of an error, with the proof that it is unreachable.

@@ -11,7 +11,6 @@ mod suite {
     mod cases;
     mod certificate;
     mod choices;
-    mod clauses;
     mod components;
     mod crosscheck;
     #[cfg(feature = "mona")]

@@ -70,9 +70,8 @@ pub enum Depth {
     /// No search: only the invariants that are inductive as written are proved. Unless the topology matters, no instance
     /// is sampled.
     Written,
-    /// Only the first attempts of the backward search, with little work.
-    Quick,
-    /// These, and proofs by induction. It suits conjectures, which may be false or needlessly hard.
+    /// The first attempts of the backward search, with little work, and proofs by induction. It
+    /// suits conjectures, which may be false or needlessly hard.
     Broad,
     /// All attempts, with ever higher limits.
     Full,

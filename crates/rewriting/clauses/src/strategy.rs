@@ -98,6 +98,12 @@ impl<'a> Prover<'a> {
         }
     }
 
+    /// Makes the property at `position` wanted, before the first turn.
+    pub fn want(&mut self, position: usize) {
+        assert!(!self.has_begun, "an attempt that has ended is not repeated");
+        self.search.properties[position].is_wanted = true;
+    }
+
     /// Notes that the property at `position` is no longer wanted. If it `holds`, it can still serve as a lemma, though
     /// never without a proof by this prover.
     pub fn withdraw(&mut self, position: usize, holds: bool) {
@@ -151,7 +157,7 @@ impl<'a> Prover<'a> {
         let has_samples = search.effort.unless_spent(prepared)? == Some(true);
         journal.record(SAMPLING, true, search, endings);
 
-        if self.depth != Depth::Quick && !journal.skips(AS_WRITTEN) {
+        if !journal.skips(AS_WRITTEN) {
             self.needs_second_pass = self.depth != Depth::Written;
             let written = self.written.insert(Written::new(search, endings));
             written.prove(search, endings, self.depth, !self.needs_second_pass)?;
@@ -186,7 +192,7 @@ impl<'a> Prover<'a> {
             return !self.backward.is_finished();
         }
         let has_work = match self.depth {
-            Depth::Written | Depth::Quick => false,
+            Depth::Written => false,
             Depth::Broad if self.search.samples.translation.protocol.histories.is_empty() => {
                 self.inference_work < BROAD_WORK
             }

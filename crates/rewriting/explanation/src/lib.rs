@@ -1,7 +1,7 @@
 //! Explanations of proofs for all sizes, in terms of the model.
 //!
 //! [`explain`] takes a system, an error condition and a certificate, and returns an [`Explanation`]. That has
-//! the invariants and lemmas that the proof rests on, the dead transitions that it assumes, and an example
+//! the invariants that the proof rests on, the dead transitions that it assumes, and an example
 //! instance. Each invariant comes as a sentence or formula, and as data ([`pattern`]). [`live`] explains
 //! liveness proofs.
 //!
@@ -43,7 +43,6 @@ use grammar::Dropped;
 use instances::Instance;
 pub use local::Links;
 use local::Scope;
-use paramcheck_rewriting_certificate::check::lemmas;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
@@ -188,16 +187,6 @@ fn explained(
     may_be_large: bool,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
-    let mut system = system.clone();
-    let mut error = error.clone();
-    let mut lemmas = Vec::new();
-    for written in &certificate.lemmas {
-        let lemma = lemmas::resolve(&system, written).map_err(|_| NotExplained::Foreign)?;
-        lemma.assume(&mut system, &mut error.formula);
-        lemmas.push(lemma.statement(&system));
-    }
-    let system = &system;
-    let error = &error;
     let dropped = certificate.dropped.iter().map(|dead| Dropped::resolve(system, dead));
     let Examined { mut instances, checked, large, has_error } =
         examined(system, error, may_be_large, budget)?;
@@ -226,7 +215,7 @@ fn explained(
     writer.instances.extend(found.added.iter().filter_map(|at| writer.checked.get(*at).cloned()));
     let main = writer.reason(goal, found)?;
     let has_sets = proofs.iter().any(|(proof, _)| !proof.sets.is_empty());
-    let is_trivial = !has_error && !has_sets && dead_count == 0 && certificate.lemmas.is_empty();
+    let is_trivial = !has_error && !has_sets && dead_count == 0;
     // The proof that a transition is dead may rely on the dead transitions that precede it.
     let mut needed: BTreeSet<usize> = main.needs();
     let mut open: Vec<usize> = needed.iter().copied().collect();
@@ -259,7 +248,6 @@ fn explained(
         reason: main,
         never_fires: never_fires.into_values().collect(),
         is_trivial,
-        lemmas,
     };
     Ok(Explained { explanation, tree, net })
 }

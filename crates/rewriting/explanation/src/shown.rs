@@ -38,8 +38,6 @@ pub struct Explanation {
     /// Whether no marking of any instance satisfies the error condition, so that the proof needs no
     /// invariant.
     pub is_trivial: bool,
-    /// The statements of the lemmas that the proof assumes.
-    pub lemmas: Vec<String>,
 }
 
 /// The invariants and dead transitions that make a goal unreachable.

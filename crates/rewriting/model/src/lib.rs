@@ -42,7 +42,6 @@ pub mod bounds;
 pub mod codes;
 pub mod component;
 pub mod error;
-pub mod lemma;
 pub mod linear;
 pub mod lint;
 pub mod live;

@@ -100,6 +100,25 @@ impl Goal {
 }
 
 impl Violation {
+    /// Whether the negation is an error condition too. `fault` has no condition, and the encoding of one on unbounded types
+    /// or on approximated numbers is sound in one direction only.
+    pub fn is_negatable(&self, protocol: &Protocol) -> bool {
+        self.condition().is_some() && !protocol.has_passive_types() && !protocol.numbers.are_approximated()
+    }
+
+    /// Returns the states that violate this property but not `lemma`. If neither these nor the violations of `lemma` are
+    /// reachable, the property holds. Returns `None` unless both are [negatable](Self::is_negatable).
+    pub fn assuming(&self, lemma: &Violation, protocol: &Protocol) -> Option<Violation> {
+        if !self.is_negatable(protocol) || !lemma.is_negatable(protocol) {
+            return None;
+        }
+
+        let error = self.condition()?;
+        let mut excluded = lemma.condition()?.clone();
+        excluded.shift_names(error.first_unbound_id());
+        Some(Violation::Condition(Expr::all(vec![error.clone(), excluded.negated()], error.span)))
+    }
+
     /// Returns the property for the engines for all sizes.
     pub fn goal(&self) -> goal::Goal<'_> {
         self.condition().map_or(goal::Goal::Fault, goal::Goal::Condition)

@@ -6,15 +6,11 @@ pub use fairness::{below, granted, level, ltl_assumption, strength, strongest};
 
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::live::{Claim, check_claim};
-use paramcheck_rewriting_certificate::data::LemmaProof;
 use paramcheck_rewriting_direct::direct::live::{self as engine, Limit, LivenessOutcome};
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Phase};
 
-use crate::plain::lemmas;
 use crate::recheck::accepted;
 
 /// The maximum number of joins per proof attempt below the last fairness level. Only the budget limits that one.
@@ -40,9 +36,6 @@ pub fn prove_claim(
         violation,
         fairness,
         invariants,
-        prover: &|system: &System, error: &_| {
-            is_last.then(|| fallback(system, error, invariants, budget)).flatten()
-        },
         reachable: |net, max_states, budget, each| reachable(net, max_states, budget, each),
         effort: if is_last { u64::MAX } else { MAX_EFFORT_BELOW },
         budget,
@@ -55,23 +48,4 @@ pub fn prove_claim(
         Ok(()) => outcome,
         Err(stop) => LivenessOutcome::Open { limit: None, stopped: Some(stop) },
     })
-}
-
-/// Tries to prove a safety property with clauses, alone or as lemmas for the direct engine. A failure of the
-/// clause engine's own check only leaves the property open.
-fn fallback(
-    system: &System,
-    error: &NamedError,
-    invariants: &InvariantChoice,
-    budget: &Budget,
-) -> Option<LemmaProof> {
-    if invariants.clauses
-        && let Some(certificate) =
-            lemmas::prove_all(system, std::slice::from_ref(error), budget).ok()?.remove(0)
-    {
-        return Some(LemmaProof::Clauses(certificate.into()));
-    }
-
-    let certificate = lemmas::WithLemmas::new(system, error, invariants).advance(budget).ok()??;
-    Some(LemmaProof::Sets(certificate.into()))
 }

@@ -16,7 +16,6 @@ mod equations;
 mod exhaustive;
 mod guided;
 mod instances;
-mod lemmas;
 mod limits;
 mod mona;
 mod ranking;
@@ -51,8 +50,6 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("projection", Liveness, Each(limits::control),     [    0, 12_000, 40_000,       0, 200_000,    0]),
     Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),
     Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
-    Row::prover("embedded",   Safety,   Each(clauses::embedded),   [    0,    200,    800,   4_000,  10_000,    0]),
-    Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000, 200_000,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 32_000,  20_000,  20_000,    0]),
     Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
     Row::search("ic3",        Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),

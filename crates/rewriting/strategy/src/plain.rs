@@ -2,7 +2,6 @@
 
 pub(crate) mod bounded_exploration;
 pub(crate) mod decider;
-pub(crate) mod lemmas;
 pub(crate) mod mona_program;
 pub mod nearest;
 pub(crate) mod potential_counterexamples;

@@ -4,13 +4,14 @@
 //! | --- | --- | --- |
 //! | instances | their nets | their guarded commands |
 //! | a system without variables | the model itself | a product |
-//! | a theory | that of its embedding | its translation, or that of the embedding of its product |
+//! | a theory | its translation | its translation |
 //! | a model without counters | none | the reduced model, with its obligations |
 //! | guides | none | the model with history variables, hints and monitors |
 //!
 //! This is the only place in the search for a proof that knows which kind of model it has.
 
 mod guides;
+mod lemmas;
 mod reduced;
 mod search;
 mod system;
@@ -23,7 +24,7 @@ pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
 use std::cell::{Cell, OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -31,7 +32,6 @@ use std::sync::Arc;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
-use paramcheck_rewriting_translation::plain::Embedding;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::index::Idx;
 
@@ -66,7 +66,6 @@ impl<T> Lazy<T> {
 /// The translations that the views of a [`Problem`] borrow.
 #[derive(Default)]
 pub struct Storage {
-    embedding: Lazy<Embedding>,
     reduced: Lazy<Box<reduced::Reduced>>,
     orders: Lazy<Vec<Order>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
@@ -77,8 +76,6 @@ pub struct Storage {
 struct Translations {
     control: Lazy<Arc<Product>>,
     cone: Lazy<Arc<Product>>,
-    /// The embedding of `cone`.
-    embedding: Lazy<Embedding>,
     with_sets: Lazy<Guide>,
     with_lemmas: Lazy<Vec<Guide>>,
     with_orders: Lazy<Vec<Guide>>,
@@ -89,7 +86,6 @@ struct Translations {
 struct Views<'s> {
     control: Lazy<SystemView<'s>>,
     system: Lazy<SystemView<'s>>,
-    product_theory: Lazy<TheoryView<'s>>,
 }
 
 /// A model whose properties are to be decided for all sizes.
@@ -108,14 +104,16 @@ pub struct Problem<'s> {
     reduced: OnceCell<Box<ReducedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
-    /// The liveness lemmas that have been proved so far.
+    /// The lemmas that have been proved so far.
     established: RefCell<BTreeMap<PropertyId, guides::Established>>,
+    /// The safety properties that a method needs as lemmas. The loop gives each a task, unless it has one.
+    pub(crate) requested: RefCell<BTreeSet<PropertyId>>,
 }
 
 impl<'s> Problem<'s> {
     /// Creates a problem. `storage` must not have served another.
     pub fn new(subject: Subject<'s>, tuning: &'s Tuning, storage: &'s Storage) -> Self {
-        assert!(storage.by_property.get().is_none() && storage.embedding.0.get().is_none());
+        assert!(storage.by_property.get().is_none());
         Problem {
             subject,
             tuning,
@@ -128,6 +126,7 @@ impl<'s> Problem<'s> {
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
             established: RefCell::default(),
+            requested: RefCell::default(),
         }
     }
 

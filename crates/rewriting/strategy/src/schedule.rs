@@ -46,7 +46,7 @@ pub fn solve<'s>(
     budget: &Budget,
     report: Report<'_, 's>,
 ) -> Result<Vec<Task<'s>>, Invalid> {
-    // The liveness lemmas that are not selected get further tasks, of which the caller learns nothing.
+    // The lemmas that are not selected get further tasks, of which the caller learns nothing.
     let lemmas = reachable(ids.iter().copied(), |id| problem.lemmas(id).into_iter());
     let hidden = lemmas.into_iter().filter(|id| !ids.contains(id)).sorted();
     let mut scheduler = Scheduler::new(problem, &ids.iter().copied().chain(hidden).collect_vec());
@@ -71,6 +71,11 @@ pub fn solve<'s>(
         }
 
         scheduler.take(turn, budget, announce)?;
+        for id in problem.requested.take() {
+            if scheduler.tasks.iter().all(|task| task.id != id) {
+                scheduler.tasks.push(Task::new(problem.subject, id));
+            }
+        }
         Ok(ControlFlow::Continue(()))
     })?;
 
@@ -253,7 +258,7 @@ impl<'p, 's> Scheduler<'p, 's> {
             Ok(decision) => task.decision = Some(Ok(decision)),
             Err(Ending::Bug(bug)) => task.decision = Some(Err(bug)),
             Err(Ending::Invalid(invalid)) => return Err(invalid),
-            Err(Ending::Postponed) => {}
+            Err(Ending::Postponed | Ending::Waiting) => {}
             Err(Ending::Paused) => _ = state.paused.insert(position),
             Err(ending @ (Ending::Exhausted | Ending::Declined(_))) => {
                 state.ended.insert(position);
@@ -300,6 +305,7 @@ fn outcome(attempt: &Attempt) -> Option<&'static str> {
         Ok(Decision::Proved(_)) => Some("proved"),
         Ok(Decision::Violated(_)) => Some("violated"),
         Err(Ending::Paused) => Some("paused"),
+        Err(Ending::Waiting) => Some("waiting"),
         Err(Ending::Exhausted) => Some("exhausted"),
         Err(Ending::Declined(Some(_))) => Some("declined"),
         Err(Ending::Postponed | Ending::Declined(None) | Ending::Bug(_) | Ending::Invalid(_)) => None,

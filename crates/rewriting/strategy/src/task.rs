@@ -145,9 +145,15 @@ impl Proof {
                     }
                     None => AnyProof::Sets(proved.certificate.clone()?.into()),
                 };
-                Some(match product {
+                let proof = match product {
                     Some(product) => AnyProof::Product { is_coarse: product.is_coarse, proof: proof.into() },
                     None => proof,
+                };
+                let lemmas = proved.lemmas.clone();
+                Some(if lemmas.is_empty() {
+                    proof
+                } else {
+                    AnyProof::Assuming { lemmas, proof: proof.into() }
                 })
             }
             Proof::Limits(LimitProof { certificate, product, .. }) => {
@@ -332,6 +338,8 @@ pub(crate) type Attempt = Result<Decision, Ending>;
 pub(crate) enum Ending {
     /// The method has nothing to work on yet.
     Postponed,
+    /// The method can go on once another has proved a lemma.
+    Waiting,
     /// The allowance has ended. The method can go on in its next turn.
     Paused,
     /// The method has nothing left to try.

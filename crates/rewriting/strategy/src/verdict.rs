@@ -3,7 +3,7 @@
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
-use paramcheck_rewriting_certificate::data::document::Extension;
+use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma};
 use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::record::QueryRecord;
@@ -48,6 +48,8 @@ pub struct Proved {
     /// The certificate, accepted by `certificate::check`. `None` for a proof by clauses alone, and for one by MONA,
     /// which cannot be rechecked.
     pub certificate: Option<Certificate>,
+    /// The other properties that `certificate` assumes. Its error condition excludes their violations.
+    pub lemmas: Vec<ProvedLemma>,
     /// Signs that the property holds vacuously, if any. They are not part of the evidence.
     pub vacuous: Option<Vacuous>,
 }
@@ -59,12 +61,12 @@ impl Proved {
             certificate.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
         let invariants = InvariantChoice::only(kinds).kinds();
         let dropped = certificate.dropped.len();
-        Proved { invariants, dropped, clauses: None, certificate: Some(certificate), vacuous: None }
+        Proved { invariants, dropped, certificate: Some(certificate), ..Proved::default() }
     }
 
     /// Whether the proof needs clauses or lemmas.
     pub fn uses_clauses(&self) -> bool {
-        self.clauses.is_some() || self.certificate.as_ref().is_some_and(|own| !own.lemmas.is_empty())
+        self.clauses.is_some() || !self.lemmas.is_empty()
     }
 }
 

@@ -12,7 +12,6 @@
 //! No proof depends on this module.
 
 mod counters;
-mod embedding;
 mod exact;
 mod liveness;
 mod monitor;
@@ -39,12 +38,12 @@ use self::sample::Samples;
 pub use self::sample::{initial_state, trees};
 use crate::counters::Reduction;
 use crate::monitor::Monitor;
-use crate::plain::{Exact, embed};
+use crate::plain::Exact;
 use crate::product::{LiveProduct, Product, Variables};
 use crate::theory::Translation;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
-use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_protocol::model::{Expr, Protocol, plain};
 
 /// The maximum number of transitions of an instance.
 const MAX_TRANSITIONS: usize = 20_000;
@@ -213,55 +212,24 @@ impl<'a> Validator<'a> {
         Ok(())
     }
 
-    /// Validates the translations of a system without variables: the exact one, and for each error condition the
-    /// embedding and its theory.
+    /// Validates the translations of a system without variables: the exact one and its theory.
     ///
     /// # Errors
     /// A translation is wrong, or the budget is exhausted.
     pub fn system(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
-        self.exact(system, errors, &Exact::new(system))?;
-        self.embeddings(system, errors)
-    }
+        let exact = Exact::new(system);
+        self.exact(system, errors, &exact)?;
 
-    /// Validates the embedding of each product for a safety property, and its theory.
-    ///
-    /// # Errors
-    /// A translation is wrong, or the budget is exhausted.
-    pub fn embedded_products(&mut self, properties: &Properties<'_>) -> Result<(), NotValidated> {
-        // The instances of a product are those of the protocol, which are counted already.
-        let instances = self.coverage.instances.clone();
-        for Product { system, .. } in properties.safety.iter().flat_map(|safety| &safety.products) {
-            self.embeddings(system, system.errors.as_slice())?;
+        let conditions = errors.iter().map(|error| plain::expression(&error.formula)).collect_vec();
+        let mut safety = Vec::new();
+        for (error, condition) in errors.iter().zip(&conditions) {
+            safety.push(Safety { name: &error.name, goal: Goal::Condition(condition), products: Vec::new() });
         }
-        self.coverage.instances = instances;
-        Ok(())
-    }
-
-    fn embeddings(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
-        let trees = sample::trees(system, self.budget).map_err(NotValidated::Stopped)?;
-        let states = self.states;
-        for error in errors {
-            let Some(embedding) = embed(system, &[&error.formula]) else { continue };
-            let name = format!("the embedding for `{}`", error.name);
-            for tree in &trees {
-                self.record(&name, system, tree, &|budget| {
-                    embedding::compare(system, &error.formula, &embedding, tree, states, budget)
-                })?;
-            }
-            let safety = embedding.errors.iter().flatten().map(|embedded| Safety {
-                name: &error.name,
-                goal: Goal::Condition(embedded),
-                products: Vec::new(),
-            });
-            let properties = Properties {
-                safety: safety.collect(),
-                liveness: Vec::new(),
-                monitored: Vec::new(),
-                fairness: &system.fairness,
-            };
-            self.protocol(&embedding.protocol, &properties)?;
-        }
-        Ok(())
+        let fairness = &system.fairness;
+        self.protocol(
+            exact.protocol(),
+            &Properties { safety, liveness: Vec::new(), monitored: Vec::new(), fairness },
+        )
     }
 
     /// Validates the theory and the products of a protocol. No proof uses a translation that declines, so it is skipped.

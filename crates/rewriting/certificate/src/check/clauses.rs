@@ -23,11 +23,6 @@ use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Goal, Step, Theory};
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_protocol::goal;
-use paramcheck_rewriting_translation::plain::embed;
-use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
 use tableau::{Branch, Tableau};
 
@@ -59,29 +54,6 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     Invariant::check(theory, certificate, budget)?.excludes(name, goal, certificate, budget)
-}
-
-/// Like [`check`], for a system without variables. The certificate is about its embedding in the protocols.
-///
-/// # Errors
-/// A [`Rejection`] that names the first failure.
-pub fn check_system(
-    system: &System,
-    error: &NamedError,
-    certificate: &ClauseCertificate,
-    budget: &Budget,
-) -> Result<(), Rejection> {
-    let embedding = embed(system, &[&error.formula]);
-    let Some((protocol, Some(condition))) = embedding.as_ref().map(|own| (&own.protocol, &own.errors[0]))
-    else {
-        return reject("clauses do not apply to this system and error");
-    };
-    let goal = goal::Goal::Condition(condition);
-    match Translation::new(protocol, budget).and_then(|mut own| Ok((own.goal(goal)?, own.theory))) {
-        Ok((goal, theory)) => check(&theory, &error.name, &goal, certificate, budget),
-        Err(NoTheory::Stopped(stop)) => Err(stop.into()),
-        Err(reason) => reject(reason.to_string()),
-    }
 }
 
 impl Invariant {

@@ -1,6 +1,6 @@
 //! The checker for liveness certificates: verifies that every fair run of every instance satisfies the property.
 //!
-//! Finite runs and lemmas are delegated to the safety checkers. For infinite runs, rules are cut into *junctions* of at
+//! Finite runs and lemmas are delegated to the safety checker. For infinite runs, rules are cut into *junctions* of at
 //! most two parts, and each junction is checked once. For every choice of the steps that fire infinitely often, either
 //! some component cannot satisfy the demands on it, or a listed configuration with valid claims covers the result.
 //! `docs/internals/liveness.md` explains why this is a proof.
@@ -28,8 +28,8 @@ use paramcheck_text::limits::Budget;
 use self::query::malformed;
 use self::read::Reader;
 use super::rejection::Rejection;
-use super::{clauses, compare, premises};
-use crate::data::LemmaProof;
+use super::{compare, premises};
+use crate::data::Certificate;
 use crate::data::live::LivenessCertificate;
 
 /// A liveness property of a system.
@@ -104,14 +104,10 @@ pub fn check_claim(
 fn check_safety(
     field: &'static str,
     (system, error): &(System, NamedError),
-    proof: &LemmaProof,
+    proof: &Certificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let checked = match proof {
-        LemmaProof::Sets(own) => super::check(system, error, own, budget),
-        LemmaProof::Clauses(own) => clauses::check_system(system, error, own, budget),
-    };
-    checked.map_err(|reason| match reason {
+    super::check(system, error, proof, budget).map_err(|reason| match reason {
         Rejection::Stopped(_) => reason,
         _ => Rejection::Safety { field, reason: Box::new(reason) },
     })

@@ -68,13 +68,13 @@ pub enum Rejection {
         /// The reason.
         problem: String,
     },
-    /// A lemma is malformed, or is not proved.
-    #[error("lemma {index}: {problem}")]
+    /// The proof of an assumed property fails.
+    #[error("lemma `{property}`: {reason}")]
     Lemma {
-        /// Its position in the certificate.
-        index: usize,
-        /// A description of the problem.
-        problem: String,
+        /// The name of the property.
+        property: String,
+        /// The failure.
+        reason: Box<Rejection>,
     },
     /// One of the proofs fails.
     #[error("{section}: {fault}")]

@@ -11,7 +11,7 @@ use super::ranking::RankingCertificate;
 pub const FORMAT: &str = "paramcheck-certificate";
 
 /// The value of [`Document::version`].
-pub const VERSION: u32 = 5;
+pub const VERSION: u32 = 6;
 
 /// A certificate file. It names its property, which only the model or the user can define.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +48,14 @@ pub enum AnyProof {
         /// Whether that is the control product, rather than the one over the cone of influence.
         #[serde(rename = "coarse")]
         is_coarse: bool,
-        /// The proof, by sets or by clauses. For the control product, it may also be by limits.
+        /// The proof, by sets. For the control product, it may also be by limits.
+        proof: Box<AnyProof>,
+    },
+    /// A safety proof that assumes other safety properties of the model.
+    Assuming {
+        /// The assumed properties.
+        lemmas: Vec<ProvedLemma>,
+        /// The proof that no reachable state violates the property while it satisfies the lemmas.
         proof: Box<AnyProof>,
     },
     /// A proof about the model in which counts replace the counters.
@@ -98,7 +105,7 @@ impl Extension {
     }
 }
 
-/// A liveness property of the model, with its proof.
+/// A property of the model, with its proof.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ProvedLemma {

@@ -10,7 +10,7 @@ use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::numbering::{self, Numbering};
 use serde::{Deserialize, Serialize};
 
-use super::{LemmaProof, ParameterSet};
+use super::{Certificate, ParameterSet};
 
 /// A position in one of the [tables](Table) of a certificate. The types that refer to sets are generic, because the
 /// engine and the checker replace each position by the set itself.
@@ -43,7 +43,7 @@ pub struct LivenessCertificate {
     /// The safety properties that the proof relies on.
     pub lemmas: Vec<Lemma>,
     /// The proof that no run ends in violation; none for `terminates`.
-    pub ending: Option<LemmaProof>,
+    pub ending: Option<Certificate>,
     /// The transitions of a named participant that one step comprises.
     pub labels: Labels,
     /// The choice of the witness, if limits have one.
@@ -89,7 +89,7 @@ pub struct Lemma {
     /// The states.
     pub never: Exclusion,
     /// The proof.
-    pub proof: LemmaProof,
+    pub proof: Certificate,
 }
 
 /// A set of global states. Each list has states in the form `Type.state`.

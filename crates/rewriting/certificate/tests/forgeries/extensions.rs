@@ -66,7 +66,12 @@ fn everything() -> Value {
     json!({ "names": [], "condition": "true" })
 }
 
-fn check(text: &str, property: &str, proof: &Value, fairness: Option<Strength>) -> Result<(), String> {
+pub(crate) fn check(
+    text: &str,
+    property: &str,
+    proof: &Value,
+    fairness: Option<Strength>,
+) -> Result<(), String> {
     let document = json!({ "format": FORMAT, "version": VERSION, "property": property, "fault": { "kind": "types" }, "proof": proof });
     let claim =
         with_subject(text, fairness, |subject| certify(subject, &document.to_string(), &Budget::unlimited()));

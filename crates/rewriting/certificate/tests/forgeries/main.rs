@@ -7,6 +7,7 @@ mod arithmetic;
 mod clauses;
 mod extensions;
 mod induction;
+mod lemmas;
 mod rankings;
 
 use paramcheck_rewriting_certificate::check::clauses::check;

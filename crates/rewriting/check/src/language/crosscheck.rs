@@ -306,7 +306,7 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
             {
                 validator.reduction(&model.protocol, &reduction, &model.goals)?;
             }
-            validator.embedded_products(&properties)
+            Ok(())
         }
     })
 }

@@ -227,9 +227,12 @@ pub(super) fn explained(
     if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
         return Err("the proof consists of clauses, which `--why` prints".to_owned());
     }
-    let Status::Proved(Proved { certificate: Some(certificate), .. }) = &verdict.status else {
+    let Status::Proved(Proved { certificate: Some(certificate), lemmas, .. }) = &verdict.status else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
+    if !lemmas.is_empty() {
+        return Err("the invariants exclude the error only together with other properties".to_owned());
+    }
     let system = &model.core.system;
     let links = Links::new(system, &model.syntax);
     explanation::explain(system, &links, &verdict.error, certificate, budget)

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_driver::text::{grouped, plural, time};
 use paramcheck_interface::{CheckResult, CheckedBy, Detail, Proof, Property};
-use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_certificate::data::document::{AnyProof, ProvedLemma};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_certificate::data::{Certificate, LemmaProof};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::record::{Finding, QueryRecord};
 use paramcheck_rewriting_direct::strategy::{InvariantChoice, Subject};
@@ -73,7 +73,7 @@ pub(super) fn result(
             CheckResult { details, ..new(method) }
         }
         task::Proof::Limits(LimitProof { certificate, product, .. }) => {
-            let sets = safety_proofs(certificate).filter_map(by_sets);
+            let sets = safety_proofs(certificate);
             let mut details =
                 vec![certificate_size(sets, certificate.configurations.len(), certificate.sets.len())];
             if let Some(product) = product {
@@ -163,12 +163,10 @@ pub(super) fn certified(proof: &AnyProof) -> Proof {
         AnyProof::Types => Proof::new(BY_TYPES, CheckedBy::Certificate),
         AnyProof::Extended { proof, .. } | AnyProof::Product { proof, .. } => certified(proof),
         AnyProof::Counters { proof, .. } => counters::method(certified(proof)),
+        AnyProof::Assuming { lemmas, proof } => with_lemmas(certified(proof), lemmas),
         AnyProof::Sets(sets) => {
             let kinds = sets.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
-            with_invariants(
-                kind_names(&InvariantChoice::only(kinds).kinds(), !sets.lemmas.is_empty()),
-                "certificate",
-            )
+            with_invariants(kind_names(&InvariantChoice::only(kinds).kinds(), false), "certificate")
         }
         AnyProof::Clauses(clauses) => {
             with_invariants(kind_names(&[], clauses.size() > 0), "no invariant needed")
@@ -188,11 +186,20 @@ fn with_invariants(invariants: Vec<String>, otherwise: &str) -> Proof {
     Proof { method, invariants, checked_by: CheckedBy::Certificate }
 }
 
+/// Adds the names of the assumed properties to the method of a proof.
+fn with_lemmas(mut proof: Proof, lemmas: &[ProvedLemma]) -> Proof {
+    if !lemmas.is_empty() {
+        let names = lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).collect_vec();
+        proof.method += &format!(", using the proof of {}", words::listed(&names));
+    }
+    proof
+}
+
 fn by_invariant(proved: &Proved) -> Proof {
-    let has_clauses = proved.clauses.as_ref().map_or(proved.uses_clauses(), |clauses| clauses.size > 0);
+    let has_clauses = proved.clauses.as_ref().is_some_and(|clauses| clauses.size > 0);
     let invariants = kind_names(&proved.invariants, has_clauses);
 
-    let proof = with_invariants(invariants, "no invariant needed");
+    let proof = with_lemmas(with_invariants(invariants, "no invariant needed"), &proved.lemmas);
     if proved.certificate.is_some() || proved.clauses.is_some() {
         return proof;
     }
@@ -201,23 +208,16 @@ fn by_invariant(proved: &Proved) -> Proof {
 
 /// Describes the method of a liveness proof, omitting the reasoning that all of them share.
 fn by_limits(certificate: &LivenessCertificate) -> Proof {
-    let proofs = safety_proofs(certificate).filter_map(by_sets).flat_map(Certificate::proofs);
+    let proofs = safety_proofs(certificate).flat_map(Certificate::proofs);
     let mut names: BTreeSet<_> = proofs.flat_map(|proof| &proof.sets).map(|set| &set.kind).collect();
     names.extend(certificate.sets.iter().map(|set| &set.kind));
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-
-    let has_clauses =
-        safety_proofs(certificate).any(|proof| by_sets(proof).is_none_or(|sets| !sets.lemmas.is_empty()));
-    with_invariants(kind_names(&kinds, has_clauses), "cycle analysis")
+    with_invariants(kind_names(&kinds, false), "cycle analysis")
 }
 
 /// Returns the proofs of the safety properties that a certificate relies on.
-fn safety_proofs(certificate: &LivenessCertificate) -> impl Iterator<Item = &LemmaProof> {
+fn safety_proofs(certificate: &LivenessCertificate) -> impl Iterator<Item = &Certificate> {
     certificate.lemmas.iter().map(|lemma| &lemma.proof).chain(&certificate.ending)
-}
-
-fn by_sets(proof: &LemmaProof) -> Option<&Certificate> {
-    if let LemmaProof::Sets(own) = proof { Some(own) } else { None }
 }
 
 /// Returns the clauses of a proof, and the model's own invariants that it uses.
@@ -270,9 +270,6 @@ fn invariant_details(proved: &Proved) -> Vec<Detail> {
     details.extend(proved.clauses.as_ref().map(|clauses| counted("clauses", clauses.size)));
 
     if let Some(certificate) = &proved.certificate {
-        if !certificate.lemmas.is_empty() {
-            details.push(counted("lemmas", certificate.lemmas.len()));
-        }
         details.push(certificate_size([certificate], 0, 0));
     }
     details

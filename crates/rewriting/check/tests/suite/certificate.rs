@@ -114,7 +114,6 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
         error: error.to_owned(),
         formula: formula.to_owned(),
         dropped: Vec::new(),
-        lemmas: Vec::new(),
         proof,
         cases: Vec::new(),
     }

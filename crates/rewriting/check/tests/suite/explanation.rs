@@ -161,7 +161,7 @@ fn explained_briefly(
 
 /// The certificate of a proof by sets alone. The explanation of any other proof relies on its clauses.
 fn without_lemmas(proved: Proved) -> Option<Certificate> {
-    proved.certificate.filter(|certificate| certificate.lemmas.is_empty())
+    proved.certificate.filter(|_| proved.lemmas.is_empty())
 }
 
 fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
@@ -398,9 +398,7 @@ fn explanations_of_random_systems_are_true() {
             let what = format!("seed {seed}, {}\n{text}", error.name);
             let Some(explained) = explained_briefly(&system, &error, choice, &what) else { continue };
             evaluated += assert_true(&system, &explained, &what);
-            if explained.explanation.lemmas.is_empty() {
-                assert_excludes(&system, &error, &explained, &what);
-            }
+            assert_excludes(&system, &error, &explained, &what);
             instances::assert_claim(&system, &error, &explained, &what);
             proofs += 1;
         }
@@ -416,7 +414,7 @@ Chain(x, z) <- new y . <out(x) in(y) + double(x) in(y)> (Node(x), Chain(y, z));
 error exclusion = #busy >= 2;";
 
 #[test]
-fn dead_transitions_and_lemmas_have_their_own_reasons() {
+fn dead_transitions_have_their_own_reasons() {
     let ghost = support::system(GHOST);
     let error = ghost.error_named("exclusion").expect("it is defined");
     let kinds = [InvariantKind::SIPHON, InvariantKind::MUTEX];
@@ -431,12 +429,6 @@ fn dead_transitions_and_lemmas_have_their_own_reasons() {
         found.explanation.reason.sets.iter().all(|set| set.because.contains("never enabled")),
         "{found:?}"
     );
-
-    let line = support::case("lemmas/pipe.rws");
-    let error = line.error_named("deadlock").expect("it is defined");
-    let found = explained(&line, &error, &InvariantChoice::default()).expect("it is proved");
-    assert_true(&line, &found, "pipe");
-    assert!(!found.explanation.lemmas.is_empty(), "{found:?}");
 }
 
 /// A ring with a rule that creates `nodes` nodes at once.

@@ -49,7 +49,6 @@ pub(super) fn prove(
         violation,
         fairness,
         invariants,
-        prover: &|_, _| None,
         reachable: |net, max_states, budget, each| {
             paramcheck_rewriting_engine::nets::system::search::reachable(net, max_states, budget, each)
         },

@@ -24,7 +24,7 @@ mod systems;
 
 #[cfg(feature = "mona")]
 pub(super) use systems::large_ring;
-pub(super) use systems::{case, cases, errors, expected, read, system};
+pub(super) use systems::{case, cases, errors, expected, system};
 
 /// The languages under test.
 pub(super) static ALL: &[&dyn paramcheck_interface::Language] =

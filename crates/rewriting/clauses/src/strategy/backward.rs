@@ -164,7 +164,7 @@ impl Backward {
         let stages = match depth {
             _ if has_counts => &[],
             Depth::Written => &[][..],
-            Depth::Quick | Depth::Broad => SHORT_AGENDA,
+            Depth::Broad => SHORT_AGENDA,
             Depth::Full => FULL_AGENDA,
         };
         Backward {

@@ -24,7 +24,7 @@ mod strategy;
 
 pub use limit::Limit;
 use paramcheck_text::limits::Phase;
-pub use query::{Problem, Prover, Reachable};
+pub use query::{Problem, Reachable};
 pub use strategy::LivenessOutcome;
 
 /// Tries to prove that no fair run of any instance is a violation. Each limit that remains at the end of an attempt is

@@ -1,7 +1,6 @@
 //! The safety properties that a liveness certificate relies on, in sentences.
 
 use itertools::Itertools;
-use paramcheck_rewriting_certificate::data::LemmaProof;
 use paramcheck_rewriting_certificate::data::live::{Exclusion, LivenessCertificate};
 use paramcheck_rewriting_model::live::violation::Violation;
 
@@ -11,13 +10,8 @@ use crate::sentence::{either, in_rule};
 pub(super) fn ending(violation: &Violation, certificate: &LivenessCertificate) -> Option<String> {
     let condition =
         if violation.waiting.is_some() { "while a component waits" } else { "in violation of the property" };
-    let kinds = match certificate.ending.as_ref()? {
-        LemmaProof::Clauses(_) => "clause".to_owned(),
-        LemmaProof::Sets(proof) => {
-            let kinds = proof.proofs().flat_map(|proof| &proof.sets).map(|set| set.kind.as_str()).unique();
-            kinds.chain(proof.lemmas.first().map(|_| "clause")).join(" and ")
-        }
-    };
+    let sets = certificate.ending.as_ref()?.proofs().flat_map(|proof| &proof.sets);
+    let kinds = sets.map(|set| set.kind.as_str()).unique().join(" and ");
     Some(match kinds.as_str() {
         "" => format!("no run ends {condition}, because every such state has an enabled step"),
         kinds => format!("no run ends {condition}, by {kinds} invariants"),

@@ -11,8 +11,8 @@ use super::fairness::Subject;
 use super::numbering::Numbering;
 use super::{Fairness, Liveness, Places, Strength};
 use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
+use crate::error::structure::{self, Order, Relation, Set, StructuralFormula, Subformula};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
-use crate::lemma::{Lemma, without_patterns};
 use crate::quantified_interaction::{MAX_QUANTIFIED, Quantified, Quantifier, Region};
 use crate::rule::{
     Atom, InstanceAtom, Interaction, InteractionId, Pattern, PatternGroupId, Predicate, PredicateAtom,
@@ -153,7 +153,7 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
                 system.rules[*rule].patterns.push(Pattern { group, conditions: conditions.clone() });
             }
             Exclusion::Pair { first, second, is_ordered: true } => {
-                formulas.push(Lemma::NeverBefore(first.clone(), second.clone()).error(system).formula);
+                formulas.push(ordered_pair(system, [first, second]));
             }
             Exclusion::Pair { first, second, is_ordered: false } => {
                 formulas.push(ErrorFormula::And(vec![
@@ -180,11 +180,43 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
     formulas
 }
 
+/// Returns the condition that a component in the first of `sets` is left of one in the second.
+fn ordered_pair(system: &System, sets: [&Places; 2]) -> ErrorFormula {
+    let variables = (0..2).filter_map(structure::Variable::new).collect_vec();
+    let atoms = [
+        structure::Atom::In(variables[0], Set::States(sets[0].clone())),
+        structure::Atom::In(variables[1], Set::States(sets[1].clone())),
+        structure::Atom::Related(variables[0], Relation::Left, variables[1]),
+    ];
+
+    let mut subformulas = IndexVec::new();
+    let literals = atoms.map(|atom| subformulas.push(Subformula::Literal(atom, true)));
+    let mut whole = subformulas.push(Subformula::And(literals.into()));
+    let exists = structure::Quantifier { is_universal: false, order: Order::First };
+    for variable in variables.into_iter().rev() {
+        whole = subformulas.push(Subformula::Quantified(exists, variable, whole));
+    }
+
+    let [left, right] =
+        sets.map(|set| set.iter().map(|&(ty, state)| system.state_name(ty, state)).join(" or "));
+    let text = format!("a component in {left} is left of one in {right}");
+    ErrorFormula::Structure(StructuralFormula { subformulas, whole, text }.into())
+}
+
 /// Returns `system` without patterns, error conditions and liveness properties.
 pub fn bare(system: &System) -> System {
-    let pattern_groups = IndexVec::new();
-    let lives = Vec::new();
-    System { pattern_groups, lives, fairness: Fairness::default(), ..without_patterns(system) }
+    let mut bare = System {
+        pattern_groups: IndexVec::new(),
+        errors: IndexVec::new(),
+        definitions: Vec::new(),
+        lives: Vec::new(),
+        fairness: Fairness::default(),
+        ..system.clone()
+    };
+    for rule in bare.rules.iter_mut() {
+        rule.patterns.clear();
+    }
+    bare
 }
 
 /// Returns the [bare] system with one pattern for each list of variables of a rule. The pattern matches in all states,

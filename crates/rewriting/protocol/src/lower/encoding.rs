@@ -405,7 +405,7 @@ impl<'a> Encoder<'a> {
     fn deadlock(&mut self, ideal: &Expr) -> Lowering<Expr> {
         let Some(mut cut) = self.protocol.passive.cut.clone() else { return Ok(ideal.clone()) };
         self.charge(&cut)?;
-        shift_names(&mut cut, self.locals);
+        cut.shift_names(self.locals);
         self.reserve_names(&cut);
         Ok(Expr::all(vec![ideal.clone(), cut.negated()], ideal.span))
     }
@@ -416,15 +416,4 @@ fn choice(test: Expr, then: Expr, otherwise: Expr) -> Expr {
     let ty = then.ty.join(&otherwise.ty).unwrap_or_else(|| unreachable!("the branches are compatible"));
     let span = otherwise.span;
     Expr { kind: ExprKind::If(Box::new([test, then, otherwise])), ty, span }
-}
-
-/// Adds `offset` to the ids of all local names.
-fn shift_names(expression: &mut Expr, offset: usize) {
-    if let ExprKind::Local(id)
-    | ExprKind::Quantified(_, Local { id, .. }, _)
-    | ExprKind::Sum(Local { id, .. }, _) = &mut expression.kind
-    {
-        *id = LocalId::new(id.index() + offset);
-    }
-    expression.operands_mut().into_iter().for_each(|operand| shift_names(operand, offset));
 }

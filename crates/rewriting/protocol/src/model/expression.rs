@@ -12,6 +12,7 @@ use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::live::Places;
 use paramcheck_text::comparison::Comparison;
+use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};
@@ -347,6 +348,25 @@ impl Expr {
     /// Whether some subexpression names a variable that satisfies `test`.
     pub fn mentions(&self, test: impl Fn(VariableId) -> bool) -> bool {
         self.contains(&|part| part.kind.variable().is_some_and(&test))
+    }
+
+    /// Returns an id above those of all names that the expression binds.
+    pub(crate) fn first_unbound_id(&self) -> usize {
+        let here = self.kind.bound_name().map_or(0, |name| name.id.index() + 1);
+        self.operands().into_iter().map(Expr::first_unbound_id).fold(here, usize::max)
+    }
+
+    /// Adds `offset` to the ids of all local names.
+    pub(crate) fn shift_names(&mut self, offset: usize) {
+        if let ExprKind::Local(id)
+        | ExprKind::Quantified(_, Local { id, .. }, _)
+        | ExprKind::Sum(Local { id, .. }, _) = &mut self.kind
+        {
+            *id = LocalId::new(id.index() + offset);
+        }
+        for operand in self.operands_mut() {
+            operand.shift_names(offset);
+        }
     }
 
     /// Whether the expression is exactly this local name.

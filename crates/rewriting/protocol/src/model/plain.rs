@@ -21,7 +21,7 @@ pub fn formula(expression: &Expr) -> Option<ErrorFormula> {
     let all = |parts: &[Expr]| parts.iter().map(formula).collect::<Option<Vec<_>>>();
     Some(match &expression.kind {
         ExprKind::Deadlock => ErrorFormula::Deadlock,
-        ExprKind::Not(inner) => ErrorFormula::Not(Box::new(formula(inner)?)),
+        ExprKind::Not(inner) => formula(inner)?.negated(),
         ExprKind::And(parts) => ErrorFormula::And(all(parts)?),
         ExprKind::Or(parts) => ErrorFormula::Or(all(parts)?),
         ExprKind::Formula(atom) => atom.clone(),

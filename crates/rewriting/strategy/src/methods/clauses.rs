@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_interface::Bug;
+use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
@@ -14,11 +14,10 @@ use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_translation::plain::has_groups;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::instances::encoded::{Finder, Run, Violated};
-use crate::methods::{JointMethod, Method, Turn};
+use crate::methods::{JointMethod, Turn};
 use crate::problem::{Problem, TheoryView};
 use crate::protocol::bounds::is_doubtful;
 use crate::protocol::clauses::{ClauseProver, Searched, stated_lemmas};
@@ -33,22 +32,13 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
         require(problem.tuning.uses_clauses())?;
         let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();
         let view = problem.theory(&wanted, turn.budget)?;
-        search.get_or_insert_with(|| Search::new(problem, view)).resume(tasks, due, turn)
-    })
-}
+        let search = search.get_or_insert_with(|| Search::new(problem, view, &wanted));
 
-/// Starts the search on the embedding of the product, if the model or the property has no theory, or if the embedding
-/// merges component types. A plain model gets here for the properties that its regrouped theory cannot express.
-pub(super) fn embedded<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let mut search = None;
-    Box::new(move |task, turn| {
-        let lacks_theory = task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::NoTheory(_)));
-        require(problem.tuning.uses_clauses())?;
-        let is_plain = problem.subject.exact.is_some();
-        require(lacks_theory || is_plain || has_groups(&problem.subject.protocol.architecture))?;
-        let view = problem.product_theory(task, turn.budget)?;
-        let search = search.get_or_insert_with(|| Search::new(problem, view));
-        search.resume(std::slice::from_mut(task), &[0], turn)?.remove(0)
+        // A lemma that `sets` has asked for since the last turn needs the attempts that have already ended.
+        if wanted.iter().any(|id| !search.wanted.contains(id)) {
+            *search = Search { numbers: search.numbers.clone(), ..Search::new(problem, view, &wanted) };
+        }
+        search.resume(tasks, due, turn)
     })
 }
 
@@ -56,6 +46,8 @@ struct Search<'p, 's> {
     problem: &'p Problem<'s>,
     view: &'p TheoryView<'s>,
     prover: ClauseProver<'p>,
+    /// The properties that were open when the prover was created.
+    wanted: BTreeSet<PropertyId>,
     /// The positions of the claims whose decision the prover knows.
     decided: BTreeSet<usize>,
     /// The totals of the prover's attempts after its last turn.
@@ -65,14 +57,18 @@ struct Search<'p, 's> {
 }
 
 impl<'p, 's> Search<'p, 's> {
-    fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>) -> Self {
+    fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
         let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
         let skipped = skipped.map(str::to_owned).collect();
         let options = clauses::Options { seed: problem.tuning.seed, skipped, ..Default::default() };
-        let prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
+        let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
+        for claim in wanted.iter().flat_map(|id| view.position(*id)) {
+            prover.want(claim);
+        }
 
+        let wanted = wanted.iter().copied().collect();
         let numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
-        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), numbers }
+        Search { problem, view, prover, wanted, decided: BTreeSet::new(), logged: Vec::new(), numbers }
     }
 
     fn resume(
@@ -89,15 +85,12 @@ impl<'p, 's> Search<'p, 's> {
             }
         }
 
-        // The states and steps of an embedding mean nothing to the user.
         turn.budget.progress.enter(Phase::Proving);
         let mut searched = self.prover.advance(turn.budget)?;
-        if self.view.embedding.is_none() {
-            if turn.is_last || self.prover.is_exhausted() {
-                searched = self.prover.diagnose(turn.budget)?;
-            }
-            self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
+        if turn.is_last || self.prover.is_exhausted() {
+            searched = self.prover.diagnose(turn.budget)?;
         }
+        self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
 
         let Searched { outcomes, mut certificates } = searched;
         let outcomes = Rc::new(outcomes);
@@ -141,15 +134,17 @@ impl<'p, 's> Search<'p, 's> {
                     certificate.ok_or_else(|| Bug::new("a proof by clauses was not checked"))?;
                 Ok(self.proved(outcomes, proof, certificate.map_err(|_| Ending::Exhausted)?))
             }
-            Outcome::Violated { .. } if self.view.embedding.is_some() => Err(Ending::Exhausted),
+            // The trees of a system also choose the initial states, so the searches have to find the run again.
+            Outcome::Violated { tree, .. } if self.problem.subject.exact.is_some() => {
+                task.suspects.push(tree.clone());
+                Err(Ending::Exhausted)
+            }
             Outcome::Violated { tree, run } => {
                 self.decided.insert(claim);
                 self.violated(task, tree, run, turn.budget)
             }
             Outcome::Unknown(_, diagnosis) => {
-                if self.view.embedding.is_none() {
-                    task.note(Obstacle::Clauses(outcomes.clone(), claim));
-                }
+                task.note(Obstacle::Clauses(outcomes.clone(), claim));
                 if let Some(Diagnosis::NotInductive(found)) = diagnosis {
                     task.suspects.push(found.tree.clone());
                 }
@@ -166,9 +161,7 @@ impl<'p, 's> Search<'p, 's> {
     ) -> Decision {
         let view = self.view;
         let printer = Printer { translation: &view.translation, theory: &outcomes.theory };
-        let notes = view.embedding.iter().flat_map(|embedding| &embedding.notes);
-        let mut invariant = notes.map(|note| format!("// {note}")).collect_vec();
-        invariant.extend(printer.proof(proof, &mut self.numbers));
+        let invariant = printer.proof(proof, &mut self.numbers);
 
         let size = proof.clauses.len() + proof.lemmas().len();
         let stated = stated_lemmas(printer, proof, &view.claims);
@@ -179,7 +172,7 @@ impl<'p, 's> Search<'p, 's> {
             invariant,
             stated,
         }));
-        Proof::Invariant(Box::new(Proved { clauses, ..Proved::default() }), view.product.cloned()).into()
+        Proof::Invariant(Box::new(Proved { clauses, ..Proved::default() }), None).into()
     }
 
     /// Returns a shortest counterexample if one is within reach, or else replays a random walk.

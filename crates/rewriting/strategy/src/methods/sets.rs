@@ -1,11 +1,14 @@
 //! Traps, mutexes and the other sets of states, by the direct engine.
 
+mod assuming;
+
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_direct::direct::Search;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_text::limits::Budget;
 
+use self::assuming::Assuming;
 use crate::methods::Method;
 use crate::plain::bounded_exploration::Explorer;
 use crate::problem::{Problem, SystemView};
@@ -15,15 +18,25 @@ use crate::{EngineChoice, Status};
 /// The invariants of [`linear`].
 const SMALL_LINEAR: InvariantKind = InvariantKind::Linear(3);
 
-/// Starts the search with all variables that can affect the property.
+/// Starts the search with all variables that can affect the property. If it fails, it assumes other properties.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = None;
+    let mut assuming: Option<Assuming> = None;
     Box::new(move |task, turn| {
         require(problem.tuning.engine == EngineChoice::Direct)?;
+        if let Some(assuming) = &mut assuming {
+            return assuming.resume(problem, task, turn.budget);
+        }
+
         let view = problem.system(task, turn.budget)?;
         let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
         if let Status::Unknown(unresolved) = &status {
             task.note(Obstacle::Sets(unresolved.clone().into(), view.product.cloned()));
+            assuming = Assuming::new(problem, task, view, unresolved, turn.budget);
+        }
+        if let Some(assuming) = &mut assuming {
+            search = None;
+            return assuming.resume(problem, task, turn.budget);
         }
         conclude(problem, view, task, status, turn.budget)
     })

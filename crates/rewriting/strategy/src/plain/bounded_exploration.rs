@@ -166,8 +166,6 @@ impl<'a> Explorer<'a> {
     }
 }
 
-impl Explorer<'_> {}
-
 impl BoundedExplorer for Explorer<'_> {
     fn confirms(&mut self, tree: &RewritingTree, marking: &TreeMarking, states: usize) -> bool {
         if (self.is_known_safe)(tree) {
@@ -188,22 +186,6 @@ impl BoundedExplorer for Explorer<'_> {
             left > 0
         });
         alive
-    }
-}
-
-/// An explorer that only records which interactions fire. Small instances are already known not to reach the
-/// error.
-pub(crate) struct SeesFirings<'a>(Explorer<'a>);
-
-impl<'a> SeesFirings<'a> {
-    pub(crate) fn new(system: &'a System, error: &'a NamedError, budget: &'a Budget) -> Self {
-        SeesFirings(Explorer::new(system, error, 1, budget))
-    }
-}
-
-impl BoundedExplorer for SeesFirings<'_> {
-    fn alive(&mut self) -> Alive {
-        self.0.alive()
     }
 }
 

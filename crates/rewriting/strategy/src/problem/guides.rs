@@ -34,9 +34,9 @@ pub(crate) struct Guide {
     order: Option<Order>,
 }
 
-/// The proof of a liveness lemma, with the fairness that it needs.
+/// The proof of a lemma, with the fairness that it needs.
 pub(super) struct Established {
-    lemma: ProvedLemma,
+    pub(super) lemma: ProvedLemma,
     strength: Strength,
 }
 
@@ -81,14 +81,16 @@ impl<'s> Problem<'s> {
         named.map(PropertyId::new).filter(|lemma| *lemma != id).collect()
     }
 
-    /// Makes the proof of a task available as a lemma, if it has one that some property asks for.
+    /// Makes the proof of a task available as a lemma, if it has one that another property may ask for.
     pub(crate) fn establish(&self, task: &Task<'_>) {
         let property = task.property.name.clone();
-        if self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property))
+        let is_named = self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property));
+        if (is_named || matches!(task.goal, Goal::Safety(_)))
             && let Some(Ok(Decision::Proved(proof))) = &task.decision
-            && let (Some(strength), Some(proof)) = (proof.strength(), proof.certificate())
+            && let Some(certificate) = proof.certificate()
         {
-            let lemma = ProvedLemma { property, proof };
+            let strength = proof.strength().unwrap_or(Strength::Progress);
+            let lemma = ProvedLemma { property, proof: certificate };
             self.established.borrow_mut().insert(task.id, Established { lemma, strength });
         }
     }

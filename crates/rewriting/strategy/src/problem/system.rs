@@ -4,7 +4,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use paramcheck_interface::{Bug, Unknown};
-use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::Fairness;
@@ -39,7 +38,7 @@ pub(crate) struct SystemView<'s> {
 }
 
 impl<'s> SystemView<'s> {
-    fn of_product(subject: Subject<'s>, product: &'s Arc<Product>) -> Self {
+    pub(crate) fn of_product(subject: Subject<'s>, product: &'s Arc<Product>) -> Self {
         let decider = Rc::new(Decider::new(&product.system));
         SystemView {
             subject,
@@ -52,15 +51,6 @@ impl<'s> SystemView<'s> {
     /// Returns the decision for a proof that has been checked.
     pub(crate) fn proved(&self, proved: Proved) -> Decision {
         Proof::Invariant(proved.into(), self.product.cloned()).into()
-    }
-
-    /// Checks the certificate that a prover has returned. Without one, the budget shows whether it has finished.
-    pub(crate) fn certify(&self, certificate: Option<Certificate>, budget: &Budget) -> Attempt {
-        let Some(certificate) = certificate else {
-            budget.check()?;
-            return Err(Ending::Exhausted);
-        };
-        Ok(self.proved(self.decider.certify(&self.error, certificate, budget)??))
     }
 
     /// Maps a firing sequence back to the model. If it is spurious, no invariant of this system implies the property.

@@ -148,6 +148,12 @@ impl<'a> ClauseProver<'a> {
         }
     }
 
+    /// Makes the claim at `position` wanted, before the first turn.
+    pub(crate) fn want(&mut self, position: usize) {
+        self.is_wanted[position] = true;
+        self.prover.want(position);
+    }
+
     /// Notes that another method has decided the claim at `position`. If it `holds`, it can still serve as a lemma.
     pub fn withdraw(&mut self, position: usize, holds: bool) {
         self.is_wanted[position] = false;

@@ -1,8 +1,7 @@
 //! A system without variables as a protocol with exactly the same instances, steps and fairness.
 //!
 //! The system itself serves as the architecture, so its rewriting trees and nets are those of the protocol. Lowering
-//! its text as a protocol would not give that: a tree of a system also chooses the initial states. The result is only
-//! meant for single instances; proofs for all sizes use [`embed`](super::embed).
+//! its text as a protocol would not give that: a tree of a system also chooses the initial states.
 
 use std::sync::Arc;
 
@@ -18,14 +17,11 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
-use super::layout::Layout;
-use super::{Builder, Digit, Edges};
+use super::{Builder, Edges};
 use paramcheck_rewriting_protocol::instance::{
     Instance, Interaction, NotBuilt, Participant, State, reference,
 };
-use paramcheck_rewriting_protocol::model::{
-    ActionId, Initial, PortTransition, PortTransitionId, Protocol, States,
-};
+use paramcheck_rewriting_protocol::model::{ActionId, Initial, PortTransition, PortTransitionId, Protocol};
 use paramcheck_rewriting_protocol::numbers::Numbers;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
 
@@ -47,13 +43,9 @@ struct Written {
 impl Exact {
     /// Translates `system`.
     pub fn new(system: &System) -> Self {
-        let layout = &Layout::unchanged(system);
-        let mut builder = Builder { system, layout, variables: IndexVec::new(), digits: IndexVec::new() };
+        let mut builder = Builder { system, variables: IndexVec::new(), states: IndexVec::new() };
         let symbols = builder.declare_variables();
-        let states = builder.digits.iter().map(|digits| {
-            let Digit { variable, values } = &digits[0];
-            Some(States { variable: *variable, values: values.clone() })
-        });
+        let states = builder.states.iter().cloned().map(Some);
         let protocol = Protocol {
             architecture: Arc::new(system.clone()),
             symbols: symbols.into_iter().map(str::to_owned).collect(),
@@ -61,7 +53,7 @@ impl Exact {
             variables: builder.variables.clone(),
             states: states.collect(),
 
-            overrides: Vec::new(),
+            overrides: builder.overrides(),
             actions: IndexVec::new(),
             port_transitions: IndexVec::new(),
             initial: Vec::new(),
@@ -113,12 +105,12 @@ impl Exact {
         let has_one_target = transitions.clone().all(|transition| transition.to == edges.to);
         let Some(port) = all[first].port else {
             assert!(has_one_target, "an internal transition has one target");
-            self.protocol.actions.push(builder.action(edges));
+            self.protocol.actions.push(builder.action(&edges));
             self.actions.push(written);
             return;
         };
-        let mut arrow = builder.arrow(owner, &edges);
-        let mut body = builder.body(owner, &[edges]);
+        let mut arrow = edges.arrow();
+        let mut body = builder.body(&edges);
         if !has_one_target {
             assert!(
                 transitions.all(|transition| transition.from == transition.to),

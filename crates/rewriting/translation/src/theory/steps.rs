@@ -299,16 +299,9 @@ impl Translation<'_> {
                 None => Update::Keep,
             });
             let cases = transitions.safe.iter().cloned().zip_eq(results);
-            if let Members::One(name) = party.members
-                && self.theory.fields[field].arguments.is_empty()
-            {
-                // Only an embedded system assigns a shared variable on a port. The value is a constant.
-                let cases = cases.map(|(safe, update)| (safe.renamed(&at(name)), update));
-                overlay(updates, field, vec![self.tabulated(field, cases)], &Formula::constant(false))?;
-            } else {
-                let of_members = choice(&inside, self.tabulated(field, cases));
-                overlay(updates, field, Vec::from_iter(of_members), &outside)?;
-            }
+            assert!(!self.theory.fields[field].arguments.is_empty(), "no port assigns a shared variable");
+            let of_members = choice(&inside, self.tabulated(field, cases));
+            overlay(updates, field, Vec::from_iter(of_members), &outside)?;
         }
         Ok(())
     }

@@ -4,17 +4,19 @@
 use itertools::Itertools;
 use paramcheck_rewriting_instance::action::FairAction;
 use paramcheck_rewriting_instance::marking::ErrorCheck;
-use paramcheck_rewriting_instance::net::{Marking, NetTransition};
+use paramcheck_rewriting_instance::net::{Marking, Net, NetTransition};
+use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::random::Random;
 use rustc_hash::FxHashMap;
 
-use super::embedding::{arbitrary_marking, mismatch_in};
 use super::product::steps;
 use super::sample::explore;
-use super::{Compared, unfold};
+use super::{Compared, Exit, unfold};
 use crate::plain::Exact;
 use paramcheck_rewriting_protocol::model::plain::expression;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
@@ -115,4 +117,18 @@ impl Comparison<'_> {
             && *self.units.entry(action.clone()).or_insert(unit.clone()) == unit
             && *self.actions.entry(unit).or_insert(action.clone()) == action
     }
+}
+
+/// Returns a marking that need not be reachable.
+fn arbitrary_marking(net: &Net, random: &mut Random) -> Marking {
+    let states = net.components().iter().map(|component| random.below(component.state_count as u64));
+    states.map(|state| StateId::new(state as usize)).collect()
+}
+
+/// Reports a mismatch in a marking.
+fn mismatch_in(system: &System, net: &Net, marking: &Marking, problem: String) -> Exit {
+    let mut states = net.components().iter().zip(marking).map(|(component, state)| {
+        format!("{} = {}", component.name, system.types[component.component_type].states[*state].name)
+    });
+    Exit::Mismatch { problem, state: states.join(", ") }
 }

@@ -108,13 +108,10 @@ pub(in crate::language) fn representative(
     best.filter(|best| missing(best) < missing(&own)).unwrap_or(own)
 }
 
-/// The lemmas and dead interactions that the proof uses, its conclusion, and the limits of the explanation.
+/// The dead interactions that the proof uses, its conclusion, and the limits of the explanation.
 fn argument(system: &System, explained: &Explained, families: &[&ShownSet]) -> Vec<String> {
-    let explanation::Explanation { reason, never_fires, lemmas, missing_rules, .. } = &explained.explanation;
-    let mut remarks = Vec::from_iter(
-        (!lemmas.is_empty())
-            .then(|| with_list("lemmas (clause invariants), which are proved separately", lemmas)),
-    );
+    let explanation::Explanation { reason, never_fires, missing_rules, .. } = &explained.explanation;
+    let mut remarks = Vec::new();
     let dead = never_fires.iter().map(|never| {
         let numbers = never.reason.sets.iter().filter_map(|set| number(families, set)).join(", ");
         let by = if numbers.is_empty() { numbers } else { format!(" (by invariant {numbers})") };
@@ -150,7 +147,7 @@ fn unused_kinds(kinds: &[InvariantKind], families: &[&ShownSet]) -> Option<Strin
     })
 }
 
-/// The consequence of the invariants and lemmas for the error. It is known only for the example instance, so
+/// The consequence of the invariants for the error. It is known only for the example instance, so
 /// the claim about all sizes is attributed to the certificate.
 fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) -> String {
     if explanation.is_trivial {
@@ -185,8 +182,7 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
         (_, None, Some(false)) => format!("this argument misses some error states of {instance}"),
         (_, None, None) => format!("{instance} is too large to check this argument against its error states"),
     };
-    let given = if explanation.lemmas.is_empty() { "" } else { "given the lemmas, " };
-    format!("{given}{finding}; the certificate excludes the error for all sizes")
+    format!("{finding}; the certificate excludes the error for all sizes")
 }
 
 /// An invariant as a list of states and as a formula, in which `[c s]` is 1 if the component `c` is in the

@@ -16,7 +16,7 @@ pub(super) fn assert_claim(system: &System, error: &NamedError, explained: &Expl
     let explanation = &explained.explanation;
     let reason = &explained.explanation.reason;
     // Other tests cover explanations that are incomplete or need more than invariants.
-    let has_others = !reason.enabled.is_empty() || !explanation.lemmas.is_empty();
+    let has_others = !reason.enabled.is_empty();
     if explanation.no_error_up_to.is_some() || reason.open > 0 || has_others {
         return 0;
     }

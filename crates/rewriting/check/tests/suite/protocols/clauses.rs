@@ -54,7 +54,7 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
 
 /// Like [`result`], without the other provers.
 fn result_by_clauses(model: &dyn Model, property: &str) -> CheckResult {
-    let skip = Some("control,sets,embedded,lemmas,linear");
+    let skip = Some("control,sets,linear");
     let options = Options { max_states: Some(1), skip, ..Options::default() };
     check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
@@ -340,7 +340,7 @@ fn a_fact_about_small_instances_is_not_taken_for_granted() {
 }
 
 #[test]
-fn a_large_counter_is_weighed_by_its_value() {
+fn a_large_counter_is_replaced_by_its_equation() {
     let text =
         |crowd: usize| case("semaphore").replace("= 3;", "= 50;").replace(">= 4", &format!(">= {crowd}"));
     let results = prove(&mut *load(&source(&text(51))), &Budget::unlimited());

@@ -12,8 +12,7 @@ use super::{load, sized, source};
 use crate::suite::support::random::protocol::{Fragment, protocol};
 
 /// The searches that would find a counterexample before a wrong proof, and the provers that use none of these rules.
-const SKIPPED: &str =
-    "instances,lassos,exhaustive,suspects,sizes,ic3,control,sets,limits,projection,embedded,lemmas,linear";
+const SKIPPED: &str = "instances,lassos,exhaustive,suspects,sizes,ic3,control,sets,limits,projection,linear";
 
 /// The work for the proofs of one model, in budget checks.
 const MAX_WORK: u64 = 3_000;

@@ -10,12 +10,11 @@ use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
-use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
+use paramcheck_test_support::scale::{assert_enough, count, every, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::known::cases;
-use crate::suite::clauses::grouped;
 use crate::suite::support;
 use crate::suite::support::random;
 use crate::suite::support::random::Random;
@@ -66,9 +65,6 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
         Properties { safety, liveness: liveness.collect(), monitored, fairness: &protocol.fairness };
     let mut validator = validator(budget);
     validator.protocol(protocol, &properties).unwrap_or_else(|mismatch| panic!("{mismatch}"));
-    if is_long() || random.chance(10) {
-        validator.embedded_products(&properties).unwrap_or_else(|mismatch| panic!("{mismatch}"));
-    }
     validator.coverage
 }
 
@@ -150,15 +146,11 @@ fn the_translations_of_the_cases_are_valid() {
 }
 
 #[test]
-fn the_embeddings_of_random_systems_are_valid() {
+fn the_theories_of_random_systems_are_valid() {
     let budget = &Budget::unlimited();
     let mut translations = 0;
-    for seed in seeds(6, 15) {
-        let texts = [
-            grouped(&mut Random::new(seed)),
-            random::structure::system(seed).0,
-            random::quantified_interaction::system(seed).0,
-        ];
+    for seed in seeds(15, 15) {
+        let texts = [random::structure::system(seed).0, random::quantified_interaction::system(seed).0];
         for text in texts {
             let _context = Context(seed, &text);
             let system = support::system(&text);

@@ -154,7 +154,6 @@ pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certifi
         ("no parts", change(&|proof| proof.parts.clear())),
         ("no claims", change(&|proof| proof.configurations.iter_mut().for_each(|c| c.refuting.clear()))),
         ("all claims", change(&claim_everything)),
-        ("no lemmas", Certificate { lemmas: Vec::new(), ..certificate.clone() }),
         ("nothing dropped", Certificate { dropped: Vec::new(), ..certificate.clone() }),
     ]
 }

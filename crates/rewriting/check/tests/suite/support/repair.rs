@@ -61,7 +61,6 @@ pub(crate) fn repair(
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
         dropped,
-        lemmas: Vec::new(),
         proof: start.clone(),
         cases: Vec::new(),
     };

@@ -2,11 +2,9 @@
 
 use std::cell::Cell;
 
-use paramcheck_rewriting_certificate::data::LemmaProof;
 use paramcheck_rewriting_certificate::data::live::{Labels, Witness};
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::action::Actions;
 use paramcheck_rewriting_model::live::numbering::{Numbering, Set};
@@ -24,9 +22,6 @@ const JOINS_PER_CHECK: u64 = 128;
 
 /// The number of comparisons, or of states and transitions that are tested, that cost about as much as one join.
 pub(super) const LOOKUPS_PER_JOIN: usize = 16;
-
-/// Tries to prove a safety property for which the invariants of the direct engine are too weak.
-pub type Prover<'a> = &'a dyn Fn(&System, &NamedError) -> Option<LemmaProof>;
 
 /// The size of the largest instance that is learned from.
 pub(super) const MAX_INSTANCE: usize = 100_000;
@@ -48,8 +43,6 @@ pub struct Problem<'a> {
     pub fairness: &'a Fairness,
     /// The invariants that may be used.
     pub invariants: &'a InvariantChoice,
-    /// The fallback for safety properties.
-    pub prover: Prover<'a>,
     /// The search that samples small instances.
     pub reachable: Reachable,
     /// The maximum number of joins of all fixpoints together, and of each safety proof.

@@ -2,7 +2,7 @@
 //! an exclusion, a witness, a trap or siphon of its steps, another kind of witness, and last finer labels.
 
 use itertools::Itertools;
-use paramcheck_rewriting_certificate::data::LemmaProof;
+use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::live::{Kind, Labels, Lemma, LivenessCertificate, Witness};
 use paramcheck_rewriting_instance::marking::{self, Marking};
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -30,10 +30,9 @@ const MAX_EARLY: u64 = 5_000;
 /// The maximum number of joins to prove an exclusion, and to prove that no run ends.
 const MAX_EXCLUDING: u64 = 200_000;
 const MAX_ENDING: u64 = 2_000_000;
-/// The maximum numbers of exclusions, of conjectures that are not proved, and of those that the fallback gets.
+/// The maximum numbers of exclusions, and of conjectures that are not proved.
 const MAX_EXCLUSIONS: usize = 48;
 const MAX_UNPROVED: usize = 12;
-const MAX_FALLBACKS: usize = 4;
 /// The maximum number of traps and siphons.
 const MAX_CLOSED: usize = 10;
 /// The maximum number of changes to the preferred kinds, for each choice of labels.
@@ -55,7 +54,7 @@ pub enum LivenessOutcome {
 
 /// The result of a safety problem.
 enum Safety {
-    Proved(LemmaProof),
+    Proved(Box<Certificate>),
     PotentialCounterexample(RewritingTree, TreeMarking),
     /// The engine has given up.
     Open,
@@ -68,7 +67,6 @@ struct History<'q> {
     lemmas: Vec<Lemma>,
     samples: Option<Samples<'q>>,
     unproved: FxHashSet<Exclusion>,
-    fallbacks: usize,
     /// The lists of preferred kinds.
     preferences: FxHashSet<Vec<Kind<Set>>>,
     /// The last limit that nothing refuted.
@@ -204,7 +202,7 @@ impl<'q> Attempts<'q> {
         let budget = self.query.problem.budget;
         let engine = Direct::within(system, budget)?.with_effort(joins.min(self.query.problem.effort));
         Ok(match engine.decide(error, kinds, &mut NoExplorer, budget) {
-            Outcome::Proved { evidence, .. } => Safety::Proved(LemmaProof::Sets(evidence)),
+            Outcome::Proved { evidence, .. } => Safety::Proved(evidence),
             Outcome::PotentialCounterexample { tree, marking, .. } => {
                 Safety::PotentialCounterexample(tree, marking)
             }
@@ -221,7 +219,7 @@ impl<'q> Attempts<'q> {
             && !self.history.unproved.contains(exclusion)
     }
 
-    fn add_lemma(&mut self, exclusion: Exclusion, proof: LemmaProof) {
+    fn add_lemma(&mut self, exclusion: Exclusion, proof: Certificate) {
         self.history.lemmas.push(Lemma { never: certify::exclusion(self.query.system, &exclusion), proof });
         self.setting.lemmas.push(exclusion);
     }
@@ -236,14 +234,9 @@ impl<'q> Attempts<'q> {
             let problem = excluded(system, std::slice::from_ref(&exclusion));
             let mut proof = None;
             match self.check(&problem, self.simple, MAX_EXCLUDING)? {
-                Safety::Proved(found) => proof = Some(found),
+                Safety::Proved(found) => proof = Some(*found),
                 Safety::PotentialCounterexample(tree, _) => drop(within_effort(self.samples()?.add(&tree))?),
                 Safety::Open => {}
-            }
-            let may_fall_back = proof.is_none() && self.history.fallbacks < MAX_FALLBACKS;
-            if may_fall_back && self.samples()?.conjectures(tree, states)?.contains(&exclusion) {
-                self.history.fallbacks += 1;
-                proof = (self.query.problem.prover)(&problem.0, &problem.1);
             }
             if let Some(proof) = proof {
                 let siblings = self.samples()?.siblings(&exclusion);
@@ -256,7 +249,7 @@ impl<'q> Attempts<'q> {
                             MAX_EARLY,
                         )?
                     {
-                        self.add_lemma(sibling, proof);
+                        self.add_lemma(sibling, *proof);
                     }
                 }
                 return Ok(true);
@@ -267,13 +260,13 @@ impl<'q> Attempts<'q> {
     }
 
     /// Proves that no finite run violates the property. If it fails, it may add a lemma that helps next time.
-    fn prove_ending(&mut self) -> Result<Option<LemmaProof>, Halt> {
+    fn prove_ending(&mut self) -> Result<Option<Certificate>, Halt> {
         let query = self.query;
         let problem = self.query.problem;
         let ending = problem.violation.ending(query.system, &query.fairness, &self.setting.lemmas);
         for (kinds, is_first) in [(self.simple, true), (problem.invariants, false)] {
             let limit = match self.check(&ending, kinds, MAX_ENDING)? {
-                Safety::Proved(proof) => return Ok(Some(proof)),
+                Safety::Proved(proof) => return Ok(Some(*proof)),
                 Safety::PotentialCounterexample(tree, marking) => self.end(&ending.0, tree, &marking)?,
                 Safety::Open => continue,
             };
@@ -283,7 +276,7 @@ impl<'q> Attempts<'q> {
                 return Ok(None);
             }
         }
-        Ok((problem.prover)(&ending.0, &ending.1))
+        Ok(None)
     }
 
     /// Tries to exclude a state in which the starving component begins to wait, which can shrink its domain.

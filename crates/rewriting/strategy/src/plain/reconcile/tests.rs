@@ -7,13 +7,7 @@ use crate::{Proved, Tuning, Unresolved, decide};
 
 /// A proof with this number of linear invariants, which have no formula.
 fn proved(linear: usize) -> Status {
-    Status::Proved(Proved {
-        invariants: vec![InvariantKind::LINEAR; linear],
-        dropped: 0,
-        clauses: None,
-        certificate: None,
-        vacuous: None,
-    })
+    Status::Proved(Proved { invariants: vec![InvariantKind::LINEAR; linear], ..Proved::default() })
 }
 
 fn violated() -> Status {

@@ -1,0 +1,133 @@
+//! Proofs by sets that assume other safety properties of the model.
+//!
+//! Each lemma enlarges the automata, so one is assumed only if it excludes a potential counterexample.
+
+use std::sync::Arc;
+
+use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::data::document::ProvedLemma;
+use paramcheck_rewriting_protocol::property::Violation;
+use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
+use paramcheck_text::limits::Budget;
+
+use super::{conclude, resume};
+use crate::problem::{Problem, SystemView};
+use crate::task::{Attempt, Ending, Task};
+use crate::{Status, Unresolved};
+
+/// The state of the search between its turns.
+pub(super) struct Assuming {
+    /// The assumed properties.
+    lemmas: Vec<ProvedLemma>,
+    /// The violations that they do not exclude.
+    remaining: Violation,
+    /// The product for `remaining`, unless the engine has already failed on it.
+    product: Option<Arc<Product>>,
+    /// The untried properties that exclude the last potential counterexample.
+    useful: Vec<PropertyId>,
+    /// The property itself, and those that have been tried as lemmas.
+    tried: Vec<PropertyId>,
+}
+
+impl Assuming {
+    /// Begins the search after a failure on `view`, if some property could help.
+    pub(super) fn new(
+        problem: &Problem<'_>,
+        task: &Task<'_>,
+        view: &SystemView<'_>,
+        failure: &Unresolved,
+        budget: &Budget,
+    ) -> Option<Self> {
+        // A lemma that has a proof by sets excludes no potential counterexample.
+        let remaining = task.violation().clone();
+        if !problem.tuning.uses_clauses() || !remaining.is_negatable(problem.subject.protocol) {
+            return None;
+        }
+
+        let mut search = Assuming {
+            lemmas: Vec::new(),
+            remaining,
+            product: None,
+            useful: Vec::new(),
+            tried: vec![task.id],
+        };
+        if view.product.is_none() {
+            // The model is its own system, whose states cannot be mapped back like those of a product.
+            let goal = (&*task.property.name, task.violation().goal());
+            search.product =
+                Some(Product::new(problem.subject.protocol, &[goal], Variables::Cone, budget).ok()?.into());
+            return failure.is_beyond_invariants().then_some(search);
+        }
+        search.find_useful(problem, view.product?, failure, budget).then_some(search)
+    }
+
+    /// Takes a turn. A search that the last turn has interrupted starts again.
+    pub(super) fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+        loop {
+            let Some(product) = self.product.clone() else {
+                self.assume_next(problem, task, budget)?;
+                continue;
+            };
+
+            let view = SystemView::of_product(problem.subject, &product);
+            let mut status = resume(&mut None, &view, &problem.tuning.invariants, budget)?;
+            if let Status::Unknown(failure) = &status
+                && self.find_useful(problem, &product, failure, budget)
+            {
+                self.product = None;
+                continue;
+            }
+
+            if let Status::Proved(proved) = &mut status {
+                proved.lemmas.clone_from(&self.lemmas);
+            }
+            return conclude(problem, &view, task, status, budget);
+        }
+    }
+
+    /// Collects the properties that exclude the potential counterexample of a finished search. Returns whether there is one.
+    fn find_useful(
+        &mut self,
+        problem: &Problem<'_>,
+        product: &Product,
+        failure: &Unresolved,
+        budget: &Budget,
+    ) -> bool {
+        let Some(found) =
+            failure.potential_counterexample.as_ref().filter(|_| failure.is_beyond_invariants())
+        else {
+            return false;
+        };
+
+        // The search cannot be resumed, so the end of the turn must not lose its result.
+        self.useful = problem.violated_in(product, found, &budget.with_work(u64::MAX)).unwrap_or_default();
+        self.useful.retain(|id| !self.tried.contains(id));
+        !self.useful.is_empty()
+    }
+
+    /// Assumes the first useful property that is proved and has a product. Otherwise, asks for proofs of the others.
+    fn assume_next(&mut self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Result<(), Ending> {
+        let protocol = problem.subject.protocol;
+        for id in self.useful.clone() {
+            let Some((excluded, lemma)) = problem.proved_lemma(id) else { continue };
+            let remaining = self.remaining.assuming(excluded, protocol).ok_or(Ending::Exhausted)?;
+            let built =
+                Product::new(protocol, &[(&task.property.name, remaining.goal())], Variables::Cone, budget);
+            if let Err(NoProduct::Stopped(stop)) = built {
+                return Err(stop.into());
+            }
+
+            self.tried.push(id);
+            self.useful.retain(|other| *other != id);
+            if let Ok(product) = built {
+                self.lemmas.push(lemma);
+                self.remaining = remaining;
+                self.product = Some(product.into());
+                return Ok(());
+            }
+        }
+
+        problem.requested.borrow_mut().extend(&self.useful);
+        Err(if self.useful.is_empty() { Ending::Exhausted } else { Ending::Waiting })
+    }
+}

@@ -1,0 +1,62 @@
+//! The safety properties of a model as lemmas for a proof by sets.
+
+use std::collections::BTreeSet;
+
+use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::data::document::ProvedLemma;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::Reads;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, UNSET};
+use paramcheck_rewriting_translation::product::Product;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::Problem;
+use crate::PotentialCounterexample;
+
+impl<'s> Problem<'s> {
+    /// Returns the safety properties that a state of `product` violates, except those about deadlocks or about variables
+    /// that it omits. Returns `None` if the state cannot be evaluated.
+    pub(crate) fn violated_in(
+        &self,
+        product: &Product,
+        found: &PotentialCounterexample,
+        budget: &Budget,
+    ) -> Option<Vec<PropertyId>> {
+        let protocol = self.subject.protocol;
+        let tree = Product::project(protocol, &found.tree);
+        let net = try_unfold(&protocol.architecture, &tree, MAX_TRANSITIONS, budget).ok()?;
+        let instance = self.subject.instance(&net, budget).ok()?;
+
+        let mut state: State = instance.slots.iter().map(|_| UNSET).collect();
+        for (slot, value) in product.values(&instance, &found.net, &found.marking)? {
+            state[slot] = value;
+        }
+        let unset = state.enumerate().filter(|(_, value)| **value == UNSET);
+        let omitted: BTreeSet<_> = unset.map(|(slot, _)| instance.slots[slot].variable).collect();
+        if omitted.iter().any(|variable| protocol.is_state(*variable)) {
+            return None;
+        }
+
+        let interpreter = Interpreter::new(&instance, budget);
+        let mut violated = Vec::new();
+        for (position, goal) in self.subject.goals.iter().enumerate() {
+            if let Goal::Safety(Violation::Condition(error)) = goal
+                && !error.contains(&|part| part.kind.reads() == Reads::Guards)
+                && !error.mentions(|variable| omitted.contains(&variable))
+                && interpreter.holds(error, &state).ok()? == Ok(true)
+            {
+                violated.push(PropertyId::new(position));
+            }
+        }
+        Some(violated)
+    }
+
+    /// Returns a safety property with its certificate, if it has one by now.
+    pub(crate) fn proved_lemma(&self, id: PropertyId) -> Option<(&'s Violation, ProvedLemma)> {
+        let Goal::Safety(violation) = &self.subject.goals[id.index()] else { return None };
+        Some((violation, self.established.borrow().get(&id)?.lemma.clone()))
+    }
+}
