@@ -8,7 +8,7 @@
 )]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Tuning, decide};
 
 fn engine(criterion: &mut Criterion) {
@@ -30,7 +30,7 @@ fn engine(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("decide");
     group.sample_size(20);
     for (name, text, error) in models {
-        let system = load(text).system.expect("the model is valid");
+        let system = NetModel::load(text).expect("the model is valid");
         let error = system.error_named(error).expect("the model has the error");
         group.bench_function(name, |bencher| {
             bencher.iter(|| decide(&system, &error, &Tuning::default()).expect("no bug"));

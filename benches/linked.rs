@@ -11,7 +11,7 @@
 use std::fs;
 
 use paramcheck_bench::measure;
-use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{EngineChoice, MonaSetup, Tuning, decide};
 use paramcheck_rewriting_wsks::mona::Worker;
 
@@ -25,8 +25,7 @@ fn main() {
     let expected = measure::expected(&cases);
     println!("| model | error | direct ms | MONA ms | ratio |\n| --- | --- | ---: | ---: | ---: |");
     for (model, errors) in &expected {
-        let system = load(&fs::read_to_string(cases.join(model)).expect("a model"))
-            .system
+        let system = NetModel::load(&fs::read_to_string(cases.join(model)).expect("a model"))
             .expect("the model is valid");
         for name in errors {
             let error = system.error_named(name).expect("the model has the error");

@@ -21,7 +21,7 @@ use std::time::Duration;
 use paramcheck_bench::measure::Limits;
 use paramcheck_bench::{families, measure};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::query::{Goal, query};
@@ -146,7 +146,7 @@ fn columns(measured: &Measured) -> String {
 
 /// Checks one property with the direct engine and with MONA.
 fn compare(folder: &Path, text: &str, error: &str) -> Measured {
-    let system = load(text).system.expect("the model is valid");
+    let system = NetModel::load(text).expect("the model is valid");
     let named = system.error_named(error).expect("the model has the error");
     let verdict = decide(&system, &named, &Tuning::default()).expect("no bug");
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];

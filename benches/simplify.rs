@@ -17,8 +17,8 @@ use std::time::{Duration, Instant};
 
 use paramcheck_bench::{families, measure};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
 use paramcheck_rewriting_wsks::mona::{Means, Query, Worker, decide};

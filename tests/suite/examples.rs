@@ -6,10 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck::page::{Example, ModelText};
-use paramcheck_rewriting_model::lower::lower;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
-use paramcheck_rewriting_syntax::parse;
 use paramcheck_rewriting_syntax::print::format;
 use paramcheck_test_support::corpus;
 
@@ -76,12 +74,9 @@ fn examples_of_all_languages() -> Vec<(String, String)> {
 }
 
 /// Parses and lowers a model, and asserts that it has no diagnostics, not even warnings.
-fn system(name: &str, text: &str) -> System {
-    let parsed = parse(text);
-    let lowered = lower(&parsed.model);
-    let diagnostics: Vec<_> = parsed.diagnostics.iter().chain(&lowered.diagnostics).collect();
-    assert!(diagnostics.is_empty(), "{name}: {diagnostics:#?}");
-    lowered.system.unwrap()
+fn system(name: &str, text: &str) -> NetModel {
+    assert_eq!(paramcheck_rewriting_protocol::lower::load(text).diagnostics, [], "{name}");
+    NetModel::load(text).unwrap()
 }
 
 #[test]

@@ -4,7 +4,6 @@
 
 use std::fmt::Display;
 
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::FAULT;
@@ -13,6 +12,7 @@ use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
@@ -28,8 +28,6 @@ use crate::premise::{Start, every_instance_starts};
 pub struct Subject<'a> {
     /// The lowered model.
     pub protocol: &'a Protocol,
-    /// Whether the model has no variables, so that its architecture is the whole system.
-    pub is_plain: bool,
     /// The properties that the model and the user have defined, by name.
     pub properties: &'a [(&'a str, &'a Goal)],
     /// The fairness that the user has chosen instead of the declared one, if any.
@@ -112,9 +110,7 @@ pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Clai
 impl Subject<'_> {
     /// Returns the fairness that a liveness proof may assume.
     pub fn granted(&self) -> Fairness {
-        let declared =
-            if self.is_plain { &self.protocol.architecture.fairness } else { &self.protocol.fairness };
-        declared.granted(self.fairness)
+        self.protocol.fairness.granted(self.fairness)
     }
 
     /// Returns the monitors of the property `name` in the extended model. The proofs of the lemmas are not checked.
@@ -176,17 +172,11 @@ impl Subject<'_> {
                 Violation::Condition(_) => Err(wrong_kind(name)),
             },
 
-            AnyProof::Sets(sets) if self.is_plain => {
-                let formula = violation.formula().ok_or_else(|| wrong_kind(name))?;
-                check::check(
-                    &protocol.architecture,
-                    &NamedError { name: name.to_owned(), formula },
-                    sets,
-                    budget,
-                )
-            }
-            AnyProof::Counters { .. } | AnyProof::Extended { .. } if self.is_plain => {
-                Err(inapplicable("it is about a model with variables"))
+            AnyProof::Sets(sets) => {
+                let product = TrivialProduct::new(protocol)
+                    .ok_or_else(|| inapplicable("it is about a model without variables"))?;
+                let error = product.error(name, violation.goal()).ok_or_else(|| wrong_kind(name))?;
+                check::check(&product.system, &error, sets, budget)
             }
 
             AnyProof::Product { is_coarse, proof } => {
@@ -228,7 +218,6 @@ impl Subject<'_> {
                     .check_safety(name, &violation, proof, budget)
             }
 
-            AnyProof::Sets(_) => Err(inapplicable("it is about a model without variables")),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
         }
     }
@@ -303,14 +292,20 @@ impl Subject<'_> {
             return Err(inapplicable("the proof rules for liveness assume that every instance is finite"));
         }
 
-        if self.is_plain {
-            let (AnyProof::Liveness(limits), Temporal::Liveness(property)) = (proof, temporal) else {
-                return Err(wrong_kind(name));
-            };
-            return live::check(&protocol.architecture, property, &self.granted(), limits, budget);
+        let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
+        if let (AnyProof::Liveness(limits), Temporal::Liveness(property)) = (proof, temporal)
+            && let Some(product) = TrivialProduct::new(protocol)
+            && product.violation(goal).is_some()
+        {
+            return live::check(
+                &product.system,
+                property,
+                &product.fairness(&self.granted()),
+                limits,
+                budget,
+            );
         }
 
-        let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
         let (product, limits) = match proof {
             AnyProof::Ranking(rankings) => {
                 return ranking::check(protocol, goal, &self.granted(), rankings, budget);

@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::process::Watched;
 
 const MODEL: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
@@ -56,7 +57,7 @@ fn result(output: std::process::Output) -> (i32, String, String) {
 fn a_certificate_is_accepted() {
     let (code, output, errors) = Call::new(MODEL, CERTIFICATE).run::<&str>(&[]);
     assert_eq!((code, errors.as_str()), (0, ""));
-    assert_eq!(output, "accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)\n");
+    assert_eq!(output, "accepted: no instance of Ring reaches `exclusion` (#busy >= 2)\n");
 }
 
 #[test]
@@ -147,13 +148,25 @@ predicate Chain(owned Node, owned Node)
     atom 0: Node[idle](x)
     atom 1: Chain(z, y)
     interaction 0: out(x), in(z)
-accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)
+accepted: no instance of Ring reaches `exclusion` (#busy >= 2)
 ";
     assert_eq!((code, output.as_str()), (0, expected));
 
     let broadcast = MODEL.replace("<out(x) in(z)>", "<out(x) all in right of x>");
     let (code, output, _) = Call::new(&broadcast, CERTIFICATE).run(&["--show-system"]);
     assert!(code == 1 && output.contains("interaction 0: out(x), all in right of atom 0\n"), "{output}");
+}
+
+#[test]
+fn the_systems_of_table_1_are_as_recorded() {
+    let cases = corpus::cases("rewriting/table1");
+    for case in &cases {
+        let model = corpus::read_case(&format!("rewriting/table1/{}", case.file));
+        let (_, output, _) = Call::new(&model.text, CERTIFICATE).run(&["--show-system"]);
+        let (system, _verdict) = output.trim_end().rsplit_once('\n').expect("a system");
+        insta::assert_snapshot!(case.file.trim_end_matches(".rws"), system);
+    }
+    assert_eq!(cases.len(), 13);
 }
 
 #[test]

@@ -6,7 +6,8 @@
 //! # Example
 //!
 //! ```
-//! use paramcheck_rewriting_model::{error::ErrorFormula, lower::load};
+//! use paramcheck_rewriting_model::error::ErrorFormula;
+//! use paramcheck_rewriting_translation::product::load;
 //! use paramcheck_explicit::{result::Limits, breadth_first::End};
 //! use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 //! use paramcheck_rewriting_instance::{enumerate::trees, unfold::unfold};

@@ -87,7 +87,7 @@ impl<'a> Paths<'a> {
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_rewriting_model::lower::load;
+    use paramcheck_rewriting_translation::product::load;
 
     use super::*;
     use crate::term::parse_term;

@@ -96,10 +96,8 @@ pub(crate) fn system(
         })
         .collect();
     System {
-        reordered_duplicate: None,
         bounded: Vec::new(),
         links: Default::default(),
-        definitions: Vec::new(),
         lives: Vec::new(),
         fairness: paramcheck_rewriting_model::live::Fairness::default(),
         types: types.into_iter().collect(),

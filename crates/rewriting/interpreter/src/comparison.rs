@@ -19,7 +19,7 @@ use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State, signature};
-use paramcheck_rewriting_protocol::model::{Initial, Protocol, SafetyKind};
+use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::{Goal, Kind};
 use paramcheck_rewriting_protocol::semantics::{self, UNIT};
 use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
@@ -62,8 +62,6 @@ pub struct Lowering<'a> {
     pub fixed: &'a BTreeMap<String, i64>,
     /// The lowered model.
     pub protocol: &'a Protocol,
-    /// Whether it was lowered to a system without variables, whose rules have the initial states.
-    pub is_plain: bool,
     /// The lowered properties to compare, by name.
     pub properties: BTreeMap<&'a str, &'a Goal>,
 }
@@ -160,9 +158,6 @@ impl Lowering<'_> {
         {
             coverage.omitted.insert("some rules".to_owned());
         }
-        if declarations.rules.values().flatten().count() > system.rules.len() {
-            coverage.omitted.insert("duplicate rules".to_owned());
-        }
         if self.syntax.items.iter().any(|item| matches!(item, Item::Fairness(_))) {
             coverage.omitted.insert("fairness".to_owned());
         }
@@ -184,11 +179,6 @@ impl Lowering<'_> {
     ) -> Declarations<'s> {
         let mut declarations = Declarations::new(syntax, self.fixed);
         declarations.formulas.extend(formulas.iter().map(|ltl| (ltl.name.text.as_str(), ltl)));
-        if self.is_plain {
-            // Such a model may declare variables that nothing uses.
-            declarations.shared.clear();
-            declarations.components.values_mut().for_each(|ty| ty.variables.clear());
-        }
         for history in &self.protocol.histories {
             declarations.recorded.insert(&self.protocol.variables[history.variable].name);
         }
@@ -233,14 +223,11 @@ impl Lowering<'_> {
             })?;
         let signature =
             signature(self.protocol, self.properties.values().flat_map(|property| property.conditions()));
-        let mut instance =
+        let instance =
             Instance::new(self.protocol, &net, &signature, budget).map_err(|reason| match reason {
                 NotBuilt::TooLarge(_) => Stop::Work,
                 NotBuilt::Stopped(stop) => stop,
             })?;
-        if self.is_plain {
-            allow_all_initial_states(&mut instance);
-        }
 
         run(Pair::new(declarations, &instance, budget)?, &self.properties)
     }
@@ -266,19 +253,6 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
     let own = trees(&system.without_bounds(), budget)?;
     let pairs = own.iter().cycle().zip(BOUNDS.iter().cycle()).take(own.len().max(BOUNDS.len()));
     Ok(pairs.map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound))).collect())
-}
-
-/// Lets each component of a system without variables start in every state that its atom allows.
-fn allow_all_initial_states(instance: &mut Instance<'_>) {
-    for (id, component) in instance.net.components().enumerate() {
-        let rule = &instance.protocol.architecture.rules[instance.net.tree().nodes[component.node].rule];
-        let (Some(atom), Some(slot)) = (rule.instance_atoms().nth(component.atom), instance.state_slot(id))
-        else {
-            unreachable!("without variables, every component has states")
-        };
-        instance.slots[slot].initial =
-            Initial::OneOf(instance.state_values(id, |state| atom.initial.contains(&state)));
-    }
 }
 
 /// One instance on both sides.

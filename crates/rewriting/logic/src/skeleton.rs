@@ -59,7 +59,6 @@ impl Skeleton {
             ports: IndexVec::new(),
             pattern_groups: IndexVec::new(),
             errors: IndexVec::new(),
-            definitions: Vec::new(),
             lives: Vec::new(),
             fairness: Default::default(),
             ..original.clone()

@@ -24,7 +24,6 @@ pub mod errors {
         STATE_OF_OTHER_TYPE = "E0219";
         LINK_IN_INTERACTION = "E0220";
         CYCLIC_LINK = "E0221";
-        CYCLIC_ERROR = "E0222";
         NOTHING_TO_VERIFY = "E0223";
         SYSTEM_WITH_PARAMETERS = "E0224";
         SYSTEM_TWICE = "E0225";
@@ -40,7 +39,6 @@ pub mod errors {
         COVERED_TWICE = "E0236";
         QUANTIFIED_PATTERN = "E0237";
         NO_PREDICATE = "E0238";
-        ORDER_IGNORED = "E0239";
         FAIRNESS_TWICE = "E0240";
         NO_INTERNAL_TRANSITION = "E0241";
         NEVER_SERVED = "E0242";
@@ -53,7 +51,6 @@ pub mod errors {
 /// Warnings about valid models that may not mean what their authors intended.
 pub mod warnings {
     paramcheck_text::codes! {
-        DUPLICATE_RULE = "W0201";
         DUPLICATE_INTERACTION = "W0202";
         DUPLICATE_TRANSITION = "W0203";
         UNREACHABLE_PREDICATE = "W0204";

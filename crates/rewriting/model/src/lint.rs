@@ -3,6 +3,7 @@
 //! A lint takes shared references to the syntax tree or to the results of lowering, and returns warnings. It cannot
 //! change a system, so this module is not part of the trusted base.
 
+mod arrows;
 pub(crate) mod exclusion;
 pub(crate) mod live;
 mod never;
@@ -13,10 +14,10 @@ mod unused;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use crate::codes::warnings;
+use crate::lower::fairness;
 use crate::lower::finish::Findings;
 use crate::lower::link::Links;
 use crate::lower::live::definitions;
-use crate::lower::{Purpose, fairness};
 use crate::system::System;
 use paramcheck_rewriting_syntax::ast::{Item, Model};
 
@@ -29,12 +30,15 @@ pub(crate) fn system(model: &Model, system: &System, findings: &Findings, links:
         unused::unused_parameters(draft, derivable, &mut report);
     }
     regions::warn(draft, derivable, &mut report);
-    report.extend(live::vacuous(system, definitions(model).zip(&system.lives)));
-    report.extend(unused_fairness(model));
+    for (definition, property) in definitions(model).zip(&system.lives) {
+        report.extend(live::served_at_once(definition, &property.form));
+    }
 
-    // An architecture has no behavior.
-    if draft.purpose == Purpose::System {
-        never::warn(draft, derivable, types, &mut report);
+    if let Some(graphs) = arrows::Graphs::new(model, draft, derivable, &mut report) {
+        never::warn(draft, &graphs, derivable, types, &mut report);
+        for (definition, property) in definitions(model).zip(&system.lives) {
+            report.extend(live::never_waits(definition, &property.form, &graphs));
+        }
     }
     report
 }

@@ -30,6 +30,9 @@ define_index! {
     pub struct LinkId;
 }
 
+/// The maximum number of net transitions that one interaction may expand to at one node of a rewriting tree.
+pub const MAX_COMBINATIONS: usize = 10_000;
+
 /// Whether a predicate creates the component of a parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ownership {
@@ -67,7 +70,7 @@ pub struct Rule {
     /// The predicate that the rule rewrites.
     pub head: PredicateId,
     /// The name used in output, such as `Chain.2`: the predicate and the rule's position among that
-    /// predicate's rules in the source, starting at 1. Dropped duplicates are counted.
+    /// predicate's rules in the source, starting at 1.
     pub label: String,
     /// The number of variables that are parameters.
     pub parameter_count: usize,

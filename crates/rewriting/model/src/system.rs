@@ -11,8 +11,10 @@ use crate::rule::{
     VariableId,
 };
 
-/// A well-formed rewriting system, as built by `model::lower`. Clients may rely on the invariants documented
-/// on its types. In particular, every predicate derives a finite tree, the root has no parameters, and all
+/// A well-formed rewriting system: the architecture of a protocol, or a product, which adds behavior to it.
+///
+/// Clients may rely on the invariants documented on its types.
+/// In particular, every predicate derives a finite tree, the root has no parameters, and all
 /// ids are valid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct System {
@@ -24,7 +26,7 @@ pub struct System {
     pub links: IndexVec<LinkId, Link>,
     /// The predicates.
     pub predicates: IndexVec<PredicateId, Predicate>,
-    /// The rules, including those of unreachable predicates, with duplicates removed.
+    /// The rules, including those of unreachable predicates.
     pub rules: IndexVec<RuleId, Rule>,
     /// The root predicate, which generates the system and has no parameters.
     pub root: PredicateId,
@@ -32,16 +34,10 @@ pub struct System {
     pub pattern_groups: IndexVec<PatternGroupId, String>,
     /// The error conditions in source order: `error` items, `critical`, and pattern groups.
     pub errors: IndexVec<ErrorId, NamedError>,
-    /// The conditions that `def` and `invariant` name, as written. A name in a property refers to one of these
-    /// rather than to an error condition of the same name.
-    pub definitions: Vec<NamedError>,
     /// The liveness properties in source order. Their names differ from those of the error conditions.
     pub lives: Vec<NamedLiveness>,
     /// The fairness assumptions from the `fair` and `unfair` declarations.
     pub fairness: Fairness,
-    /// The label of a rule that was dropped as a duplicate even though its atoms are in a different order. If
-    /// this is set, properties must not refer to the order of components.
-    pub reordered_duplicate: Option<String>,
     /// The component types that stand for infinite types of values. Only the architecture of a protocol has any.
     pub bounded: Vec<BoundedType>,
 }

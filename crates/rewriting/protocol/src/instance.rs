@@ -91,7 +91,7 @@ pub struct Participant {
 
 impl Participant {
     /// Returns the participant that makes a move of an interaction of `net`.
-    pub fn of(protocol: &Protocol, net: &Net, taken: &Move) -> Self {
+    fn of(protocol: &Protocol, net: &Net, taken: &Move) -> Self {
         let ty = &protocol.architecture.types[net.components()[taken.component].component_type];
         let Some(port) = ty.transitions[taken.transition].port else {
             unreachable!("an interaction uses only ports")
@@ -170,18 +170,6 @@ impl<'a> Instance<'a> {
         signature: &Signature,
         budget: &Budget,
     ) -> Result<Self, NotBuilt> {
-        let mut instance = Instance::unquantified(protocol, net, signature, budget)?;
-        instance.add_quantified(budget)?;
-        Ok(instance)
-    }
-
-    /// Like [`Instance::new`], but without the quantified interactions.
-    pub fn unquantified(
-        protocol: &'a Protocol,
-        net: &'a Net,
-        signature: &Signature,
-        budget: &Budget,
-    ) -> Result<Self, NotBuilt> {
         let system = &protocol.architecture;
         let mut members: IndexVec<TypeId, Vec<i64>> = system.types.iter().map(|_| Vec::new()).collect();
         net.components().enumerate().for_each(|(id, own)| members[own.component_type].push(reference(id)));
@@ -220,6 +208,8 @@ impl<'a> Instance<'a> {
                 )?;
             }
         }
+
+        instance.add_quantified(budget)?;
         Ok(instance)
     }
 
@@ -250,11 +240,10 @@ impl<'a> Instance<'a> {
 
     /// Adds the interactions that have no quantified participants.
     fn add_interactions(&mut self) {
-        // The net of a system without variables also has internal transitions, and one transition for each choice
-        // of an interaction's moves.
-        let transitions = self.net.transitions().iter();
-        for transition in transitions.unique_by(|transition| (transition.node, transition.interaction)) {
-            let Some(written) = transition.interaction else { continue };
+        for transition in self.net.transitions() {
+            let Some(written) = transition.interaction else {
+                unreachable!("an architecture has only ports")
+            };
             let participants = transition
                 .moves
                 .iter()
@@ -409,6 +398,18 @@ impl<'a> Instance<'a> {
             states.values.iter().position(|own| *own == value)
         };
         self.net.components().indices().map(|component| StateId::new(of(component).unwrap_or(0))).collect()
+    }
+
+    /// Returns `state` with each component in the state that `marking` gives it.
+    pub fn with_marking(&self, mut state: State, marking: &Marking) -> State {
+        for (component, local) in marking.enumerate() {
+            if let Some(slot) = self.state_slot(component)
+                && let Some(states) = &self.protocol.states[self.type_of(component)]
+            {
+                state[slot] = states.values[*local];
+            }
+        }
+        state
     }
 
     /// Returns the name and the arguments of each link that holds, in a fixed order.

@@ -19,10 +19,7 @@ use crate::model::{Expr, Initial, Protocol, Statement};
 /// Adapts the warnings about the architecture of `model` to the protocol, which also has actions and `final when`.
 pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Diagnostic> {
     let has_final_condition = items!(model, Final).next().is_some();
-    report.retain(|warning| match warning.code {
-        code if *code == warnings::NEVER_FINAL => !has_final_condition,
-        code => *code != warnings::VACUOUS_LEADS_TO,
-    });
+    report.retain(|warning| *warning.code != warnings::NEVER_FINAL || !has_final_condition);
 
     let stateless = items!(model, Component).filter(|component| states(component).next().is_none());
     let stateless: FxHashSet<_> = stateless.map(|component| component.name.span).collect();

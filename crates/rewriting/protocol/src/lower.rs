@@ -1,6 +1,6 @@
 //! Lowers a syntax tree to a [`Protocol`]: resolves names, checks types and expands definitions.
 //!
-//! 1. `architecture` removes all data from the tree, and the crate `model` lowers the rest.
+//! 1. The crate `model` lowers the rules to the architecture.
 //! 2. `declarations` builds the symbol tables, the `types` and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
 //!    Records, sets and sequences exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
@@ -55,7 +55,7 @@ use crate::model::{Protocol, Response, Safety};
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
 
-/// The built-in names. A model cannot declare them, except for `none` as a value or a state.
+/// The built-in names. A model cannot declare them, except for `none` and `fault` as a value or a state.
 const BUILT_IN: [&str; 8] = ["any", "bool", "deadlock", "false", FAULT, "none", "self", "true"];
 
 /// The result of [`lower`].

@@ -11,7 +11,6 @@ pub mod hints;
 pub mod names;
 pub(crate) mod notation;
 pub mod passive;
-pub mod plain;
 mod types;
 
 use std::collections::BTreeMap;
@@ -290,6 +289,21 @@ impl Protocol {
     pub fn is_state(&self, variable: VariableId) -> bool {
         let states = self.variables[variable].owner.and_then(|owner| self.states[owner].as_ref());
         states.is_some_and(|states| states.variable == variable)
+    }
+
+    /// Whether every step is a transition that its arrow describes completely.
+    pub fn has_only_arrows(&self) -> bool {
+        // The block begins with the assignment of the target. History variables add statements that are not written.
+        let is_bare = |arrow: &Arrow, body: &Body| {
+            arrow.guard.is_none() && body.block.len() == usize::from(arrow.to.is_some())
+        };
+        let is_arrow = |action: &Action| {
+            action.parameters.len() == 1
+                && action.arrow.as_ref().is_some_and(|arrow| is_bare(arrow, &action.body))
+        };
+
+        self.actions.iter().all(is_arrow)
+            && self.port_transitions.iter().all(|step| is_bare(&step.arrow, &step.body))
     }
 
     /// Returns the guards and blocks of all actions and transitions.

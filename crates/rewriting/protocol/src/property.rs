@@ -3,24 +3,19 @@
 //! [`Definitions`] maps names and texts to [`Goal`]s. The engines and both certificate checkers take the meaning of every
 //! property from here.
 
-use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::live::NamedLiveness;
-use paramcheck_rewriting_model::lower::{self, Constants, lower_live};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_syntax::ast::{ErrorDefinition, Item};
-use paramcheck_rewriting_syntax::{ast, parser, print};
+use paramcheck_rewriting_model::lower::lower_live;
+use paramcheck_rewriting_syntax::ast::Item;
+use paramcheck_rewriting_syntax::{ast, parser};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
 
 use crate::goal;
 use crate::goal::LiveGoal;
 use crate::lower::hints::check_absent;
 use crate::lower::{FAULT, lower_ltl, lower_response, lower_safety};
+use crate::model::Response;
 use crate::model::{Expr, Protocol, Safety, SafetyKind};
-use crate::model::{Response, plain};
 use crate::temporal::Ltl;
 
 /// The name of the built-in property that no deadlock is reachable.
@@ -128,11 +123,6 @@ impl Violation {
     pub fn condition(&self) -> Option<&Expr> {
         if let Violation::Condition(error) = self { Some(error) } else { None }
     }
-
-    /// Returns the error condition as a formula over nets. Every property of a model without variables has one.
-    pub fn formula(&self) -> Option<ErrorFormula> {
-        self.condition().and_then(plain::formula)
-    }
 }
 
 impl Temporal {
@@ -163,10 +153,6 @@ pub type Lowering = Result<(Definition, Vec<Diagnostic>), Vec<Diagnostic>>;
 pub struct Definitions<'a> {
     /// The lowered model.
     pub protocol: &'a Protocol,
-    /// Whether the model has no variables, so that its properties must be about nets.
-    pub is_plain: bool,
-    /// The values of its constants.
-    pub constants: &'a Constants,
 }
 
 impl Definitions<'_> {
@@ -176,12 +162,7 @@ impl Definitions<'_> {
         let system = &protocol.architecture;
 
         let mut all = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
-        if self.is_plain {
-            all.extend(system.errors.iter().map(|error| Definition::of_error(system, error)));
-            locate(&mut all, syntax);
-        } else {
-            all.push(Definition::built_in(FAULT, Violation::Fault));
-        }
+        all.push(Definition::built_in(FAULT, Violation::Fault));
         all.extend(protocol.properties.iter().cloned().map(Definition::from));
 
         let spans = syntax.items.iter().filter(|item| matches!(item, Item::Liveness(_))).map(Item::span);
@@ -229,50 +210,13 @@ impl Definitions<'_> {
     }
 
     fn safety(&self, text: &str, kind: SafetyKind) -> Result<Lowering, Vec<Diagnostic>> {
-        if !self.is_plain {
-            return Ok(defined(lower_safety(self.protocol, &well_formed(parser::parse_safety(text, kind))?)));
-        }
-
-        let system = &self.protocol.architecture;
-        Ok(lower::lower_error(system, &self.parse_error(text, kind)?).map(|(error, warnings)| {
-            let mut definition = Definition::of_error(system, &error);
-            if kind == SafetyKind::Invariant
-                && let (Some(invariant), _) = parser::parse_safety(text, kind)
-            {
-                definition.present_as(&invariant);
-            }
-            (definition, warnings)
-        }))
-    }
-
-    /// Parses an invariant or an error condition, and reduces it to an error condition that nets can express.
-    fn parse_error(&self, text: &str, kind: SafetyKind) -> Result<ErrorDefinition, Vec<Diagnostic>> {
-        if kind == SafetyKind::Error
-            && *self.constants == Constants::default()
-            && !parser::exceeds_counts(text)
-        {
-            return well_formed(parser::parse_error_definition(text));
-        }
-
-        let safety = well_formed(parser::parse_safety(text, kind))?;
-        check_absent(&safety.hints).map_err(|error| vec![error])?;
-        lower::plain_error(&safety, self.constants).ok_or_else(|| {
-            let message = "in a model without variables, this condition must be declared in the file";
-            let error = Diagnostic::new(&UNSUPPORTED, message, safety.body.span, "");
-            vec![error.help("add it to the model, or use counts such as `#busy >= 2`")]
-        })
+        Ok(defined(lower_safety(self.protocol, &well_formed(parser::parse_safety(text, kind))?)))
     }
 
     fn liveness(&self, item: &Item) -> Lowering {
         check_absent(item.hints()).map_err(|error| vec![error])?;
         let live = match item {
             Item::Liveness(live) => live,
-            Item::Response(_) if self.is_plain => {
-                let message =
-                    "in a model without variables, a property with conditions must be declared in the file";
-                let error = Diagnostic::new(&UNSUPPORTED, message, item.span(), "");
-                return Err(vec![error.help("add it to the model, or use states, as in `waits ~> holds`")]);
-            }
             Item::Response(response) => return defined(lower_response(self.protocol, response)),
             _ => unreachable!("the item is a liveness property"),
         };
@@ -282,7 +226,7 @@ impl Definitions<'_> {
             Ok((live, warnings)) => return Ok((live.into(), warnings)),
             Err(errors) => errors,
         };
-        let Some(response) = live.as_response(|_| true).filter(|_| !self.is_plain) else {
+        let Some(response) = live.as_response(|_| true) else {
             return Err(errors);
         };
         let has_state = errors.len() <= 1;
@@ -304,19 +248,6 @@ impl Definition {
         }
     }
 
-    fn of_error(system: &System, error: &NamedError) -> Self {
-        let formula = print_formula(system, &error.formula);
-        let goal = Goal::Safety(Violation::Condition(plain::expression(&error.formula)));
-        Definition {
-            name: error.name.clone(),
-            kind: Kind::Error,
-            formula,
-            span: None,
-            goal,
-            has_free_witness: false,
-        }
-    }
-
     fn temporal(name: String, kind: Kind, span: Option<Span>, temporal: Temporal) -> Self {
         Definition {
             name,
@@ -326,12 +257,6 @@ impl Definition {
             goal: Goal::Temporal(temporal),
             has_free_witness: false,
         }
-    }
-
-    /// Presents the negation of an error condition as the `invariant` that the user wrote.
-    fn present_as(&mut self, invariant: &ast::data::Safety) {
-        self.kind = Kind::Invariant;
-        self.formula = print::one_line(&invariant.body);
     }
 }
 
@@ -375,30 +300,6 @@ impl From<Ltl> for Definition {
 fn defined(lowered: Result<(impl Into<Definition>, Vec<Diagnostic>), Diagnostic>) -> Lowering {
     let (property, warnings) = lowered.map_err(|error| vec![error])?;
     Ok((property.into(), warnings))
-}
-
-/// Sets the position of each error condition of a model without variables, and the kind and text of each invariant.
-fn locate(definitions: &mut [Definition], syntax: &ast::Model) {
-    let mut items = FxHashMap::default();
-    for item in &syntax.items {
-        let name = match item {
-            Item::Error(error) => error.name.text.as_str(),
-            Item::Safety(safety) => safety.name.text.as_str(),
-            Item::Critical(_) => "critical",
-            _ => continue,
-        };
-        items.entry(name).or_insert(item);
-    }
-
-    for definition in definitions {
-        let Some(item) = items.get(definition.name.as_str()) else { continue };
-        definition.span = Some(item.span());
-        if let Item::Safety(safety) = item
-            && safety.kind == SafetyKind::Invariant
-        {
-            definition.present_as(safety);
-        }
-    }
 }
 
 /// Returns the keyword at the start of a declaration, if it has one.

@@ -19,7 +19,7 @@ pub mod counters;
 pub mod instances;
 pub mod live;
 mod methods;
-pub mod net;
+mod net;
 pub mod plain;
 pub mod problem;
 pub mod protocol;
@@ -38,7 +38,7 @@ pub use plain::decider::Decider;
 pub use plain::mona_program::MonaProgram;
 pub use plain::reconcile::reconcile;
 pub use recheck::recheck;
-pub use shortcut::{decide, decide_all};
+pub use shortcut::{NetModel, decide, decide_all};
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
 pub use verdict::{
     ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, UpTo, Vacuous, Verdict,

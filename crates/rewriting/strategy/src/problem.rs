@@ -1,14 +1,12 @@
 //! A model with its views. Each view is built when a method first asks for it.
 //!
-//! | view | without variables | with variables |
-//! | --- | --- | --- |
-//! | instances | their nets | their guarded commands |
-//! | a system without variables | the model itself | a product |
-//! | a theory | its translation | its translation |
-//! | a model without counters | none | the reduced model, with its obligations |
-//! | guides | none | the model with history variables, hints and monitors |
-//!
-//! This is the only place in the search for a proof that knows which kind of model it has.
+//! | view | what it is |
+//! | --- | --- |
+//! | instances | the nets of the trivial product, or else guarded commands |
+//! | a system without variables | the trivial product, or else a product for one property |
+//! | a theory | the translation of the model |
+//! | a model without counters | the reduced model, with its obligations |
+//! | guides | the model with history variables, hints and monitors |
 
 mod guides;
 mod lemmas;
@@ -98,8 +96,8 @@ pub struct Problem<'s> {
     pub seen: RefCell<Observations>,
     storage: &'s Storage,
     views: Vec<OnceCell<Box<Views<'s>>>>,
-    /// The engine for a model that is its own product. It serves all properties.
-    decider: Rc<Decider<'s>>,
+    /// The engine for the trivial product. It serves all properties.
+    decider: Option<Rc<Decider<'s>>>,
     theory: Lazy<TheoryView<'s>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
@@ -120,7 +118,7 @@ impl<'s> Problem<'s> {
             seen: RefCell::default(),
             storage,
             views: subject.goals.iter().map(|_| OnceCell::new()).collect(),
-            decider: Rc::new(Decider::new(subject.architecture())),
+            decider: subject.trivial.map(|product| Rc::new(Decider::new(&product.system))),
             theory: Lazy::default(),
             reduced: OnceCell::new(),
             sizes: OnceCell::new(),
@@ -143,7 +141,7 @@ impl<'s> Problem<'s> {
         let reads_data =
             error.contains(&|part| part.kind.variable().is_some_and(|variable| !protocol.is_state(variable)));
         let has_interactions = protocol.architecture.rules.iter().any(|rule| !rule.interactions.is_empty());
-        self.subject.exact.is_some() || has_interactions && !reads_data
+        self.subject.trivial.is_some() || has_interactions && !reads_data
     }
 
     fn translations(&self, id: PropertyId) -> &'s Translations {

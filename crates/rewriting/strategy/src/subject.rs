@@ -8,11 +8,12 @@ use paramcheck_rewriting_model::property::Component;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
-use paramcheck_rewriting_translation::plain::Exact;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_text::limits::Budget;
 
 use crate::live::{below, granted, ltl_assumption};
@@ -22,8 +23,8 @@ use crate::live::{below, granted, ltl_assumption};
 pub struct Subject<'a> {
     /// The lowered model, which defines the meaning.
     pub protocol: &'a Protocol,
-    /// The correspondence between the protocol and the nets of its architecture, if the model has no variables.
-    pub exact: Option<&'a Exact>,
+    /// The trivial product of the protocol, if it has one.
+    pub trivial: Option<&'a TrivialProduct>,
     /// All properties. Those that are not checked still serve as lemmas.
     pub properties: &'a [Property],
     /// The meaning of each property.
@@ -41,18 +42,24 @@ pub enum Invalid {
     NoComponent(RewritingTree, Component),
 }
 
-/// Returns a safety property of a model without variables as an error condition on its nets.
-pub fn net_error(property: &Property, violation: &Violation) -> NamedError {
-    let Some(formula) = violation.formula() else {
-        unreachable!("without variables, every condition comes from a formula")
-    };
-    NamedError { name: property.name.clone(), formula }
-}
-
 impl<'a> Subject<'a> {
     /// Returns the rewriting rules and the component types.
     pub fn architecture(self) -> &'a System {
         &self.protocol.architecture
+    }
+
+    /// Returns a safety property as an error condition of the trivial product, if there is one that can express it.
+    pub fn net_error(self, property: &Property, violation: &Violation) -> Option<NamedError> {
+        self.trivial?.error(&property.name, violation.goal())
+    }
+
+    /// Returns the trivial product if its marked nets have exactly the states of the instances.
+    pub fn nets(self) -> Option<&'a TrivialProduct> {
+        let protocol = self.protocol;
+        let declared = protocol.variables.iter().map(|variable| &variable.initial);
+        let given = protocol.overrides.iter().flat_map(|given| &given.values).map(|(_, initial)| initial);
+        let has_free_value = declared.chain(given).any(|initial| *initial == Initial::Any);
+        self.trivial.filter(|product| product.has_one_start() && !has_free_value)
     }
 
     /// Returns the relations of the rewriting tree that the steps and these properties test.
@@ -65,10 +72,7 @@ impl<'a> Subject<'a> {
     /// # Errors
     /// The instance is too large, or the budget is exhausted.
     pub fn instance(self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
-        match self.exact {
-            Some(exact) => exact.instance(net, budget),
-            None => Instance::new(self.protocol, net, &self.signature(self.goals), budget),
-        }
+        Instance::new(self.protocol, net, &self.signature(self.goals), budget)
     }
 
     /// Whether no values of the parameters satisfy the assumptions in this instance.

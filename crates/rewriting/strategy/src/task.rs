@@ -92,7 +92,7 @@ pub enum Proof {
     Types,
     /// The model has finitely many instances, and all were searched.
     Exhaustive(Exhaustive),
-    /// An inductive invariant of the model, or else of this product.
+    /// An inductive invariant of this product, or else of the trivial one.
     Invariant(Box<Proved>, Option<Arc<Product>>),
     /// A proof about the model in which counts replace the counters.
     Counters {
@@ -197,7 +197,7 @@ pub struct LimitProof {
     pub fairness: Fairness,
     /// The certificate.
     pub certificate: Box<LivenessCertificate>,
-    /// The system of the proof, unless it is the model itself.
+    /// The system of the proof, unless it is the trivial product.
     pub product: Option<Arc<LiveProduct>>,
 }
 
@@ -208,12 +208,12 @@ pub enum Obstacle {
     NoProduct(NoProduct),
     /// The model or the property has no theory.
     NoTheory(NoTheory),
-    /// Sets of states of the model, or else of this product, do not imply the property.
+    /// Sets of states of this product, or else of the trivial one, do not imply the property.
     Sets(Box<Unresolved>, Option<Arc<Product>>),
     /// The clause engine's results on [`Problem::translated`](crate::problem::Problem::translated), and the position of
     /// the property among them.
     Clauses(Rc<Outcomes>, usize),
-    /// No invariant of the model, or else of this product, excludes a limit of fair runs. The limit is missing if there
+    /// No invariant of this product, or else of the trivial one, excludes a limit of fair runs. The limit is missing if there
     /// are too many kinds of infinite runs.
     Limits(Option<Box<Limit>>, Option<Arc<LiveProduct>>),
     /// Replacing the counters by counts has not led to a proof.

@@ -3,15 +3,13 @@
 //! - [`theory`]: a protocol as a transition system in first-order logic;
 //! - [`product`]: a protocol as a system without variables;
 //! - [`monitor`]: a protocol with history variables that observe a liveness property;
-//! - [`counters`]: a protocol with counts in place of its counters;
-//! - [`plain`]: a system without variables as a protocol.
+//! - [`counters`]: a protocol with counts in place of its counters.
 //!
 //! Each represents a construct exactly, over-approximates it, or declines. [`validation`] compares them with the
 //! reference semantics on small instances.
 
 pub mod counters;
 pub mod monitor;
-pub mod plain;
 pub mod product;
 pub mod theory;
 pub mod validation;

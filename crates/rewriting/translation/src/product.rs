@@ -9,7 +9,8 @@
 //! 4. `errors` turns the cases of an error condition into counts and patterns.
 //! 5. `live` does the same for a liveness property, and carries the fairness assumptions over.
 //!
-//! `projection` lets a product omit variables that steps read.
+//! `projection` lets a product omit variables that steps read. If the steps are only arrows, there is nothing to
+//! multiply out, and `trivial` copies them.
 //!
 //! `docs/internals/product.md` describes the construction and the finite fragment, for which it exists.
 
@@ -22,6 +23,7 @@ mod layout;
 mod live;
 mod projection;
 mod rules;
+mod trivial;
 
 use cases::Splitter;
 use cone::Cone;
@@ -33,6 +35,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
 use paramcheck_text::limits::{Budget, Stop};
 use rules::Builder;
+pub use trivial::{TrivialProduct, load};
 
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol, Reads};

@@ -12,12 +12,12 @@
 //! No proof depends on this module.
 
 mod counters;
-mod exact;
 mod liveness;
 mod monitor;
 mod product;
 mod sample;
 mod theory;
+mod trivial;
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::live::fairness::Fairness;
 use paramcheck_rewriting_model::rule::RuleId;
@@ -38,12 +37,12 @@ use self::sample::Samples;
 pub use self::sample::{initial_state, trees};
 use crate::counters::Reduction;
 use crate::monitor::Monitor;
-use crate::plain::Exact;
+use crate::product::TrivialProduct;
 use crate::product::{LiveProduct, Product, Variables};
 use crate::theory::Translation;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
-use paramcheck_rewriting_protocol::model::{Expr, Protocol, plain};
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 
 /// The maximum number of transitions of an instance.
 const MAX_TRANSITIONS: usize = 20_000;
@@ -130,6 +129,11 @@ pub struct Safety<'a> {
 }
 
 impl<'a> Safety<'a> {
+    /// Returns a property that needs no product of its own.
+    pub fn without_products(name: &'a str, goal: Goal<'a>) -> Self {
+        Safety { name, goal, products: Vec::new() }
+    }
+
     /// Builds the products on which the property could be proved, as far as they exist within `budget`.
     pub fn new(protocol: &Protocol, name: &'a str, goal: Goal<'a>, budget: &Budget) -> Self {
         let product = |variables| Product::new(protocol, &[(name, goal)], variables, budget).ok();
@@ -193,43 +197,26 @@ impl<'a> Validator<'a> {
         Validator { budget, states, coverage: Coverage::default() }
     }
 
-    /// Validates that `exact` gives the instances of a system without variables the meaning that their nets have.
+    /// Validates the trivial product of a protocol, with the error conditions for these named `goals`.
     ///
     /// # Errors
     /// The translation is wrong, or the budget is exhausted.
-    pub fn exact(
+    pub fn trivial(
         &mut self,
-        system: &System,
-        errors: &[NamedError],
-        exact: &Exact,
+        protocol: &Protocol,
+        product: &TrivialProduct,
+        goals: &[(&str, Goal<'_>)],
     ) -> Result<(), NotValidated> {
+        let system = &*protocol.architecture;
         let states = self.states;
         for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
-            self.record("the semantics of instances", system, tree, &|budget| {
-                exact::compare(system, errors, exact, tree, states, budget)
+            self.record("the trivial product", system, tree, &|budget| {
+                let net = unfold(system, tree, budget)?;
+                let instance = Instance::new(protocol, &net, &signature(protocol, []), budget)?;
+                trivial::compare(product, goals, &Samples::new(&instance, states, budget)?, budget)
             })?;
         }
         Ok(())
-    }
-
-    /// Validates the translations of a system without variables: the exact one and its theory.
-    ///
-    /// # Errors
-    /// A translation is wrong, or the budget is exhausted.
-    pub fn system(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
-        let exact = Exact::new(system);
-        self.exact(system, errors, &exact)?;
-
-        let conditions = errors.iter().map(|error| plain::expression(&error.formula)).collect_vec();
-        let mut safety = Vec::new();
-        for (error, condition) in errors.iter().zip(&conditions) {
-            safety.push(Safety { name: &error.name, goal: Goal::Condition(condition), products: Vec::new() });
-        }
-        let fairness = &system.fairness;
-        self.protocol(
-            exact.protocol(),
-            &Properties { safety, liveness: Vec::new(), monitored: Vec::new(), fairness },
-        )
     }
 
     /// Validates the theory and the products of a protocol. No proof uses a translation that declines, so it is skipped.

@@ -3,19 +3,14 @@
 
 use itertools::iproduct;
 use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety, Validator};
 use paramcheck_text::limits::Budget;
-
-fn plain_system(text: &str) -> System {
-    paramcheck_rewriting_model::lower::load(text).system.unwrap()
-}
 
 /// The product of a slightly different model simulates a faulty translation.
 #[test]
@@ -54,22 +49,28 @@ fn each_kind_of_mismatch_is_found() {
     }
 }
 
-/// The protocol of a slightly different system simulates a faulty translation.
+/// The product of a slightly different model simulates a faulty translation.
 #[test]
-fn a_wrong_exact_protocol_is_noticed() {
+fn a_wrong_trivial_product_is_noticed() {
     let right =
         "component P { states a, b, c; init a; final c; a -> b; a -> c; b -> a; b -> c; } system many P;
         fair weak a -> b | a -> c; fair weak *; live it = a ~> c;";
-    let system = plain_system(right);
+    let product = TrivialProduct::new(&load(right).protocol.unwrap()).unwrap();
     let budget = &Budget::unlimited();
     let validate = |text: &str| {
-        Validator::new(30, budget).exact(&system, &[System::deadlock()], &Exact::new(&plain_system(text)))
+        let protocol = load(text).protocol.unwrap();
+        Validator::new(30, budget).trivial(
+            &protocol,
+            &product,
+            &[("deadlock", Goal::Condition(&protocol.deadlock()))],
+        )
     };
     validate(right).unwrap();
     let changes = [
-        ("b -> c;", "", "lacks the step"),
-        ("b -> c;", "b -> b;", "lacks the step"),
-        ("b -> c;", "b -> c; c -> a;", "has the additional step"),
+        ("b -> c;", "", "has the additional step"),
+        ("b -> c;", "b -> b;", "has the additional step"),
+        ("b -> c;", "b -> c; c -> a;", "lacks the step"),
+        ("init a", "init b", "disagrees about `init`"),
         ("final c", "final b", "disagrees about `deadlock`"),
         ("weak *", "strong *", "has other fairness"),
         ("b | a", "b, a", "has other fairness"),

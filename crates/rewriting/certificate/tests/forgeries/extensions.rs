@@ -4,7 +4,6 @@ use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::document::{FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{Subject, certify};
 use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::property::{Definitions, Goal};
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::limits::Budget;
@@ -21,10 +20,9 @@ const MODEL: &str = "var up, done: bool = false; component P { states s, t; init
 
 fn with_subject<T>(text: &str, fairness: Option<Strength>, run: impl FnOnce(Subject<'_>) -> T) -> T {
     let protocol = &protocol(text);
-    let declared = Definitions { protocol, is_plain: false, constants: &Constants::default() }
-        .declared(&parse(text).model);
+    let declared = Definitions { protocol }.declared(&parse(text).model);
     let properties: Vec<_> = declared.iter().map(|own| (own.name.as_str(), &own.goal)).collect();
-    run(Subject { protocol, is_plain: false, properties: &properties, fairness })
+    run(Subject { protocol, properties: &properties, fairness })
 }
 
 /// Returns the proof that one fair action or lemma is helpful on a set, with obligations that need no invariant.

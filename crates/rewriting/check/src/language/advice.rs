@@ -6,6 +6,7 @@ use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::plain::nearest::{Nearest, nearest};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::evidence::Evidence;
@@ -24,8 +25,8 @@ pub(super) fn advise(
     else {
         return;
     };
-    let system = &model.core.system;
-    let advisor = Advisor { system, kind: result.property.kind, request: &model.request(&result.property) };
+    let system = model.shown_system();
+    let advisor = Advisor { model, kind: result.property.kind, request: &model.request(&result.property) };
     let unresolved = match evidence.on_nets.as_deref() {
         Some(Verdict { status: Status::Unknown(unresolved), .. }) => Some(unresolved),
         _ => None,
@@ -94,7 +95,7 @@ fn nearest_state(
 }
 
 struct Advisor<'a> {
-    system: &'a System,
+    model: &'a RewritingModel,
     kind: Kind,
     /// The name or the definition of the property.
     request: &'a str,
@@ -132,8 +133,8 @@ impl Advisor<'_> {
         &self,
         PotentialCounterexample { tree, net, marking, reach }: &PotentialCounterexample,
     ) -> Advice {
-        let tree = print_term(self.system, tree);
-        let marking = words::marking_argument(self.system, net, marking);
+        let tree = print_term(&self.model.core.system, &Product::project(&self.model.protocol, tree));
+        let marking = words::marking_argument(self.model.shown_system(), net, marking);
         let state = ["--tree", &tree, "--marking", &marking];
         if *reach == Reach::Unreached {
             return self.with_command(

@@ -38,7 +38,7 @@ impl Engine for AllSizes<'_> {
         report: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let model = self.model;
-        let max_grace_period = model.plain.as_ref().map(|_| EVIDENCE_TIME).or(budget.max_grace_period);
+        let max_grace_period = model.trivial.as_ref().map(|_| EVIDENCE_TIME).or(budget.max_grace_period);
         let budget = &Budget { max_grace_period, ..budget.clone() };
         let storage = Storage::default();
         let problem = &Problem::new(model.subject(), &self.tuning, &storage);
@@ -104,11 +104,13 @@ impl AllSizes<'_> {
             result.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
         }
         result.details.extend(words::smallest(&model.core.system));
-        if model.plain.is_some() {
+        if let Goal::Safety(violation) = task.goal
+            && problem.subject.net_error(task.property, violation).is_some()
+        {
             let formulas = task
                 .queries
                 .iter()
-                .map(|query| proofs::formula(&model.core.system, &task.property.name, query));
+                .map(|query| proofs::formula(model.shown_system(), &task.property.name, query));
             result.details.extend(formulas);
         }
         result.details.extend(attempts(task));

@@ -52,7 +52,6 @@ pub(super) fn certify(
     let names = model.properties.iter().map(|property| property.name.as_str());
     let subject = Subject {
         protocol: &model.protocol,
-        is_plain: model.plain.is_some(),
         properties: &names.zip_eq(&model.goals).collect_vec(),
         fairness: model.core.settings.fairness.map(strength),
     };

@@ -30,8 +30,8 @@ impl Model for RewritingModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
         let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
-        let statistics = Statistics::of(system);
-        let text = if self.plain.is_some() {
+        let statistics = Statistics::of(self.shown_system());
+        let text = if self.trivial.is_some() {
             statistics.to_string()
         } else {
             format!(
@@ -133,12 +133,13 @@ impl Family for RewritingModel {
         let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
         let mut selected = self.resolve(selection, budget)?;
         if let Some(text) = marking {
-            if self.plain.is_none() {
+            if self.trivial.is_none() {
                 let help = "reach the state with `paramcheck step`, save the run, and pass it with --trace";
                 return Err(Failure::unsupported("--marking does not apply to a model with variables", help));
             }
             let mut instance = selected.one(&self.core.system, budget)?.into_owned();
-            instance.marking = Some(parse_marking(&self.core.system, &instance.net, text)?);
+            let shown = self.shown_instance(&instance.tree, budget)?;
+            instance.marking = Some(parse_marking(self.shown_system(), &shown.net, text)?);
             selected = Selected::One(Box::new(instance));
         }
         model.selected = Some(selected);
@@ -151,7 +152,10 @@ impl Family for RewritingModel {
     }
 
     fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        list::list(&self.core, self.plain.is_none().then_some(&*self.protocol), selection, limit, budget)
+        match self.as_nets() {
+            Some(core) => list::list(&core, None, selection, limit, budget),
+            None => list::list(&self.core, Some(&self.protocol), selection, limit, budget),
+        }
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {

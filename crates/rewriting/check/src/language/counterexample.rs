@@ -14,7 +14,6 @@ use paramcheck_rewriting_strategy::instances::encoded::{Finder, Run, Violated};
 use paramcheck_rewriting_strategy::live::{granted, level, strongest};
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::remarks::{self, MoreFairness};
-use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_text::limits::Budget;
 
@@ -36,9 +35,6 @@ pub(super) fn result(
     let mut result = match (run, goal) {
         (Run::Lasso(lasso), Goal::Temporal(temporal)) => {
             return refuted(model, property, temporal, &instance()?, lasso, budget);
-        }
-        (Run::Firings(firings), Goal::Safety(violation)) => {
-            model.violated_on_net(property, &net_error(property, violation), &net, &firings)?
         }
         (Run::Steps(steps), Goal::Safety(violation)) => {
             let instance = &instance()?;
@@ -70,13 +66,7 @@ pub(super) fn for_all_sizes(
 ) -> Decided {
     let system = &model.core.system;
     let tree = violated.net.tree().clone();
-    let mut on_net = Vec::new();
-    if let (Run::Firings(firings), Goal::Safety(violation)) = (&violated.run, task.goal) {
-        on_net.extend(idle_components(&violated.net));
-        let dead =
-            firings.markings.last().filter(|_| implies_dead(&net_error(task.property, violation).formula));
-        on_net.extend(dead.and_then(|marking| not_final(system, &violated.net, marking)));
-    }
+    let on_net = net_remarks(model, task, &violated, &budget.for_evidence()).unwrap_or_default();
 
     let Refuted { mut result, blames_declaration } =
         result(model, task.property, task.goal, violated, budget)?;
@@ -105,6 +95,25 @@ pub(super) fn for_all_sizes(
     );
     result.details.extend(fairness::declared(model));
     Ok(result)
+}
+
+/// The remarks on a counterexample to a safety property of the trivial product.
+fn net_remarks(
+    model: &RewritingModel,
+    task: &Task<'_>,
+    violated: &Violated,
+    budget: &Budget,
+) -> Option<Vec<String>> {
+    let (Run::Steps(run), Goal::Safety(violation)) = (&violated.run, task.goal) else { return None };
+    let error = model.subject().net_error(task.property, violation)?;
+    let net = &model.shown_instance(violated.net.tree(), budget).ok()?.net;
+
+    let mut remarks = Vec::from_iter(idle_components(net));
+    if implies_dead(&error.formula) {
+        let last = model.subject().instance(&violated.net, budget).ok()?.marking(run.last());
+        remarks.extend(not_final(model.shown_system(), net, &last));
+    }
+    Some(remarks)
 }
 
 /// The remark that an instance may be unintended, because some of its components can never move.

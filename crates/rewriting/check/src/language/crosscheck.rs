@@ -17,7 +17,7 @@ use paramcheck_rewriting_strategy::counters::equations;
 use paramcheck_rewriting_strategy::instances::encoded::search_limits;
 use paramcheck_rewriting_strategy::instances::sweep::{Query, Sweep, Totals, Unsearched};
 use paramcheck_rewriting_strategy::live::granted;
-use paramcheck_rewriting_strategy::subject::{Invalid, net_error};
+use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
@@ -152,13 +152,14 @@ impl Table<'_> {
     /// Emulates each instance, and records what fires in it.
     fn visit_instances(&mut self, selected: &Selected, budget: &Budget) -> Result<(), Unknown> {
         let model = self.model;
-        let mut instances = selected
-            .all(&model.core.system, model.subject().signature(self.rows.iter().map(|row| row.query.goal)));
+        let goals = self.rows.iter().map(|row| row.query.goal).collect_vec();
+        let mut instances =
+            selected.all(&model.core.system, model.subject().signature(goals.iter().copied()));
         while let Some(unfolded) = instances.next(budget)? {
             let limits = &search_limits(&self.options, &unfolded, budget);
             let encoded = model
                 .subject()
-                .encode(&unfolded, limits)
+                .encode(&unfolded, &goals, limits)
                 .map_err(|invalid| runtime_error(model, invalid))??;
             if !encoded.has_initial_state() {
                 continue;
@@ -275,19 +276,24 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
     let fairness = &granted(model.core.settings.fairness, &model.protocol.fairness);
     let mut properties =
         Properties { safety: Vec::new(), liveness: Vec::new(), monitored: Vec::new(), fairness };
-    let mut errors = Vec::new();
+    let mut on_trivial = Vec::new();
     for (property, goal) in model.properties.iter().zip(&model.goals) {
         let name = property.name.as_str();
         match goal {
             _ if results.iter().all(|result| result.property.name != name) => {}
-            Goal::Safety(violation) if model.plain.is_some() => errors.push(net_error(property, violation)),
-            Goal::Temporal(_) if model.plain.is_some() => {}
+            Goal::Safety(violation) if model.subject().net_error(property, violation).is_some() => {
+                on_trivial.push((name, violation.goal()));
+                properties.safety.push(Safety::without_products(name, violation.goal()));
+            }
             Goal::Safety(violation) => {
                 properties.safety.push(Safety::new(&model.protocol, name, violation.goal(), budget))
             }
             Goal::Temporal(temporal) => {
                 let Some(goal) = temporal.goal() else { continue };
                 properties.monitored.extend(Monitored::new(&model.protocol, name, goal));
+                if model.trivial.as_ref().is_some_and(|product| product.violation(goal).is_some()) {
+                    continue;
+                }
                 let products = [LiveProduct::new, LiveProduct::control]
                     .map(|build| build(&model.protocol, goal, budget));
                 for product in products.into_iter().flatten() {
@@ -296,18 +302,18 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
             }
         }
     }
-    validate(&model.core.system, budget, |validator| match model.plain {
-        Some(_) => validator.system(&model.core.system, &errors),
-        None => {
-            validator.protocol(&model.protocol, &properties)?;
-            if let Ok(found) = equations(model.subject(), budget)
-                && !found.invariants.is_empty()
-                && let Ok(reduction) = Reduction::new(&model.protocol, &found.invariants)
-            {
-                validator.reduction(&model.protocol, &reduction, &model.goals)?;
-            }
-            Ok(())
+    validate(&model.core.system, budget, |validator| {
+        if let Some(product) = &model.trivial {
+            validator.trivial(&model.protocol, product, &on_trivial)?;
         }
+        validator.protocol(&model.protocol, &properties)?;
+        if let Ok(found) = equations(model.subject(), budget)
+            && !found.invariants.is_empty()
+            && let Ok(reduction) = Reduction::new(&model.protocol, &found.invariants)
+        {
+            validator.reduction(&model.protocol, &reduction, &model.goals)?;
+        }
+        Ok(())
     })
 }
 

@@ -16,7 +16,7 @@ use itertools::Itertools;
 use paramcheck_driver::editor::{Cursor, IndexBuilder};
 use paramcheck_interface::editor::{Category, Completion, Index, Symbol, SymbolKind};
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::lower::{Constants, is_protocol, lower_with};
+use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_model::rule::Ownership;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast::data::{Safety, SafetyKind, Shape};
@@ -77,11 +77,7 @@ pub(super) fn index(source: &SourceFile) -> Index {
 /// Lowers a model, and returns the system that has its rules.
 fn architecture(model: &Model) -> Option<Arc<System>> {
     let constants = Constants::of(model, &BTreeMap::new()).ok()?;
-    if is_protocol(model, &constants) {
-        Some(paramcheck_rewriting_protocol::lower::lower(model, &constants).protocol?.architecture)
-    } else {
-        lower_with(model, &constants).system.map(Arc::new)
-    }
+    Some(paramcheck_rewriting_protocol::lower::lower(model, &constants).protocol?.architecture)
 }
 
 /// Returns the completions at the byte `offset`.

@@ -1,4 +1,4 @@
-//! Export to the formats of other tools. Formulas and Petri nets of a model with variables go through its product.
+//! Export to the formats of other tools. Formulas and Petri nets go through a product.
 
 pub(super) mod expanded;
 pub(super) mod formula;
@@ -6,19 +6,16 @@ pub(super) mod net;
 mod product;
 mod programs;
 
-use std::sync::Arc;
-
 use paramcheck_dispatch::export;
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::model::{Core, RewritingModel};
+use super::model::RewritingModel;
 use super::{clauses, imported};
 
 /// Implements [`paramcheck_interface::Model::emit`].
@@ -57,23 +54,25 @@ fn of_instance(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    if model.plain.is_none() {
+    let (Some(core), Some(errors)) = (model.as_nets(), net_errors(model, format, about)) else {
         return programs::emit(model, format, about, budget);
-    }
+    };
+
     let selected = model.selection(budget)?;
-    let unfolded = selected.one(&model.core.system, budget)?;
+    let instance = model.shown_instance(&selected.one(&model.core.system, budget)?.tree, budget)?;
     export::reject_properties(format, about)?;
-    net::emit(&model.core, &unfolded, &net_errors(model, about)?, format, about, budget)
+    net::emit(&core, &instance, &errors, format, about, budget)
 }
 
-/// The selected error conditions of a model without variables, or all of them if no property is selected.
-fn net_errors(model: &RewritingModel, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
+/// The selected properties, or else the default ones, as error conditions of the trivial product. Returns `None` if the
+/// format needs one that the product cannot express.
+fn net_errors(model: &RewritingModel, format: &str, about: &About<'_>) -> Option<Vec<NamedError>> {
     let ids = if about.properties.is_empty() { programs::defaults(model) } else { about.properties.to_vec() };
-    let errors = ids.into_iter().map(|id| match model.get(id)? {
-        (property, Goal::Safety(violation)) => Ok(net_error(property, violation)),
-        (property, _) => Err(net::not_safety(property)),
+    let errors = ids.into_iter().map(|id| match model.get(id).ok()? {
+        (property, Goal::Safety(violation)) => model.subject().net_error(property, violation),
+        (_, Goal::Temporal(_)) => None,
     });
-    errors.collect()
+    if export::is_program(format) { errors.collect() } else { Some(errors.flatten().collect()) }
 }
 
 /// Prints the verification condition of the selected safety property, or of `deadlock` if none is selected.
@@ -98,15 +97,14 @@ fn verification_condition(
 
     if format == clauses::SMT.name {
         return clauses::emit(model, id, budget);
-    } else if model.plain.is_some() {
-        return formula::emit(&model.core, property, &net_error(property, violation), format, about);
+    } else if let Some(error) = model.subject().net_error(property, violation) {
+        return formula::emit(&model.core, model.shown_system(), property, &error, format, about);
     }
 
     let product =
         Product::new(&model.protocol, &[(&property.name, violation.goal())], Variables::Cone, budget);
     let product = product.map_err(|reason| no_product(format, reason))?;
-    let core = Core { system: Arc::new(product.system), ..model.core.clone() };
-    formula::emit(&core, property, &core.system.errors.as_slice()[0], format, about)
+    formula::emit(&model.core, &product.system, property, &product.system.errors.as_slice()[0], format, about)
 }
 
 fn no_product(format: &str, reason: NoProduct) -> Failure {

@@ -44,7 +44,7 @@ pub(super) fn explain(
     with_pictures: bool,
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
-    let system = &model.core.system;
+    let system = model.shown_system();
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
@@ -58,9 +58,10 @@ pub(super) fn explain(
         return match (&proof.product, goal) {
             (Some(product), _) => on_product(model, product, proof, evidence, chosen, budget),
             (None, Some(Goal::Temporal(Temporal::Liveness(live)))) => {
-                explainer.liveness(live, proof, evidence.telling.as_ref(), chosen)
+                let telling = evidence.telling.as_ref().map(|tree| Product::lift(system, tree));
+                explainer.liveness(live, proof, telling.as_ref(), chosen)
             }
-            (None, _) => unreachable!("without variables, a liveness property is about states"),
+            (None, _) => unreachable!("the trivial product has only properties about states"),
         };
     }
 
@@ -233,7 +234,7 @@ pub(super) fn explained(
     if !lemmas.is_empty() {
         return Err("the invariants exclude the error only together with other properties".to_owned());
     }
-    let system = &model.core.system;
+    let system = model.shown_system();
     let links = Links::new(system, &model.syntax);
     explanation::explain(system, &links, &verdict.error, certificate, budget)
         .map_err(|reason| reason.to_string())

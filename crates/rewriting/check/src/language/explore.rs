@@ -43,7 +43,7 @@ pub(super) fn explore(
                     Ok(
                         match model
                             .subject()
-                            .encode(&unfolded, &limits)
+                            .encode(&unfolded, &[], &limits)
                             .map_err(|invalid| model.failure(invalid))?
                         {
                             Ok(encoded) => state_space(&encoded, scope.clone(), options, &limits),
@@ -73,8 +73,9 @@ pub(super) fn explore(
 }
 
 fn triples(model: &RewritingModel, net: &Net, budget: &Budget) -> Result<Structure, Failure> {
-    if model.plain.is_some() {
-        return encode(&model.core.system, net).map_err(export::not_encoded);
+    if let Some(product) = model.subject().nets() {
+        let shown = model.shown_instance(net.tree(), budget)?;
+        return encode(&product.system, &shown.net).map_err(export::not_encoded);
     }
     let instance = &model.subject().instance(net, budget).map_err(not_built)?;
     if has_initial_fault(instance, budget).map_err(not_built)? {

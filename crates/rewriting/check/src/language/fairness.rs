@@ -39,8 +39,8 @@ pub(super) fn refuted_levels(system: &System, levels: &BTreeMap<Strength, Rewrit
 
 /// Lists the fairness of each port, if it differs between them. The scope states only the strongest.
 pub(super) fn declared(model: &RewritingModel) -> Option<Detail> {
-    let system = &model.core.system;
+    let system = &model.trivial.as_ref().filter(|product| !product.has_overlap)?.system;
     let granted = granted(model.core.settings.fairness, &system.fairness);
     let is_uniform = granted == granted.throughout(strongest(&granted));
-    (model.plain.is_some() && !is_uniform).then(|| Detail::new("fairness", print::fairness(system, &granted)))
+    (!is_uniform).then(|| Detail::new("fairness", print::fairness(system, &granted)))
 }

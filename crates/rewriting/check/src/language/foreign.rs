@@ -73,7 +73,7 @@ impl Foreign<'_> {
             };
             let encoded = match model
                 .subject()
-                .encode(&unfolded, &search_limits(&self.options, &unfolded, budget))
+                .encode(&unfolded, &[goal], &search_limits(&self.options, &unfolded, budget))
                 .map_err(|invalid| model.failure(invalid))?
             {
                 Ok(encoded) => encoded,

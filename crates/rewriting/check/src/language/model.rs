@@ -1,7 +1,7 @@
 //! A loaded rewriting system, for all sizes or for some instances.
 //!
-//! Every model is a [`Protocol`], which defines its meaning. A model without variables also keeps its system, whose
-//! Petri nets are a faster encoding of the instances, and on which the provers work without a product.
+//! Every model is a [`Protocol`], which defines its meaning. If its steps are only arrows, it also has a
+//! [`TrivialProduct`], whose invariants and Petri nets are in the user's names.
 
 use std::sync::{Arc, OnceLock};
 
@@ -12,16 +12,18 @@ use paramcheck_interface::{
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
-use paramcheck_rewriting_protocol::lower::{Lowered, lower};
+use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_strategy::live::{level, strongest};
 use paramcheck_rewriting_strategy::subject::{Invalid, Subject};
 use paramcheck_rewriting_syntax::ast;
-use paramcheck_rewriting_translation::plain::{Exact, lower_system};
+use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::limits::Budget;
@@ -29,6 +31,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::engines::Results;
 use super::instance::Selected;
+use super::instance::{self, not_unfolded};
 use super::words;
 
 /// A model with its properties. Clones share the rules and the steps.
@@ -40,8 +43,7 @@ pub(super) struct RewritingModel {
     /// The kind and the text of each property that was defined later.
     pub(super) defined: Vec<(paramcheck_rewriting_protocol::property::Kind, String)>,
     pub(super) protocol: Arc<Protocol>,
-    /// The correspondence between the protocol and the nets of `core.system`, if the model has no variables.
-    pub(super) plain: Option<Arc<Exact>>,
+    pub(super) trivial: Option<Arc<TrivialProduct>>,
     pub(super) dialect: Dialect,
     /// The properties that Cubicle assumes, if the model is one of its files.
     pub(super) assumed: Vec<paramcheck_rewriting_cubicle::Assumed>,
@@ -67,9 +69,8 @@ pub(super) struct RewritingModel {
 #[derive(Clone, Debug)]
 pub(super) struct Core {
     pub source: Arc<SourceFile>,
-    /// The architecture of the protocol. Without variables, it is the whole model.
+    /// The architecture of the protocol.
     pub system: Arc<System>,
-    pub constants: Constants,
     pub settings: Settings,
 }
 
@@ -82,30 +83,14 @@ impl RewritingModel {
         settings: &Settings,
         dialect: Dialect,
     ) -> (Option<Self>, Vec<Diagnostic>) {
-        let as_system = if dialect.is_imported { None } else { lower_system(syntax, &constants) };
-        let mut plain = None;
-        let lowered = match as_system {
-            Some(lowered) => {
-                plain = lowered.system.map(|system| Arc::new(Exact::new(&system)));
-                Lowered {
-                    protocol: plain.as_ref().map(|exact| exact.protocol().clone()),
-                    diagnostics: lowered.diagnostics,
-                }
-            }
-            None => lower(syntax, &constants),
-        };
+        let lowered = lower(syntax, &constants);
         let Some(protocol) = lowered.protocol.map(Arc::new) else { return (None, lowered.diagnostics) };
         let mut model = RewritingModel {
-            core: Core {
-                source,
-                system: protocol.architecture.clone(),
-                constants,
-                settings: settings.clone(),
-            },
+            core: Core { source, system: protocol.architecture.clone(), settings: settings.clone() },
             syntax: Arc::new(syntax.clone()),
             defined: Vec::new(),
+            trivial: TrivialProduct::new(&protocol).map(Arc::new),
             protocol,
-            plain,
             dialect,
             assumed: Vec::new(),
             abstraction: paramcheck_rewriting_cubicle::Abstraction::default(),
@@ -126,11 +111,32 @@ impl RewritingModel {
     pub(super) fn subject(&self) -> Subject<'_> {
         Subject {
             protocol: &self.protocol,
-            exact: self.plain.as_deref(),
+            trivial: self.trivial.as_deref(),
             properties: &self.properties,
             goals: &self.goals,
             fairness: self.core.settings.fairness,
         }
+    }
+
+    /// The system that explanations and pictures show: the trivial product, or else the architecture.
+    pub(super) fn shown_system(&self) -> &System {
+        self.trivial.as_ref().map_or(&self.core.system, |product| &product.system)
+    }
+
+    /// The instance of the [shown system](Self::shown_system) for a tree of the architecture.
+    pub(super) fn shown_instance(
+        &self,
+        tree: &RewritingTree,
+        budget: &Budget,
+    ) -> Result<instance::Instance, Failure> {
+        let system = self.shown_system();
+        instance::Instance::unfold(system, Product::lift(system, tree), budget).map_err(not_unfolded)
+    }
+
+    /// The model with the rules of its trivial product, if each instance is one marked net of that.
+    pub(super) fn as_nets(&self) -> Option<Core> {
+        let product = self.trivial.as_ref().filter(|product| product.has_one_start())?;
+        Some(Core { system: product.system.clone(), ..self.core.clone() })
     }
 
     /// The selected instances, or else a typical one.

@@ -132,7 +132,7 @@ fn draw_scene(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    let system = &*model.core.system.without_bounds();
+    let system = &*model.shown_system().without_bounds();
     let instance = || {
         let help = "select one with `--size N` or `--tree TREE`";
         scene.ok_or_else(|| Failure::invalid(format!("the picture `{picture}` shows an instance"), help))
@@ -223,10 +223,11 @@ fn position(trace: &Trace, about: &About<'_>) -> usize {
     if about.is_animated { 0 } else { about.step.unwrap_or(usize::MAX).min(trace.steps.len()) }
 }
 
-/// The state after `steps` steps of a trace of this instance. The first variables of the trace are the
-/// components.
+/// The state after `steps` steps of a trace of this instance. The unnamed variables of the trace are
+/// the components' states.
 fn marking_after(scene: Scene<'_>, trace: &Trace, steps: usize) -> Result<Marking, Bug> {
-    let values = trace.values_after(steps);
+    let values = trace.values_after(steps).into_iter().zip(&trace.variables);
+    let values = values.filter(|(_, variable)| variable.name.is_none()).map(|(value, _)| value).collect_vec();
     let state = |id: ComponentId| scene.type_of(id).state_named(&values.get(id.index())?.to_string());
     let marking: Option<Marking> = scene.net.components().indices().map(state).collect();
     marking.ok_or_else(|| Bug::new("the trace to draw is not a run of the instance"))

@@ -93,7 +93,7 @@ pub(super) fn result(
     if let Some(Verdict { status: Status::Proved(Proved { vacuous: Some(vacuous), .. }), .. }) =
         evidence.on_nets.as_deref()
     {
-        result.remarks.extend(vacuity(&model.core.system, vacuous));
+        result.remarks.extend(vacuity(model.shown_system(), vacuous));
     }
     if let task::Proof::Limits(LimitProof { strength, .. }) | task::Proof::Ranking { strength, .. } = &proof
         && fairness::matters(task.goal)

@@ -19,11 +19,7 @@ use super::words::no_component;
 
 impl RewritingModel {
     fn definitions(&self) -> Definitions<'_> {
-        Definitions {
-            protocol: &self.protocol,
-            is_plain: self.plain.is_some(),
-            constants: &self.core.constants,
-        }
+        Definitions { protocol: &self.protocol }
     }
 
     /// Adds the built-in properties, and those in `syntax`.
@@ -31,8 +27,13 @@ impl RewritingModel {
         // An `assert` can fail without variables, and must not be omitted if it stays undecided.
         let protocol = &self.protocol;
         let has_variables = protocol.variables.indices().any(|variable| !protocol.is_state(variable));
-        let fault =
-            if has_variables || protocol.can_fault() { self.dialect.fault } else { Inclusion::IfViolated };
+        let fault = if self.trivial.is_some() {
+            Inclusion::OnRequest
+        } else if has_variables || protocol.can_fault() {
+            self.dialect.fault
+        } else {
+            Inclusion::IfViolated
+        };
 
         for definition in self.definitions().declared(syntax) {
             self.with_free_witness.extend(definition.has_free_witness.then(|| definition.name.clone()));
@@ -102,9 +103,9 @@ impl RewritingModel {
         }
     }
 
-    /// Whether `property` is the built-in `fault`. In a model without variables, that name is free.
+    /// Whether `property` is the built-in `fault`.
     pub(super) fn is_fault(&self, property: &Property) -> bool {
-        self.plain.is_none() && property.name == FAULT
+        property.name == FAULT
     }
 
     /// Returns the value of `--property` that selects a property in another run: its name, or its definition if the

@@ -11,25 +11,24 @@ use paramcheck_interface::{
     Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
     PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
 };
-use paramcheck_rewriting_engine::nets::system::trace::Trace as FiringSequence;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::{ComponentId, Net};
+use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::component::ComponentType;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::rule;
 use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State, component};
-use paramcheck_rewriting_protocol::model::{Domain, Expr, plain};
+use paramcheck_rewriting_protocol::model::{Domain, Expr};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
 use paramcheck_rewriting_strategy::protocol::bounds::is_doubtful;
 use paramcheck_rewriting_strategy::protocol::numbers::realize;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, judge};
-use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, not_built, violates};
+use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, violates};
 use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
@@ -71,7 +70,7 @@ pub(super) struct Reference<'a> {
     instance: &'a Instance<'a>,
     interpreter: Interpreter<'a>,
     entries: Vec<Entry>,
-    /// The source positions of a model without variables, whose protocol has none.
+    /// The source positions of the interactions. They are used if the transitions are only arrows.
     rules: Option<WrittenRules>,
 }
 
@@ -88,7 +87,7 @@ impl<'a> Reference<'a> {
 
     /// Makes every event carry its source position. This may parse the text again.
     pub(super) fn with_positions(self) -> Self {
-        let rules = self.model.plain.is_some().then(|| WrittenRules::new(&self.model.core.source.text));
+        let rules = self.model.trivial.is_some().then(|| WrittenRules::new(&self.model.core.source.text));
         Reference { rules, ..self }
     }
 
@@ -104,15 +103,14 @@ impl<'a> Reference<'a> {
 
     /// Names the components, or the values of quantified names, that make an error condition true.
     fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
-        match plain::formula(error).filter(|_| self.model.plain.is_some()) {
-            Some(formula) => Ok(self.net_witnesses(&formula, &self.instance.marking(state))),
-            None => self.interpreter.witnesses(error, state),
-        }
-    }
+        let on_net =
+            self.model.trivial.as_ref().and_then(|product| product.error("", goal::Goal::Condition(error)));
+        let Some(on_net) = on_net else { return self.interpreter.witnesses(error, state) };
 
-    fn net_witnesses(&self, error: &ErrorFormula, marking: &Marking) -> Vec<String> {
-        let components = pictures::witnesses(&self.model.core.system, self.instance.net, error, marking);
-        components.into_iter().flatten().map(|component| self.name(component)).collect()
+        let system = self.model.shown_system();
+        let net = unfold(system, &Product::lift(system, self.instance.net.tree()));
+        let components = pictures::witnesses(system, &net, &on_net.formula, &self.instance.marking(state));
+        Ok(components.into_iter().flatten().map(|component| self.name(component)).collect())
     }
 
     /// Whether `state` alone violates a property.
@@ -128,10 +126,10 @@ impl<'a> Reference<'a> {
     fn label(&self, from: &State, step: &Step) -> String {
         let protocol = self.instance.protocol;
         let name = self.instance.step_name(from, step);
-        let (Some(_), Ok(target)) = (&self.model.plain, &step.target) else { return name };
+        let (Some(product), Ok(target)) = (&self.model.trivial, &step.target) else { return name };
         let mut choices = step.moves.iter().filter_map(|(participant, _)| {
             let slot = self.instance.state_slot(participant.component)?;
-            let ty = &protocol.architecture.types[self.instance.type_of(participant.component)];
+            let ty = &product.system.types[self.instance.type_of(participant.component)];
             let source = ty.state_named(protocol.symbol(from[slot]))?;
             let possible = ty
                 .transitions
@@ -156,12 +154,7 @@ impl<'a> Reference<'a> {
     fn span(&self, step: &Step) -> Option<Span> {
         let protocol = self.instance.protocol;
         match step.origin {
-            Origin::Action(id) if self.model.plain.is_some() => {
-                let arrow = protocol.actions[id].arrow.as_ref()?;
-                let ComponentType { name, states, .. } = &protocol.architecture.types[arrow.owner];
-                self.rules.as_ref()?.internal_span(name, &states[arrow.from[0]].name, &states[arrow.to?].name)
-            }
-            Origin::Interaction(id) if self.model.plain.is_some() => {
+            Origin::Interaction(id) if self.model.trivial.is_some() => {
                 let (rule, interaction) = self.written(id);
                 self.rules.as_ref()?.span(rule, interaction)
             }
@@ -374,45 +367,6 @@ impl<'a> Reference<'a> {
     }
 }
 
-impl RewritingModel {
-    /// Converts a firing sequence that has been rechecked to the result for `property`. The witnesses are those of
-    /// `error`.
-    pub(super) fn violated_on_net(
-        &self,
-        property: &Property,
-        error: &NamedError,
-        net: &Net,
-        sequence: &FiringSequence,
-    ) -> Decided {
-        let invalid = || Bug::new(format!("the counterexample to `{}` is not a run", property.name));
-        let exact = self.plain.as_ref().ok_or_else(invalid)?;
-        let instance = match exact.instance_of_run(net, &sequence.steps) {
-            Ok(instance) => instance,
-            Err(reason) => {
-                return Ok(CheckResult::new(property.clone(), self.scope(), not_built(reason).into()));
-            }
-        };
-        let steps = sequence.steps.iter().zip(&sequence.markings[1..]);
-        let steps = steps.map(|(transition, target)| exact.step(&instance, transition, target));
-        let steps = steps.collect::<Option<_>>().ok_or_else(invalid)?;
-        let run = Counterexample { initial: exact.state(net, &net.initial()), steps };
-        let mut reference = Reference::new(self, Interpreter::new(&instance, &Budget::unlimited()));
-        let last = instance.marking(run.last());
-        let end = if !net.is_dead(&last) {
-            End::Open
-        } else if reference.interpreter.is_terminated(run.last()) {
-            End::Terminated
-        } else {
-            End::Deadlock
-        };
-        let witnesses = reference.net_witnesses(&error.formula, &last);
-        let scope = reference.scope(property, &run.initial);
-        let details = reference.confirm(property, &run)?;
-        let trace = Trace { witnesses, ..reference.record(property, run, end)? };
-        Ok(CheckResult { details, ..CheckResult::new(property.clone(), scope, trace.into()) })
-    }
-}
-
 fn halted(halt: semantics::Halt) -> Halt {
     match halt {
         semantics::Halt::Fault(fault) => Halt::Fault(format!("in `init`, {}", fault.problem)),
@@ -504,10 +458,16 @@ impl Semantics for Reference<'_> {
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Concrete>, Halt> {
-        if let Some(exact) = &self.model.plain
-            && let Some(marking) = self.model.selected_marking()
-        {
-            let start = self.concrete(exact.state(self.instance.net, marking));
+        if let Some(marking) = self.model.selected_marking() {
+            let partial = self.instance.with_marking(self.interpreter.partial(), marking);
+            let mut start = partial.clone();
+            let take_first = &mut |state| {
+                start = state;
+                false
+            };
+            self.interpreter.initial_states(&partial, take_first).map_err(halted)?;
+
+            let start = self.concrete(start);
             let mut values = self.values(&start).into_iter().zip(chosen);
             if values.all(|(value, chosen)| chosen.as_ref().is_none_or(|chosen| *chosen == value)) {
                 return Ok(Start::State(start));

@@ -9,13 +9,13 @@ use paramcheck_rewriting_engine::nets::system::Reach;
 use paramcheck_rewriting_instance::enumerate::nearest_sizes;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_strategy::instances::sizes::{balanced_counts, counts_of};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Obstacle, Task};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Status, Unresolved, Verdict};
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::limits::Budget;
 use serde_json::json;
 
@@ -183,7 +183,6 @@ fn add_obstacle(
     evidence: &mut Evidence,
     budget: &Budget,
 ) {
-    let system = &model.core.system;
     // If clauses or rankings are tried too, their obstacle is the one that helps.
     let on_product =
         |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("product", text) };
@@ -213,7 +212,7 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
         }
         Obstacle::Sets(_, None) => {
             if let Some(Verdict { status: Status::Unknown(unresolved), .. }) = evidence.on_nets.as_deref() {
-                result.details.extend(unexcluded_states(system, unresolved));
+                result.details.extend(unexcluded_states(model, unresolved));
             }
         }
 
@@ -229,7 +228,7 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
             result.details.push(words::product_size(&product.system));
         }
         Obstacle::Limits(Some(found), None) => {
-            result.details.push(limit(system, found, task.is_cleared(&found.tree)));
+            result.details.push(limit(model, found, task.is_cleared(&Product::project(&model.protocol, &found.tree))));
             if let Goal::Temporal(Temporal::Liveness(live)) = task.goal {
                 evidence.limit = Some((live.clone(), (**found).clone()));
             }
@@ -252,7 +251,8 @@ Obstacle::NoMonitor(reason) => {
 }
 
 /// Describes the potential counterexamples to a safety property, and the invariants that fail to exclude them.
-fn unexcluded_states(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
+fn unexcluded_states(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Detail> {
+    let system = model.shown_system();
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
 
@@ -261,8 +261,10 @@ fn unexcluded_states(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
         let scene = Scene::new(system, net, marking);
         let lines = [words::marking(system, net, marking)];
         let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
-        details
-            .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
+        details.push(Detail {
+            is_verbose: position > 0,
+            ..potential_counterexample(model, scene, spurious, &lines)
+        });
     }
 
     let tried = kind_names(&unresolved.tried, unresolved.clauses);
@@ -275,13 +277,18 @@ fn unexcluded_states(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
 
 /// The detail for a state that no invariant excludes. `lines` describe the state, and `spurious` is the
 /// reason why it is not a real counterexample, if that is known.
-pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>, lines: &[String]) -> Detail {
+fn potential_counterexample(
+    model: &RewritingModel,
+    scene: Scene<'_>,
+    spurious: Option<&str>,
+    lines: &[String],
+) -> Detail {
     let Scene { system, tree, net, marking, .. } = scene;
     let status =
         spurious.map_or("not explored completely".to_owned(), |reason| format!("spurious: {reason}"));
     let text = format!("with {} ({status})\n{}", sizes::of_tree(system, tree), lines.join("\n"));
     Detail::new("potential-counterexample", text).with_value(json!({
-        "instance": print_term(system, tree),
+        "instance": print_term(&model.core.system, &Product::project(&model.protocol, tree)),
         "size": tree.size(),
         "marking": words::marking_argument(system, net, marking),
         "spurious": spurious.is_some(),
@@ -289,7 +296,8 @@ pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>,
 }
 
 /// Describes a potential counterexample: long-run behavior that no invariant excludes.
-fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
+fn limit(model: &RewritingModel, limit: &Limit, is_spurious: bool) -> Detail {
+    let system = model.shown_system();
     let net = unfold(system, &limit.tree);
     let starving = limit.waiting.map(|id| &net.components()[id].name);
     let mut lines = Vec::from_iter(starving.map(|name| format!("{name} starves")));
@@ -304,8 +312,12 @@ fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
         lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
     }
     let scene = Scene::new(system, &net, &limit.marking);
-    let mut detail =
-        potential_counterexample(scene, is_spurious.then_some("the property holds in this instance"), &lines);
+    let mut detail = potential_counterexample(
+        model,
+        scene,
+        is_spurious.then_some("the property holds in this instance"),
+        &lines,
+    );
     detail.value["starving"] = json!(starving);
     detail.value["recurring"] = json!(steps);
     detail

@@ -120,7 +120,6 @@ fn lowering<'a>(model: &'a RewritingModel, properties: BTreeMap<&'a str, &'a Goa
         defined: &model.defined,
         fixed: &model.core.settings.parameters,
         protocol: &model.protocol,
-        is_plain: model.plain.is_some(),
         properties,
     }
 }

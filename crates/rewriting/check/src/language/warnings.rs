@@ -13,7 +13,7 @@ use paramcheck_rewriting_model::error::{Count, ErrorFormula};
 use paramcheck_rewriting_model::live::Liveness;
 use paramcheck_rewriting_protocol::codes::{NEVER_FIRED, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::NotBuilt;
-use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, Quantifier, build, plain};
+use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, Quantifier, build};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_strategy::Tuning;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
@@ -137,11 +137,11 @@ fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
                 return None;
             };
             let weights = from.iter().map(|&(ty, state)| (ty, state, 1)).collect();
-            Some(plain::expression(&ErrorFormula::Count(Count {
+            Some(build::condition(ExprKind::Formula(ErrorFormula::Count(Count {
                 weights,
                 comparison: Comparison::AtLeast,
                 bound: 1,
-            })))
+            }))))
         }
         Temporal::Ltl(_) => None,
     }
@@ -156,7 +156,8 @@ pub(super) fn idle_actions(
 ) -> Vec<Diagnostic> {
     // Such actions are common in imported files. But they matter if numbers are approximated, or if no step is possible.
     let is_expected = model.dialect.is_imported && !model.protocol.numbers.are_approximated();
-    if model.plain.is_some() || is_expected && !enabled.is_empty() {
+    // The trivial product has the remarks on vacuity instead.
+    if model.trivial.is_some() || is_expected && !enabled.is_empty() {
         return Vec::new();
     }
 

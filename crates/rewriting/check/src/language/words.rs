@@ -61,7 +61,11 @@ pub(super) fn marking(system: &System, net: &Net, marking: &Marking) -> String {
 /// A state of an instance as the value of `--marking`. Lists only the components that are not in their
 /// initial states.
 pub(super) fn marking_argument(system: &System, net: &Net, marking: &Marking) -> String {
-    let moved = net.components().enumerate().filter(|(id, component)| component.initial != marking[*id]);
+    // A selected instance starts in the first of the initial states.
+    let moved = net.components().enumerate().filter(|(id, component)| {
+        let rule = &system.rules[net.tree().nodes[component.node].rule];
+        rule.instance_atoms().nth(component.atom).is_none_or(|atom| atom.initial[0] != marking[*id])
+    });
     moved.map(|(id, component)| format!("{}={}", component.name, state(system, net, marking, id))).join(", ")
 }
 

@@ -12,6 +12,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
 use paramcheck_text::index::Idx;
@@ -27,7 +28,7 @@ const DEPOTS: &str = include_str!("../../../../../tests/cases/rewriting/invarian
 const JOINS: u64 = 20_000;
 
 /// The model `text` with one more error.
-fn with_error(text: &str, formula: &str) -> (System, NamedError) {
+fn with_error(text: &str, formula: &str) -> (NetModel, NamedError) {
     let system = support::system(&format!("{text}\nerror tested = {formula};"));
     let error = system.error_named("tested").unwrap();
     (system, error)

@@ -8,10 +8,11 @@ use paramcheck_rewriting_instance::marking::{ErrorCheck, evaluate};
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::lower::{load, lower_error};
+use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast::{ErrorDefinition, ErrorExpression};
 use paramcheck_rewriting_syntax::parse_error_definition;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -38,8 +39,8 @@ pub(super) fn read(system: &System, formula: &str) -> (ErrorDefinition, NamedErr
     assert!(diagnostics.is_empty(), "{formula}: {diagnostics:?}");
     let definition = definition.unwrap();
     let (lowered, _) =
-        lower_error(system, &definition).unwrap_or_else(|found| panic!("{formula}: {found:?}"));
-    (definition, lowered)
+        lower_formula(system, &definition.body).unwrap_or_else(|found| panic!("{formula}: {found:?}"));
+    (definition, NamedError { name: "e".to_owned(), formula: lowered })
 }
 
 /// Generates `count` components in random states.

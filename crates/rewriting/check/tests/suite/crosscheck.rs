@@ -6,7 +6,7 @@ use std::path::Path;
 
 use paramcheck_interface::Settings;
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::every;
@@ -37,7 +37,7 @@ impl Checked {
     fn new(folder: &str, file: &str, engine: EngineChoice) -> Checked {
         let name = format!("{folder}/{file}");
         let path = root().join(&name);
-        let model: System = system(&fs::read_to_string(path).unwrap());
+        let model: NetModel = system(&fs::read_to_string(path).unwrap());
         let errors = errors(&model);
         let sweep = sweep(&model, &errors, &PLAN, &Budget::unlimited());
         let options = Tuning { engine, max_states: 10_000, ..Tuning::default() };

@@ -24,6 +24,7 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{InvariantChoice, Proved, Status, Tuning, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
@@ -43,7 +44,7 @@ const MAX_TREES: usize = 4;
 const MAX_STATES: usize = 2_000;
 
 /// Explains a proof after removing its invariants from the certificate.
-fn without_sets(system: &System, error: &NamedError) -> Explained {
+fn without_sets(system: &NetModel, error: &NamedError) -> Explained {
     let Status::Proved(proved) = decide(system, error, &Tuning::default()).expect("no bug").status else {
         panic!("it is proved")
     };
@@ -135,7 +136,7 @@ fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
 }
 
 /// The explanation, if the error is proved.
-fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
+fn explained(system: &NetModel, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
     let certificate = proved.certificate.expect("the direct engine gives one");
@@ -144,7 +145,7 @@ fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) 
 
 /// Like [`explained`], for a random system: `None` also if the proof takes long.
 fn explained_briefly(
-    system: &System,
+    system: &NetModel,
     error: &NamedError,
     invariants: &InvariantChoice,
     what: &str,
@@ -347,7 +348,9 @@ fn explanations_of_the_examples_are_true() {
             }
             // Skip files that are not valid UTF-8.
             let Ok(text) = std::fs::read_to_string(&path) else { continue };
-            let Some(system) = paramcheck_rewriting_model::lower::load(&text).system else { continue };
+            let Some(system) = NetModel::load(&text) else {
+                continue;
+            };
             if is_wide(&system) {
                 continue;
             }
@@ -375,7 +378,7 @@ fn is_wide(system: &System) -> bool {
 }
 
 /// Like [`explained`], but returns `None` if all instances are too large, or if the proof has clauses.
-fn explained_if_small(system: &System, error: &NamedError) -> Option<Explained> {
+fn explained_if_small(system: &NetModel, error: &NamedError) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
     explain(system, &Links::default(), error, &without_lemmas(proved)?, &Budget::unlimited()).ok()
@@ -432,7 +435,7 @@ fn dead_transitions_have_their_own_reasons() {
 }
 
 /// A ring with a rule that creates `nodes` nodes at once.
-fn with_a_long_rule(nodes: usize) -> System {
+fn with_a_long_rule(nodes: usize) -> NetModel {
     let names: Vec<String> = (0..nodes).map(|number| format!("y{number}")).collect();
     let pairs = std::iter::once("x".to_owned()).chain(names.iter().cloned()).collect::<Vec<_>>();
     let links: Vec<String> =

@@ -15,48 +15,43 @@ use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check, judge};
-use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system, not_built};
-use paramcheck_rewriting_translation::plain::Exact;
+use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::random::Random;
+use super::support::with_instance;
 use super::support::{random, system};
 
 fn search(
-    system: &System,
+    system: &NetModel,
     net: &Net,
     live: &Liveness,
     fairness: &Fairness,
     limits: &Limits<'_>,
 ) -> Status<(), Refutation, Unknown> {
-    let mut system = system.clone();
-    system.fairness = fairness.clone();
-    let exact = &Exact::new(&system);
-    let instance = match exact.instance(net, limits.budget) {
-        Ok(instance) => instance,
-        Err(reason) => return Status::Unknown(not_built(reason)),
-    };
-    let system = match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
-        Ok(system) => system,
-        Err(reason) => return Status::Unknown(no_system(reason, limits.max_states).expect("a limit")),
-    };
-    let assumption = Assumption::PerAction(exact.fairness(fairness));
-    check(&instance, &system, &instance.obligations(live), &assumption, limits)
-        .status
-        .expect("the lasso passes its recheck")
+    with_instance(system, net, fairness, |instance| {
+        let system = match ProtocolSystem::new(instance, limits.max_states, limits.budget) {
+            Ok(system) => system,
+            Err(reason) => return Status::Unknown(no_system(reason, limits.max_states).expect("a limit")),
+        };
+        let assumption = Assumption::PerAction(instance.protocol.fairness.clone());
+        check(instance, &system, &instance.obligations(live), &assumption, limits)
+            .status
+            .expect("the lasso passes its recheck")
+    })
 }
 
 /// Searches an instance without limits.
 pub(super) fn counterexample(
-    system: &System,
+    system: &NetModel,
     net: &Net,
     live: &Liveness,
     fairness: &Fairness,
@@ -71,7 +66,7 @@ pub(super) fn counterexample(
 /// A random instance with liveness properties.
 struct Case {
     text: String,
-    system: System,
+    system: NetModel,
     net: Net,
     /// The same net, with quantified interactions expanded.
     listed: Net,
@@ -157,24 +152,24 @@ fn search_and_check_agree_on_random_walks() {
     let mut random = Random::new(1);
     let budget = Budget::unlimited();
     for case in seeds(100, 100).filter_map(Case::new) {
-        let exact = Exact::new(&case.system);
-        let instance = exact.instance(&case.net, &budget).unwrap();
-        let interpreter = Interpreter::new(&instance, &budget);
-        let assumption = Assumption::PerAction(exact.fairness(&case.fairness));
-        let lassos: Vec<Lasso> = (0..20).map(|_| random_lasso(&interpreter, &mut random)).collect();
-        for NamedLiveness { form, .. } in &case.lives {
-            let holds = case.holds(form, &case.fairness);
-            let obligations = instance.obligations(form);
-            for (obligation, lasso) in itertools::iproduct!(&obligations, &lassos) {
-                match judge(&interpreter, lasso, obligation, &assumption).unwrap() {
-                    Truth::Violated if holds => {
-                        panic!("{lasso:?} is accepted against {form:?}, {}", case.text)
+        with_instance(&case.system, &case.net, &case.fairness, |instance| {
+            let interpreter = Interpreter::new(instance, &budget);
+            let assumption = Assumption::PerAction(instance.protocol.fairness.clone());
+            let lassos: Vec<Lasso> = (0..20).map(|_| random_lasso(&interpreter, &mut random)).collect();
+            for NamedLiveness { form, .. } in &case.lives {
+                let holds = case.holds(form, &case.fairness);
+                let obligations = instance.obligations(form);
+                for (obligation, lasso) in itertools::iproduct!(&obligations, &lassos) {
+                    match judge(&interpreter, lasso, obligation, &assumption).unwrap() {
+                        Truth::Violated if holds => {
+                            panic!("{lasso:?} is accepted against {form:?}, {}", case.text)
+                        }
+                        Truth::Violated => accepted += 1,
+                        _ => rejected += 1,
                     }
-                    Truth::Violated => accepted += 1,
-                    _ => rejected += 1,
                 }
             }
-        }
+        });
     }
     assert_enough!(accepted > 100 && rejected > 100, "{accepted}, {rejected}");
 }

@@ -11,6 +11,7 @@ use paramcheck_rewriting_model::component::{StateId, Transition, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::{Atom, InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::index::Idx;
@@ -23,12 +24,12 @@ use super::support::{forge, oracle, random};
 /// A system, an unreachable error, and the engine's certificate.
 struct Safe {
     name: String,
-    system: System,
+    system: NetModel,
     error: NamedError,
     certificate: Certificate,
 }
 
-fn prove(name: String, system: &System, error: NamedError, budget: Budget) -> Option<Safe> {
+fn prove(name: String, system: &NetModel, error: NamedError, budget: Budget) -> Option<Safe> {
     let options = Tuning { max_states: 1, budget, ..Tuning::default() };
     match decide(system, &error, &options).expect("no bug").status {
         Status::Proved(proved) => {

@@ -1,6 +1,8 @@
 //! Tests the checker of liveness certificates with forgeries and mutations, and compares it with the search
 //! for fair cycles.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
@@ -9,9 +11,10 @@ use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::Transition;
 use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::scale::count;
 use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use serde_json::{Value, json};
 
@@ -23,13 +26,13 @@ use super::support::{case, system};
 /// A property, under the fairness of its system, with an alleged proof.
 #[derive(Clone)]
 struct Offer {
-    system: System,
+    system: NetModel,
     live: NamedLiveness,
     proof: LivenessCertificate,
 }
 
 impl Offer {
-    fn by_engine(system: &System, live: &NamedLiveness, effort: u64) -> Option<Offer> {
+    fn by_engine(system: &NetModel, live: &NamedLiveness, effort: u64) -> Option<Offer> {
         let proof = prove(system, live, &system.fairness, effort, &format!("{live:?}\n{system:?}"))?;
         Some(Offer { system: system.clone(), live: live.clone(), proof })
     }
@@ -64,7 +67,7 @@ impl Offer {
 
     /// Weakens the fairness assumption, and updates the certificate's header to match.
     fn demote(&mut self, most: Strength) {
-        self.system.fairness = self.system.fairness.at_most(most);
+        Arc::make_mut(&mut self.system.product.system).fairness = self.system.fairness.at_most(most);
         for own in self.proof.fairness.iter_mut().flatten() {
             let stronger =
                 [Strength::Progress, Strength::Weak, Strength::Strong].into_iter().filter(|it| *it > most);
@@ -324,7 +327,7 @@ fn mutations_prove_nothing_false() {
 }
 
 /// Variants of the proved query: weaker fairness, other properties, or one more transition.
-fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
+fn neighbors(offer: &Offer, text: &str, seed: u64) -> Vec<Offer> {
     let mut all = [Strength::Weak, Strength::Progress, Strength::Unfair]
         .map(|most| offer.with(|it| it.demote(most)))
         .to_vec();
@@ -340,7 +343,12 @@ fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
         {
             let more = Transition { to, ..one.clone() };
             if !component.transitions.iter().contains(&more) {
-                all.push(offer.with(|it| _ = it.system.types[id].transitions.push(more)));
+                let port = more.port.map(|port| format!("-{}", offer.system.ports[port])).unwrap_or_default();
+                let [from, to] = [more.from, more.to].map(|state| &component.states[state].name);
+                let (end, _) = text.match_indices('}').nth(id.index()).unwrap();
+                let mut larger = system(&format!("{} {from} {port}-> {to}; {}", &text[..end], &text[end..]));
+                Arc::make_mut(&mut larger.product.system).fairness = offer.system.fairness.clone();
+                all.push(offer.with(|it| it.system = larger));
             }
         }
     }
@@ -354,11 +362,11 @@ fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
     for seed in seeds(20, 20) {
         let (text, mut system) = random::system(seed);
         let (fairness, lives) = random::queries(&system, seed);
-        system.fairness = fairness;
+        Arc::make_mut(&mut system.product.system).fairness = fairness;
         let Some(offer) = Offer::by_engine(&system, &lives[seed as usize / 6 % lives.len()], EFFORT) else {
             continue;
         };
-        for (at, near) in neighbors(&offer, seed).iter().enumerate() {
+        for (at, near) in neighbors(&offer, &text, seed).iter().enumerate() {
             let result = near.check();
             let is_right = match result {
                 Ok(()) => near.violations().is_empty(),

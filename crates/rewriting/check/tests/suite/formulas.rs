@@ -12,9 +12,9 @@ use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
 use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::flow::Firing;
 use paramcheck_rewriting_wsks::formula::FormulaId;
@@ -35,7 +35,7 @@ const STEPS: u64 = 20_000_000;
 const FEW_STEPS: u64 = 200_000;
 
 /// The models of some folders of cases, in the order of their names.
-pub(super) fn models(folders: &[&str]) -> Vec<(String, System)> {
+pub(super) fn models(folders: &[&str]) -> Vec<(String, NetModel)> {
     let mut models = Vec::new();
     for folder in folders.iter().sorted() {
         let files = super::support::cases(folder).into_iter().map(|case| case.file).sorted().dedup();
@@ -45,7 +45,7 @@ pub(super) fn models(folders: &[&str]) -> Vec<(String, System)> {
 }
 
 /// Like [`models`], but in the short mode without those whose formulas are large.
-fn affordable(folders: &[&str]) -> impl Iterator<Item = (String, System)> {
+fn affordable(folders: &[&str]) -> impl Iterator<Item = (String, NetModel)> {
     models(folders).into_iter().filter(|(_, system)| is_long() || is_small(system))
 }
 
@@ -399,7 +399,7 @@ fn the_papers_flow_formula_defines_the_transitions() {
     let mut counts = [0, 0];
     for name in ["token-ring.rws", "star.rws", "tree-back-root.rws"] {
         let path = root().join("tests/cases/rewriting/table1").join(name);
-        let system = load(&fs::read_to_string(path).unwrap()).system.unwrap();
+        let system = NetModel::load(&fs::read_to_string(path).unwrap()).unwrap();
         let normal = normalize(&system);
         for tree in small_trees(&system, 2, count(1, 3) as usize) {
             let mut subject = Subject::new(&normal, tree);

@@ -12,7 +12,6 @@ use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::property::{Definitions, Kind};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_syntax::parse;
-use paramcheck_rewriting_translation::plain::{Exact, lower_system};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
 use paramcheck_text::limits::Budget;
@@ -44,20 +43,15 @@ pub(super) fn with_lowering<T>(
     let fixed = &BTreeMap::new();
     let syntax = Some(parse(lowered)).filter(|parsed| parsed.diagnostics.is_empty())?.model;
     let constants = Constants::of(&syntax, fixed).ok()?;
-    let system = lower_system(&syntax, &constants);
-    let is_plain = system.is_some();
-    let protocol = &match system {
-        Some(lowered) => Exact::new(&lowered.system?).protocol().clone(),
-        None => lower(&syntax, &constants).protocol?,
-    };
+    let protocol = &lower(&syntax, &constants).protocol?;
 
-    let definitions = Definitions { protocol, is_plain, constants: &constants };
+    let definitions = Definitions { protocol };
     let mut all = definitions.declared(&syntax);
     all.extend(ltl(lowered).map(|text| definitions.define(text, Some(Kind::Ltl)).unwrap().0));
     let properties = all.iter().map(|definition| (&*definition.name, &definition.goal)).collect();
 
     let defined = &ltl(written).map(|text| (Kind::Ltl, text.to_owned())).collect_vec();
-    let lowering = Lowering { syntax: &parse(written).model, defined, fixed, protocol, is_plain, properties };
+    let lowering = Lowering { syntax: &parse(written).model, defined, fixed, protocol, properties };
     Some(run(&lowering))
 }
 

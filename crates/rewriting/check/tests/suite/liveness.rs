@@ -15,7 +15,7 @@ use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, is_long, seeds};
 use paramcheck_text::limits::Budget;
@@ -33,7 +33,7 @@ pub(super) const EFFORT: u64 = 10_000;
 /// A proof that the checker has accepted. There is no search for counterexamples, so the engine tries every
 /// technique.
 pub(super) fn prove(
-    system: &System,
+    system: &NetModel,
     live: &NamedLiveness,
     fairness: &Fairness,
     effort: u64,
@@ -61,11 +61,11 @@ pub(super) fn prove(
     checked.ok().map(|()| *certificate)
 }
 
-fn small_nets(system: &System) -> Vec<Net> {
+fn small_nets(system: &NetModel) -> Vec<Net> {
     (1..=5).flat_map(|size| trees(system, size).take(8)).map(|tree| unfold(system, &tree)).collect()
 }
 
-fn is_violated(system: &System, net: &Net, live: &NamedLiveness, fairness: &Fairness) -> bool {
+fn is_violated(system: &NetModel, net: &Net, live: &NamedLiveness, fairness: &Fairness) -> bool {
     counterexample(system, net, &live.form, fairness).is_some()
 }
 

@@ -4,9 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use paramcheck_driver::codes::explanation;
-use paramcheck_rewriting_model::lower::{Lowered, load, lower};
+use paramcheck_rewriting_model::lower::Constants;
+use paramcheck_rewriting_model::lower::Lowered;
+use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_syntax::ast::{Atom, Item, Model};
 use paramcheck_rewriting_syntax::parser::parse;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, first_seed};
 use paramcheck_text::reading::Ident;
@@ -73,7 +76,10 @@ fn codes_with_a_changed_atom(
                 let mut model = model.clone();
                 let Item::Rule(rule) = &mut model.items[item] else { continue };
                 if change(&mut rule.bodies[body].atoms[atom], &variables) {
-                    let errors = lower(&model).diagnostics.into_iter().filter(|one| one.is_error());
+                    let errors = lower(&model, &Constants::of(&model, &<_>::default()).unwrap())
+                        .diagnostics
+                        .into_iter()
+                        .filter(|one| one.is_error());
                     found.push(errors.map(|one| one.code.id).collect());
                 }
             }
@@ -146,10 +152,6 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
         .iter()
         .chain(paramcheck_rewriting_model::codes::warnings::ALL)
     {
-        // No model alone causes this error. See `structure`.
-        if code.id == "E0239" {
-            continue;
-        }
         let wrong = example(explanation(code), "Wrong:");
         let right = example(explanation(code), "Right:");
         let mut found = codes_of(&wrong);

@@ -7,8 +7,9 @@ use paramcheck_expected::Expectation;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::normalize;
@@ -45,7 +46,7 @@ fn decide(name: &str, system: &System, error: &str, kinds: &[InvariantKind]) -> 
 }
 
 /// The expected results of a folder, each with its file's name, its system and its error.
-fn expectations(folder: &str) -> impl Iterator<Item = (String, System, String, Expectation)> {
+fn expectations(folder: &str) -> impl Iterator<Item = (String, NetModel, String, Expectation)> {
     super::support::cases(folder).into_iter().flat_map(move |case| {
         let system = super::support::case(&format!("{folder}/{}", case.file));
         case.results

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support::{plain, random};
@@ -96,9 +96,6 @@ fn warnings_about_empty_regions_are_sound() {
         // components.
         let first_rule = system.types.len();
         let diagnostics = load(&text).diagnostics;
-        if diagnostics.iter().any(|one| one.code.id == "W0201") {
-            continue;
-        }
         for span in diagnostics.iter().filter(|one| one.code.id == "W0217").map(|one| one.labels[0].span) {
             let line = text[..span.start].matches('\n').count();
             let written = &text[span.start..span.end];

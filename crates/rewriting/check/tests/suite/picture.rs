@@ -6,8 +6,9 @@ use paramcheck_rewriting_instance::enumerate::{smallest_tree, trees};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::{parse_term, print_term};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_test_support::picture::{
     boxes, chart, check_frame, check_keys, draw, example_paths, groups, read, title, try_draw, walk, words,
 };
@@ -30,7 +31,7 @@ fn full() -> About<'static> {
 
 /// A rewriting system, both as its concrete types and through the language-independent interface.
 struct Family {
-    system: System,
+    system: NetModel,
     model: Box<dyn Model>,
 }
 
@@ -51,7 +52,9 @@ impl Family {
     }
 
     fn marked(&self, tree: RewritingTree, marking: Option<&str>) -> Instance {
-        let selection = Selection::Tree(print_term(&self.system, &tree));
+        let protocol = &self.system.protocol;
+        let selection =
+            Selection::Tree(print_term(&protocol.architecture, &Product::project(protocol, &tree)));
         let model = self.model.family().unwrap().select(&selection, marking, &Budget::unlimited()).unwrap();
         Instance { net: unfold(&self.system, &tree), tree, model }
     }
@@ -79,7 +82,7 @@ impl Instance {
 /// The examples of rewriting systems without variables, each with a small instance. The short mode takes a sample.
 fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
     let mut paths = example_paths(&["rws"]);
-    paths.retain(|path| paramcheck_rewriting_model::lower::load(&read(path)).system.is_some());
+    paths.retain(|path| paramcheck_rewriting_translation::product::load(&read(path)).system.is_some());
     assert!(paths.len() > 40);
     scale::every(7, 1, paths).map(|path| {
         let family = Family::new(&read(&path));

@@ -10,67 +10,67 @@ use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{Marking, evaluate};
 use paramcheck_rewriting_instance::net::{Net, NetTransitionId};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Ltl;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::live::ltl_assumption;
 use paramcheck_rewriting_strategy::protocol::temporal;
 use paramcheck_rewriting_strategy::protocol::temporal::Lasso;
 use paramcheck_rewriting_syntax::parser::parse_property;
-use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::support::random;
+use super::support::with_instance;
 
 /// Parses and lowers a property.
-fn property(system: &System, text: &str) -> Ltl {
+fn property(system: &NetModel, text: &str) -> Ltl {
     let (definition, diagnostics) = parse_property(text);
     assert!(diagnostics.is_empty(), "{text}: {diagnostics:?}");
-    let lowered = lower_ltl(Exact::new(system).protocol(), &definition.expect("it can be read"));
+    let lowered = lower_ltl(&system.protocol, &definition.expect("it can be read"));
     lowered.unwrap_or_else(|diagnostics| panic!("{text}: {diagnostics:?}")).0
 }
 
 /// A run that violates a property, if there is one.
-fn violation(system: &System, net: &Net, property: &Ltl, fairness: Fairness) -> Option<Lasso> {
+fn violation(system: &NetModel, net: &Net, property: &Ltl, fairness: Fairness) -> Option<Lasso> {
     let budget = Budget::unlimited();
-    let exact = Exact::new(system);
-    let instance = exact.instance(net, &budget).unwrap();
-    let commands = ProtocolSystem::new(&instance, 1, &budget).unwrap();
-    let obligations = [instance.obligation(property).unwrap()];
-    let assumption = ltl_assumption(Some(fairness), &instance.protocol.fairness);
-    match temporal::check(&instance, &commands, &obligations, &assumption, &Limits::new(&budget))
-        .status
-        .unwrap()
-    {
-        Status::Proved(_) => None,
-        Status::Violated(refutation) => Some(refutation.lasso),
-        Status::Unknown(why) => panic!("{}: {why:?}", property.text),
-    }
+    with_instance(system, net, &system.fairness, |instance| {
+        let commands = ProtocolSystem::new(instance, 1, &budget).unwrap();
+        let obligations = [instance.obligation(property).unwrap()];
+        let assumption = ltl_assumption(Some(fairness), &instance.protocol.fairness);
+        match temporal::check(instance, &commands, &obligations, &assumption, &Limits::new(&budget))
+            .status
+            .unwrap()
+        {
+            Status::Proved(_) => None,
+            Status::Violated(refutation) => Some(refutation.lasso),
+            Status::Unknown(why) => panic!("{}: {why:?}", property.text),
+        }
+    })
 }
 
 /// Evaluates a property on a run.
 fn judge(
-    system: &System,
+    system: &NetModel,
     net: &Net,
     property: &Ltl,
     lasso: &Lasso,
     fairness: Option<Fairness>,
     budget: &Budget,
 ) -> Truth {
-    let exact = Exact::new(system);
-    let instance = exact.instance(net, budget).unwrap();
-    let assumption = ltl_assumption(fairness, &instance.protocol.fairness);
-    temporal::judge(
-        &Interpreter::new(&instance, budget),
-        lasso,
-        &instance.obligation(property).unwrap(),
-        &assumption,
-    )
-    .unwrap()
+    with_instance(system, net, &system.fairness, |instance| {
+        let assumption = ltl_assumption(fairness, &instance.protocol.fairness);
+        temporal::judge(
+            &Interpreter::new(instance, budget),
+            lasso,
+            &instance.obligation(property).unwrap(),
+            &assumption,
+        )
+        .unwrap()
+    })
 }
 
 /// A marking, the transition that led to it, and the moments that may follow.
@@ -176,8 +176,8 @@ const RING: &str = "component Node { states idle, busy; init idle; busy -out-> i
      error two = #busy >= 2;";
 
 /// A ring of three nodes, of which the last is initially busy.
-fn ring() -> (System, Net) {
-    let system = load(RING).system.unwrap();
+fn ring() -> (NetModel, Net) {
+    let system = NetModel::load(RING).unwrap();
     let tree = trees(&system, 3).next().unwrap();
     let net = unfold(&system, &tree);
     (system, net)
@@ -234,7 +234,7 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
     let text = "component Cell { states off, on; init off; off -set-> on; on -reset-> off; }
                 Row() <- new x . <set(x) + reset(x)> (Cell(x), Row());
                 Row() <- new x . <set(x) + reset(x)> (Cell(x));";
-    let system = load(text).system.unwrap();
+    let system = NetModel::load(text).unwrap();
     let net = unfold(&system, &trees(&system, 2).next().unwrap());
     let wanted = property(&system, "it = F Cell#2.on");
     let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
@@ -247,7 +247,7 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
 
 /// Checks `G F s1 & … & G F s<count> -> G F s0` on a single component.
 fn recurrences(text: &str, count: usize) -> Option<Lasso> {
-    let system = load(text).system.unwrap();
+    let system = NetModel::load(text).unwrap();
     let net = unfold(&system, &trees(&system, 1).next().unwrap());
     let assumptions: Vec<_> = (1..=count).map(|state| format!("(G F A#1.s{state})")).collect();
     let wanted = property(&system, &format!("f = ({}) -> G F A#1.s0", assumptions.join(" & ")));

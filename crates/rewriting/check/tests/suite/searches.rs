@@ -5,10 +5,10 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
 use paramcheck_rewriting_syntax::parser::parse_property;
-use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_test_support::searches::exercise;
 use paramcheck_text::limits::Budget;
 
@@ -25,13 +25,12 @@ const LOCK: &str = "
 
 #[test]
 fn an_instance_of_a_rewriting_system_gets_every_search() {
-    let system = system(LOCK);
-    let net = unfold(&system, &trees(&system, 4).next().unwrap());
+    let protocol = &system(LOCK).protocol;
+    let net = unfold(&protocol.architecture, &trees(&protocol.architecture, 4).next().unwrap());
     let definition = parse_property("served = G F User#1.inside").0.unwrap();
     let budget = &Budget::unlimited();
-    let exact = Exact::new(&system);
-    let (property, _) = lower_ltl(exact.protocol(), &definition).unwrap();
-    let instance = exact.instance(&net, budget).unwrap();
+    let (property, _) = lower_ltl(protocol, &definition).unwrap();
+    let instance = Instance::new(protocol, &net, &<_>::default(), budget).unwrap();
     let Demand::Formula(formula) = instance.obligation(&property).unwrap().demand else { panic!() };
     let (_, atoms) = numbered_atoms(&formula);
     let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();

@@ -1,6 +1,6 @@
 //! Sharing work between the properties of a system changes no verdict and no certificate.
 
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Tuning, decide, decide_all};
 use paramcheck_test_support::scale::every;
 
@@ -8,7 +8,7 @@ use super::support::{case, errors, system};
 
 /// A lock that can be held in six modes, with an error for each pair of user states. The errors with `idle`
 /// are reachable, and those with `lost` are vacuous.
-fn lock() -> System {
+fn lock() -> NetModel {
     let ways = ["a", "b", "c", "d", "e", "f"];
     let moves = ways.map(|way| format!("idle -get_{way}-> {way}; {way} -put_{way}-> idle;")).concat();
     let uses = ways.map(|way| format!("give(l) get_{way}(u) + take(l) put_{way}(u)")).join(" + ");

@@ -53,6 +53,10 @@ fn every_saved_trace_replays() {
                 let mut random = StdRng::seed_from_u64(seed);
                 for _ in 0..20 {
                     enter(interpreter, lines[random.random_range(0..lines.len())]);
+                    // A run can be saved once its initial states are chosen.
+                    while matches!(interpreter.execute_line("save x.json"), Effect::Show(_)) {
+                        enter(interpreter, "1");
+                    }
                     let trace = saved(interpreter);
                     assert!(replayed(&text, &trace).is_some(), "seed {seed}\n{text}");
                     assert!(

@@ -4,9 +4,17 @@ pub(super) use paramcheck_rewriting_direct::outcome::NoExplorer;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::live::Fairness;
+use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::model::Initial;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_translation::product::Product;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub(super) mod edits;
@@ -37,7 +45,7 @@ pub(super) const ALONE: usize = 209;
 /// messages.
 pub(super) fn with_quantified_interactions(
     seeds: impl Iterator<Item = u64>,
-) -> impl Iterator<Item = (String, System)> {
+) -> impl Iterator<Item = (String, NetModel)> {
     let mut models: Vec<String> = expected("quantified").into_iter().map(|entry| entry.0).collect();
     models.dedup();
     models.into_iter().map(|model| (model.clone(), case(&model))).chain(seeds.map(|seed| {
@@ -55,7 +63,7 @@ pub(super) fn small_budget() -> Budget {
 ///
 /// `decide` rechecks certificates and replays traces. If that fails, this panics with `context`.
 pub(super) fn decide_briefly(
-    system: &System,
+    system: &NetModel,
     error: &NamedError,
     invariants: &InvariantChoice,
     context: &str,
@@ -78,4 +86,41 @@ pub(super) fn reaches(net: &Net, max_states: usize, holds: impl Fn(&Marking) -> 
     let mut is_reached = false;
     reachable(net, max_states, &Budget::unlimited(), |marking| is_reached |= holds(marking));
     is_reached
+}
+
+/// Translates fairness assumptions for the trivial product back to the protocol.
+pub(super) fn written_fairness(model: &NetModel, fairness: &Fairness) -> Fairness {
+    let mut written = fairness.clone();
+    written.named.retain(|subject, _| matches!(subject, Subject::Port(..)));
+    for (id, action) in model.protocol.actions.enumerate() {
+        let arrow = action.arrow.as_ref().unwrap();
+        let mut internal = model.types[arrow.owner].internal_transitions();
+        let (first, _) =
+            internal.find(|(_, it)| it.from == arrow.from[0] && Some(it.to) == arrow.to).unwrap();
+        if let Some(declared) = fairness.named.get(&Subject::Internal(arrow.owner, first)) {
+            written.named.insert(Subject::Action(id.index()), *declared);
+        }
+    }
+    written
+}
+
+/// Calls `run` on the instance of the protocol that has the initial marking of `net`, and this fairness.
+pub(super) fn with_instance<T>(
+    model: &NetModel,
+    net: &Net,
+    fairness: &Fairness,
+    run: impl FnOnce(&Instance<'_>) -> T,
+) -> T {
+    let mut protocol = model.protocol.clone();
+    protocol.fairness = written_fairness(model, fairness);
+
+    let architecture = unfold(&protocol.architecture, &Product::project(&protocol, net.tree()));
+    let mut instance =
+        Instance::new(&protocol, &architecture, &signature(&protocol, []), &Budget::unlimited()).unwrap();
+    for (id, component) in net.components().enumerate() {
+        let slot = instance.state_slot(id).unwrap();
+        instance.slots[slot].initial =
+            Initial::OneOf(instance.state_values(id, |state| state == component.initial));
+    }
+    run(&instance)
 }

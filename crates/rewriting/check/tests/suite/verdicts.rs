@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use paramcheck_expected::Expectation;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{
     InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide,
 };
@@ -32,7 +32,7 @@ fn cases(folder: &str) -> Vec<Case> {
 }
 
 impl Case {
-    fn load(&self) -> (System, NamedError) {
+    fn load(&self) -> (NetModel, NamedError) {
         let system = support::case(&self.file);
         let error =
             system.error_named(&self.error).unwrap_or_else(|| panic!("{}: no such error", self.name()));
@@ -102,7 +102,7 @@ const QUEUE: &str = "
 /// Decides an error without lemmas, which would capture the order of the queue.
 fn decide_queue(error: &str, mut options: Tuning) -> Status {
     options.invariants.clauses = false;
-    let system = load(QUEUE).system.unwrap();
+    let system = NetModel::load(QUEUE).unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
 }
 
@@ -188,7 +188,7 @@ const FAR: &str = "
 
 #[test]
 fn a_potential_counterexample_is_explored_before_expensive_invariants() {
-    let system = load(FAR).system.unwrap();
+    let system = NetModel::load(FAR).unwrap();
     let verdict = decide(&system, &System::deadlock(), &Tuning::default()).unwrap();
     let Status::Violated(violated) = verdict.status else { panic!("{:?}", verdict.status) };
     assert_eq!(violated.trace.steps.len(), 18);

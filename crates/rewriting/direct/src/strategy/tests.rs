@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use insta::assert_snapshot;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_rewriting_translation::product::load;
 
 use super::*;
 use crate::firing::InteractionFiring;

@@ -2,8 +2,8 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 
 pub(crate) fn token_ring() -> System {
     let text = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }

@@ -2,7 +2,7 @@
 
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::Count;
-use paramcheck_rewriting_model::lower::lower_error;
+use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::parse_error_definition;
 
@@ -73,7 +73,7 @@ fn common_to_sets(system: &System, sets: usize) -> ErrorFormula {
 
 fn read(system: &System, text: &str) -> ErrorFormula {
     let (definition, _) = parse_error_definition(text);
-    lower_error(system, &definition.unwrap()).unwrap().0.formula
+    lower_formula(system, &definition.unwrap().body).unwrap().0
 }
 
 #[test]

@@ -114,7 +114,7 @@ impl<'a> Parser<'a> {
     fn node(&mut self, parent: Option<&Open<'a>>) -> Parsed<(&'a Rule, Span)> {
         let (id, span) = self.rule(parent)?;
         let rule = &self.system.rules[id];
-        let initial = self.initial(rule, span)?;
+        let initial = self.initial(rule)?;
         let repetitions = self.repetitions(rule, span)?;
         self.components = self.components.saturating_add(initial.len().saturating_mul(repetitions));
         if self.nodes.len().saturating_add(repetitions).max(self.components) > MAX_TERM_SIZE {
@@ -176,9 +176,9 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses `[s, t]`: a state for each component with several initial states. The list is absent if there
-    /// is no such component.
-    fn initial(&mut self, rule: &Rule, rule_span: Span) -> Parsed<Vec<StateId>> {
+    /// Parses `[s, t]`: a state for each component with several initial states. Without the list, each starts in
+    /// its first one.
+    fn initial(&mut self, rule: &Rule) -> Parsed<Vec<StateId>> {
         let system = self.system;
         // Every atom has at least one state; those with one have no choice.
         let mut initial: Vec<StateId> =
@@ -186,16 +186,7 @@ impl<'a> Parser<'a> {
         let choices: Vec<(usize, &InstanceAtom)> = choices(rule).collect();
         let label = shortened(&rule.label);
         let Some(bracket) = self.take(Symbol::LeftBracket) else {
-            let Some((_, first)) = choices.first() else { return Ok(initial) };
-            let (components, placeholder) = match choices.len() {
-                1 => ("a component".to_owned(), "`[STATE]`".to_owned()),
-                2 => ("2 components".to_owned(), "`[STATE, STATE]`".to_owned()),
-                count => (format!("{count} components"), format!("`[STATE, …]`, {count} states")),
-            };
-            let message = format!("`{label}` creates {components} that may start in several states");
-            let gap = Span::new(rule_span.end, rule_span.end);
-            let found = problem(message, gap, format!("expected {placeholder}"));
-            return Err(found.help(states_of(system, first)));
+            return Ok(initial);
         };
         let there_are = match choices.len() {
             0 => "is no initial state",

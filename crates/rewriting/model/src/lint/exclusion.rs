@@ -16,9 +16,6 @@ use crate::error::{Comparison, Count, ErrorFormula};
 use crate::lower::error::span_of;
 use paramcheck_rewriting_syntax::ast::{self, ErrorExpression};
 
-#[cfg(test)]
-mod tests;
-
 /// The maximum number of comparisons in a conjunction that is checked. The check is quadratic.
 const MAX_COMPARISONS: usize = 200;
 

@@ -12,54 +12,46 @@
 use std::collections::BTreeSet;
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::arrows::Graphs;
 use crate::codes::warnings;
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::lower::component::states_of;
-use crate::lower::draft::{Draft, QuantifiedDraft, Target};
+use crate::lower::draft::{Draft, QuantifiedDraft};
 use crate::lower::productive::Derivable;
 use crate::lower::types::Types;
 use crate::quantified_interaction::Quantifier;
 use crate::rule::RuleId;
 
-#[cfg(test)]
-mod tests;
-
 /// The maximum numbers of labels and of state names in one warning.
 const SHOWN_LABELS: usize = 4;
 const SHOWN_STATES: usize = 3;
-
-/// The initial states of each type in the system. The set is empty for a type that is never instantiated.
-type Starts = IndexVec<TypeId, BTreeSet<StateId>>;
 
 /// For each type and state, whether the state is entered.
 type Entered = IndexVec<TypeId, IndexVec<StateId, bool>>;
 
 /// Warns about states that are never entered, and ports that never fire because of a partner.
-pub(super) fn warn(draft: &Draft, derivable: &Derivable, types: &Types, report: &mut Vec<Diagnostic>) {
-    let mut starts: Starts = draft.components.types.iter().map(|_| BTreeSet::new()).collect();
-    for rule in draft.rules.iter().filter(|rule| derivable.is_reachable[rule.head]) {
-        for atom in &rule.atoms {
-            if let Target::Instance(component, initial) = &atom.target {
-                starts[*component].extend(initial);
-            }
-        }
-    }
-    states_never_entered(draft, &starts, report);
-    ports_never_firing(draft, derivable, types, &starts, report);
+pub(super) fn warn(
+    draft: &Draft,
+    graphs: &Graphs,
+    derivable: &Derivable,
+    types: &Types,
+    report: &mut Vec<Diagnostic>,
+) {
+    states_never_entered(draft, graphs, report);
+    ports_never_firing(draft, derivable, types, graphs, report);
 }
 
 /// Warns about states that are unreachable even if all transitions of their type can fire.
-fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Vec<Diagnostic>) {
+fn states_never_entered(draft: &Draft, graphs: &Graphs, report: &mut Vec<Diagnostic>) {
     let components = &draft.components;
     // Types that are never instantiated have already been reported.
-    for (id, starts) in starts.enumerate().filter(|(_, starts)| !starts.is_empty()) {
-        let component = &components.types[id];
-        let entered = entered_alone(component, starts);
+    for (id, _) in graphs.starts.enumerate().filter(|(_, starts)| !starts.is_empty()) {
+        let component = &graphs.types[id];
+        let entered = &graphs.entered[id];
         let mut spans: Vec<(Span, StateId)> = Vec::new();
         for name in components.declarations[id].items.iter().flat_map(states_of) {
             match components.state_in.get(&(id, name.text.as_str())) {
@@ -91,13 +83,6 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Vec<Diagnos
     }
 }
 
-/// Returns the states that are reachable from `starts` if all transitions can fire.
-fn entered_alone(component: &ComponentType, starts: &BTreeSet<StateId>) -> FxHashSet<StateId> {
-    graph::reachable(starts.iter().copied(), |state| {
-        component.transitions_from(state).map(|(_, transition)| transition.to)
-    })
-}
-
 /// Formats a list of states, as in `` `a`, `b` and 3 others ``.
 fn state_names(component: &ComponentType, states: impl ExactSizeIterator<Item = StateId>) -> String {
     let left_out = states.len().saturating_sub(SHOWN_STATES);
@@ -127,10 +112,10 @@ fn ports_never_firing(
     draft: &Draft,
     derivable: &Derivable,
     types: &Types,
-    starts: &Starts,
+    graphs: &Graphs,
     report: &mut Vec<Diagnostic>,
 ) {
-    let approximation = Approximation::compute(draft, derivable, types, starts);
+    let approximation = Approximation::compute(draft, derivable, types, graphs);
     // Ports that are blocked by the same cause share one warning.
     let mut found: Vec<Blocked> = Vec::new();
     let mut position_of: FxHashMap<(TypeId, PortId), usize> = FxHashMap::default();
@@ -160,19 +145,19 @@ fn ports_never_firing(
         }
     }
     for blocked in found.iter() {
-        blocked.warn(draft, report);
+        blocked.warn(draft, graphs, report);
     }
 }
 
 impl Blocked {
-    fn warn(&self, draft: &Draft, report: &mut Vec<Diagnostic>) {
+    fn warn(&self, draft: &Draft, graphs: &Graphs, report: &mut Vec<Diagnostic>) {
         let components = &draft.components;
         let place = |port: &(TypeId, PortId)| components.offers.get(port).copied();
         let mut spans = self.ports.iter().take(SHOWN_LABELS).filter_map(place);
         let (Some(&(component, port)), Some(first)) = (self.ports.first(), spans.next()) else { return };
         let type_name = |component: TypeId| &components.types[component].name;
         let owner = type_name(component);
-        let partner = &components.types[self.cause.0];
+        let partner = &graphs.types[self.cause.0];
         let port = &components.ports[port];
         let partner_port = &components.ports[self.cause.1];
         let message = format!("port `{port}` of `{owner}` never fires because its partner is never ready");
@@ -236,12 +221,11 @@ struct Approximation {
 impl Approximation {
     /// Computes the least fixpoint, in time linear in the interactions and the possible types of their
     /// participants.
-    fn compute(draft: &Draft, derivable: &Derivable, types: &Types, starts: &Starts) -> Approximation {
+    fn compute(draft: &Draft, derivable: &Derivable, types: &Types, graphs: &Graphs) -> Approximation {
         let mut approximation = Approximation::default();
         for (id, rule) in draft.rules.enumerate().filter(|(_, rule)| derivable.is_reachable[rule.head]) {
             approximation.add_rule(draft, types, id, rule.interactions.len());
         }
-        let components = &draft.components;
         let mut required_by: FxHashMap<(TypeId, PortId), Vec<usize>> = FxHashMap::default();
         for (position, requirement) in approximation.requirements.iter().enumerate() {
             for &component in &requirement.types {
@@ -250,7 +234,7 @@ impl Approximation {
         }
         let mut on_port: FxHashMap<(TypeId, PortId), Vec<(StateId, StateId)>> = FxHashMap::default();
         let mut leaving: FxHashMap<(TypeId, StateId), Vec<Edge>> = FxHashMap::default();
-        for (id, component) in components.types.enumerate() {
+        for (id, component) in graphs.types.enumerate() {
             for transition in component.transitions.iter() {
                 leaving.entry((id, transition.from)).or_default().push((transition.port, transition.to));
                 if let Some(port) = transition.port {
@@ -259,9 +243,9 @@ impl Approximation {
             }
         }
         let all_states = |component: &ComponentType| component.states.iter().map(|_| false).collect();
-        let mut entered: Entered = components.types.iter().map(all_states).collect();
+        let mut entered: Entered = graphs.types.iter().map(all_states).collect();
         let mut waiting: Vec<(TypeId, StateId)> = Vec::new();
-        for (id, starts) in starts.enumerate() {
+        for (id, starts) in graphs.starts.enumerate() {
             waiting.extend(starts.iter().map(|&state| (id, state)));
         }
         while let Some((component, state)) = waiting.pop() {

@@ -103,6 +103,7 @@ fn has_port(draft: &Draft, atoms: &[&AtomDraft], port: PortId) -> bool {
     });
     let is_below = reached(draft, starts, |head| callees(draft, head));
     let below = draft.rules.iter().filter(|rule| is_below[rule.head]).flat_map(|rule| &rule.atoms);
-    let offers = |atom: &AtomDraft| matches!(atom.target, Target::Instance(id, _) if draft.components.offers(id, port));
+    let offers =
+        |atom: &AtomDraft| matches!(atom.target, Target::Instance(id) if draft.components.offers(id, port));
     atoms.iter().copied().chain(below).any(offers)
 }

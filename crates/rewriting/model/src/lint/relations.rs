@@ -7,9 +7,17 @@ use rustc_hash::FxHashMap;
 use crate::codes::warnings;
 use crate::component::PortId;
 use crate::error::structure::Relation;
-use crate::lower::structure::Mention;
 use crate::rule::Interaction;
+use crate::rule::PredicateId;
 use crate::system::System;
+
+/// A structural feature that an error condition uses.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Mention {
+    Relation(Relation),
+    /// A predicate used as a set of components.
+    CreatedBy(PredicateId),
+}
 
 /// Returns a warning for each of `mentions` that is empty in every instance.
 pub(crate) fn empty(system: &System, mentions: &[(Mention, Span)]) -> Vec<Diagnostic> {

@@ -9,7 +9,6 @@ use rustc_hash::FxHashSet;
 
 use crate::codes::warnings;
 use crate::component::{PortId, TypeId};
-use crate::lower::Purpose;
 use crate::lower::draft::{Draft, Target};
 use crate::lower::link::Links;
 use crate::lower::productive::Derivable;
@@ -61,7 +60,7 @@ fn unreachable_predicates(draft: &Draft, derivable: &Derivable, report: &mut Vec
 fn created_types(draft: &Draft, is_considered: impl Fn(PredicateId) -> bool) -> FxHashSet<TypeId> {
     let rules = draft.rules.iter().filter(|rule| is_considered(rule.head));
     let created = rules.flat_map(|rule| &rule.atoms).filter_map(|atom| match atom.target {
-        Target::Instance(component, _) => Some(component),
+        Target::Instance(component) => Some(component),
         _ => None,
     });
     created.collect()
@@ -172,13 +171,6 @@ fn links_never_used(draft: &Draft, links: &Links, report: &mut Vec<Diagnostic>) 
                 name.span,
                 "no rule uses this link",
             ));
-        }
-    }
-    for (link, parameter) in &links.unused_parameters {
-        // As a relation, a link uses all its parameters.
-        if used.contains(link) && draft.purpose == Purpose::System {
-            let link = &links.declarations[*link].name.text;
-            unused_parameter(&parameter.text, link, parameter.span, report);
         }
     }
 }

@@ -208,7 +208,6 @@ pub fn bare(system: &System) -> System {
     let mut bare = System {
         pattern_groups: IndexVec::new(),
         errors: IndexVec::new(),
-        definitions: Vec::new(),
         lives: Vec::new(),
         fairness: Fairness::default(),
         ..system.clone()

@@ -1,20 +1,19 @@
-//! Lowers component types: their states, initial and final states, transitions and ports.
+//! Lowers the component types of an architecture. Each has its declared states, starts in the first, and has one self-loop
+//! there for each of its ports.
 
-use std::collections::BTreeMap;
 use std::collections::hash_map::Entry;
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::draft::predicates_by_name;
 use super::names::{Report, defined_twice, with_help};
-use crate::codes::{errors, warnings};
-use crate::component::{
-    ComponentType, PortId, State, StateId, Transition, TransitionId, Transitions, TypeId,
-};
+use crate::codes::errors;
+use crate::component::{ComponentType, PortId, State, StateId, Transition, Transitions, TypeId};
 use crate::rule::{Link, LinkId, PredicateId};
 use crate::system::System;
 use paramcheck_rewriting_syntax::ast::{self, ComponentItem, StateSet};
@@ -45,8 +44,6 @@ pub(crate) struct Components<'a> {
     pub(crate) states_named: FxHashMap<&'a str, Vec<(TypeId, StateId)>>,
     /// The predicates by name. Error conditions use predicates as sets of components.
     pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
-    /// For each transition of a statement with several sources, the first one of that statement.
-    pub(crate) statements: BTreeMap<(TypeId, TransitionId), TransitionId>,
     /// The number of transitions added so far beyond one per statement.
     abbreviated: usize,
 }
@@ -59,7 +56,7 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
         let id = components.types.push(ComponentType {
             name: declaration.name.text.clone(),
             states: IndexVec::new(),
-            initial: Vec::new(),
+            initial: vec![StateId::new(0)],
             transitions: Transitions::default(),
         });
         components.declarations.push(declaration);
@@ -121,162 +118,81 @@ impl<'a> Components<'a> {
             self.state_in.insert((id, &state.text), state_id);
             self.states_named.entry(&state.text).or_default().push((id, state_id));
         }
-        if self.types[id].states.is_empty() {
-            report.add(
-                Diagnostic::new(
-                    &errors::NO_STATES,
-                    format!("component type `{}` has no states", name.text),
-                    name.span,
-                    "needs at least one state",
-                )
-                .help("add `states …;`"),
-            );
+
+        let has_states = !self.types[id].states.is_empty();
+        if !has_states {
+            // The only state of such a type has no name, and is not final.
+            self.types[id].states.push(State { name: String::new(), is_final: false });
         }
-        let mut initial: Option<Span> = None;
-        let mut finals: Option<Span> = None;
-        let mut transitions = FxHashMap::default();
+
+        let mut finals = None;
         for item in &declaration.items {
             match item {
-                ComponentItem::States(_) | ComponentItem::Variables(_) => {}
-                ComponentItem::Init(set) => {
-                    let states = self.resolve_set(id, set, report);
-                    if self.is_first("init", &mut initial, set, name, report) {
-                        self.types[id].initial = states;
-                    }
-                }
-                ComponentItem::Final(set) => {
-                    let states = self.resolve_set(id, set, report);
-                    if self.is_first("final", &mut finals, set, name, report) {
-                        for state in states {
-                            self.types[id].states[state].is_final = true;
-                        }
+                ComponentItem::Final(set) if has_states => {
+                    let span = set_span(set).unwrap_or(name.span);
+                    report.extend(finals.replace(span).map(|first| repeated_final(name, span, first)));
+                    for state in self.resolve_set(id, set, report) {
+                        self.types[id].states[state].is_final = true;
                     }
                 }
                 ComponentItem::Transition(transition) => {
-                    let port = transition.port.as_ref().map(|port| self.offer(id, port));
-                    let sources = self.resolve_set(id, &transition.from, report).into_iter();
-                    let Some(to) = self.state_of(id, &transition.to, report) else { continue };
-                    let all = sources.map(|from| Transition { from, port, to });
-                    self.add_transitions(id, all, transition.span, &mut transitions, report);
+                    self.count_sources(id, &transition.from, transition.span, report);
+                    if let Some(port) = &transition.port {
+                        self.offer(id, port);
+                    }
                 }
                 ComponentItem::Guard(guard) => {
-                    let port = Some(self.offer(id, &guard.port));
-                    let states = self.resolve_set(id, &guard.states, report).into_iter();
-                    let loops = states.map(|state| Transition { from: state, port, to: state });
-                    self.add_transitions(id, loops, guard.span, &mut transitions, report);
+                    self.count_sources(id, &guard.states, guard.span, report);
+                    self.offer(id, &guard.port);
                 }
+                ComponentItem::States(_)
+                | ComponentItem::Variables(_)
+                | ComponentItem::Init(_)
+                | ComponentItem::Final(_) => {}
             }
         }
     }
 
-    /// Whether this is the component's first `keyword` statement. Reports a duplicate.
-    fn is_first(
-        &self,
-        keyword: &str,
-        first: &mut Option<Span>,
-        set: &StateSet,
-        name: &Ident,
-        report: &mut Report,
-    ) -> bool {
-        let span = set_span(set).unwrap_or(name.span);
-        let Some(first) = *first else {
-            *first = Some(span);
-            return true;
-        };
-        report.add(
-            Diagnostic::new(
-                &errors::DUPLICATE_DEFINITION,
-                format!("`{}` has more than one `{keyword}` statement", name.text),
-                span,
-                "repeated here",
-            )
-            .label(first, "first declared here")
-            .help(format!("list all the states in a single `{keyword}` statement")),
-        );
-        false
-    }
-
-    /// Returns the port with this name, and records that the type has it.
-    fn offer(&mut self, id: TypeId, port: &'a Ident) -> PortId {
+    /// Records that the type has the port with this name.
+    fn offer(&mut self, id: TypeId, name: &'a Ident) {
         let ports = &mut self.ports;
-        let entry = self.port_named.entry(&port.text);
-        let &mut (port_id, _) = entry.or_insert_with(|| (ports.push(port.text.clone()), port.span));
-        self.offers.entry((id, port_id)).or_insert(port.span);
-        port_id
+        let entry = self.port_named.entry(&name.text);
+        let &mut (port, _) = entry.or_insert_with(|| (ports.push(name.text.clone()), name.span));
+
+        if let Entry::Vacant(offer) = self.offers.entry((id, port)) {
+            offer.insert(name.span);
+            let first = StateId::new(0);
+            self.types[id].transitions.push(Transition { from: first, port: Some(port), to: first });
+        }
     }
 
-    /// Adds the transitions of the statement at `span`, skipping duplicates with a warning.
-    fn add_transitions(
-        &mut self,
-        id: TypeId,
-        transitions: impl ExactSizeIterator<Item = Transition>,
-        span: Span,
-        spans: &mut FxHashMap<(StateId, Option<PortId>, StateId), Span>,
-        report: &mut Report,
-    ) {
-        let is_single = transitions.len() == 1;
-        self.abbreviated += transitions.len().saturating_sub(1);
-        if self.abbreviated > MAX_ABBREVIATED {
-            if report.is_first(&errors::TOO_LARGE, "transitions") {
-                let message =
-                    format!("state lists and `*` expand to more than {MAX_ABBREVIATED} transitions");
-                report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "limit exceeded here"));
-            }
-            return;
-        }
-        let mut repeated = None;
-        let mut first = None;
-        for transition in transitions {
-            match spans.entry((transition.from, transition.port, transition.to)) {
-                Entry::Occupied(known) => repeated = repeated.or(Some((transition.from, *known.get()))),
-                Entry::Vacant(place) => {
-                    place.insert(span);
-                    let own = self.types[id].transitions.push(transition);
-                    self.statements.extend((!is_single).then(|| ((id, own), *first.get_or_insert(own))));
-                }
-            }
-        }
-        let Some((from, first)) = repeated else { return };
-        let (message, label) = match is_single {
-            true => ("duplicate transition".to_owned(), "ignored"),
-            false => {
-                (format!("duplicate transition from `{}`", self.types[id].states[from].name), "repeated here")
-            }
+    /// Limits the number of transitions that statements with several `sources` stand for.
+    fn count_sources(&mut self, id: TypeId, sources: &StateSet, span: Span, report: &mut Report) {
+        let count = match sources {
+            StateSet::All(_) => self.types[id].states.len(),
+            StateSet::Names(names) => names.len(),
         };
-        let diagnostic = Diagnostic::new(&warnings::DUPLICATE_TRANSITION, message, span, label);
-        report.add(diagnostic.label(first, "first defined here"));
+        self.abbreviated += count.saturating_sub(1);
+
+        if self.abbreviated > MAX_ABBREVIATED && report.is_first(&errors::TOO_LARGE, "transitions") {
+            let message = format!("state lists and `*` expand to more than {MAX_ABBREVIATED} transitions");
+            report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "limit exceeded here"));
+        }
     }
 
-    /// Resolves a set of states to a list in ascending order.
-    pub(super) fn resolve_set(&self, id: TypeId, set: &StateSet, report: &mut Report) -> Vec<StateId> {
-        let names = match set {
-            StateSet::All(_) => return self.types[id].states.indices().collect(),
-            StateSet::Names(names) => names,
-        };
-        let mut seen = FxHashSet::default();
-        let mut states = Vec::new();
-        for name in names {
-            let Some(state) = self.state_of(id, name, report) else { continue };
-            if seen.insert(state) {
-                states.push(state);
-            } else {
-                report.add(Diagnostic::new(
-                    &warnings::REPEATED_STATE,
-                    format!("state `{}` is listed twice", name.text),
-                    name.span,
-                    "already listed",
-                ));
+    fn resolve_set(&self, id: TypeId, set: &StateSet, report: &mut Report) -> Vec<StateId> {
+        match set {
+            StateSet::All(_) => self.types[id].states.indices().collect(),
+            StateSet::Names(names) => {
+                names.iter().filter_map(|name| self.state_of(id, name, report)).collect()
             }
         }
-        states.sort_unstable();
-        states
     }
 
     /// Looks up the state `name` in a type, and reports an error if there is none.
     pub(super) fn state_of(&self, id: TypeId, name: &Ident, report: &mut Report) -> Option<StateId> {
         let found = self.state_in.get(&(id, name.text.as_str())).copied();
-        // A type without states has already been reported.
-        if found.is_none() && !self.types[id].states.is_empty() {
+        if found.is_none() {
             let states = self.types[id].states.iter().map(|state| state.name.as_str());
             let help = report.did_you_mean(&name.text, states);
             report.add(self.unknown_state_of(id, name, help));
@@ -307,6 +223,13 @@ impl<'a> Components<'a> {
     pub(crate) fn offers(&self, component: TypeId, port: PortId) -> bool {
         self.offers.contains_key(&(component, port))
     }
+}
+
+fn repeated_final(name: &Ident, span: Span, first: Span) -> Diagnostic {
+    let message = format!("`{}` has more than one `final` statement", name.text);
+    Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, span, "repeated here")
+        .label(first, "first declared here")
+        .help("list all the states in a single `final` statement")
 }
 
 /// Returns the states that a statement declares.

@@ -5,17 +5,14 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::Purpose;
 use super::component::Components;
-use crate::component::{PortId, StateId, TypeId};
+use crate::component::{PortId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier, Region, Side};
 use crate::rule::{AppliedLink, LinkId, PatternGroupId, PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_syntax::ast;
 
 /// The whole model except its properties, with names resolved.
 pub(crate) struct Draft<'a> {
-    /// The use of the resulting system.
-    pub(crate) purpose: Purpose,
     /// The component types.
     pub(crate) components: Components<'a>,
     /// The pattern groups, including empty ones.
@@ -89,8 +86,8 @@ pub(crate) struct AtomDraft<'a> {
 
 /// The definition that an atom refers to.
 pub(crate) enum Target {
-    /// A component type, with the possible initial states of the component.
-    Instance(TypeId, Vec<StateId>),
+    /// A component type.
+    Instance(TypeId),
     /// A predicate.
     Predicate(PredicateId),
     /// An unknown name.

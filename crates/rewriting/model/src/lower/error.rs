@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -11,8 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::{Draft, FORBIDDEN, forbids, group_name};
-use super::link::{report_cycle, used_first};
-use super::names::{Report, defined_twice, listed, with_help};
+use super::names::{Report, listed, with_help};
 use super::resolve::find_places;
 use super::wsks::{lower_arrangement, lower_wsks};
 use crate::codes::errors;
@@ -28,32 +26,13 @@ pub(super) const MAX_FORMULA_DEPTH: usize = 200;
 /// The maximum number of subformulas in a formula after inlining.
 pub(super) const MAX_FORMULA_SIZE: usize = 100_000;
 
-/// The maximum number of subformulas in all formulas of a model together.
-const MAX_TOTAL_SIZE: usize = 1_000_000;
-
 /// The maximum number of error conditions for which a hint lists the known names.
 const MAX_SORTED: usize = 100;
 
 const DEADLOCK: &str = "deadlock";
 const CRITICAL: &str = "critical";
 
-/// Lowers an error condition that is given separately from the model, such as on the command line. Returns it
-/// with its warnings, whose spans refer to the text of the *definition*.
-///
-/// # Errors
-/// The definition is invalid, for example because it uses unknown names, or because its own name is reserved
-/// or already defined. These spans also refer to the text of the definition.
-pub fn lower_error(
-    system: &System,
-    definition: &ast::ErrorDefinition,
-) -> Result<(NamedError, Vec<Diagnostic>), Vec<Diagnostic>> {
-    let mut report = Report::default();
-    check_external_name(system, &definition.name, &mut report);
-    let (formula, warnings) = lower_reporting(system, &definition.body, report)?;
-    Ok((NamedError { name: definition.name.text.clone(), formula }, warnings))
-}
-
-/// Like [`lower_error`], for a formula without a name.
+/// Lowers a formula about the states of an architecture. Returns it with its warnings.
 ///
 /// # Errors
 /// The formula is invalid.
@@ -61,17 +40,10 @@ pub fn lower_formula(
     system: &System,
     formula: &ErrorExpression,
 ) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
-    lower_reporting(system, formula, Report::default())
-}
-
-fn lower_reporting(
-    system: &System,
-    formula: &ErrorExpression,
-    mut report: Report,
-) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
+    let mut report = Report::default();
     let components = Components::of_system(system);
     let formula = Lowerer::of_system(system, &components).formula(formula, &mut report);
-    super::structure::check(system, &mut report);
+    report.extend(crate::lint::relations::empty(system, &report.mentions));
     match formula {
         Some(formula) if !report.has_errors() => Ok((formula, report.into_diagnostics())),
         _ => Err(report.into_diagnostics()),
@@ -84,7 +56,10 @@ pub(super) fn lower_errors<'a>(
     draft: &Draft<'a>,
     report: &mut Report,
 ) -> Vec<NamedError> {
-    let definitions = definitions(model, draft, report);
+    for name in model.items.iter().flat_map(forbids).filter_map(|forbid| forbid.name.as_ref()) {
+        check_name(name, report);
+    }
+
     let mut lowerer = Lowerer { components: &draft.components, known: FxHashMap::default() };
     let critical = lowerer.critical(model, report);
     if let Some(critical) = critical {
@@ -94,62 +69,7 @@ pub(super) fn lower_errors<'a>(
         let lowered = Measured::leaf(ErrorFormula::Pattern(group));
         lowerer.known.insert(draft.groups.groups[group].0, Some(lowered));
     }
-    // A definition that is still `None` when it is used is part of a cycle.
-    for name in definitions.keys().copied() {
-        lowerer.known.entry(name).or_insert(None);
-    }
-    let mut total = 0;
-    for definition in in_order(&definitions, report) {
-        let lowered = lowerer.expression(&definition.body, 1, report);
-        total += lowered.as_ref().map_or(0, |lowered| lowered.size);
-        if total > MAX_TOTAL_SIZE {
-            too_large(Some(definition.span), report);
-            break;
-        }
-        lowerer.known.insert(&definition.name.text, lowered);
-    }
     in_source_order(model, &lowerer.known)
-}
-
-/// Collects the `error` items by name, and reports duplicate and reserved names.
-fn definitions<'a>(
-    model: &'a ast::Model,
-    draft: &Draft<'a>,
-    report: &mut Report,
-) -> FxHashMap<&'a str, &'a ast::ErrorDefinition> {
-    let mut definitions: FxHashMap<&str, &ast::ErrorDefinition> = FxHashMap::default();
-    for item in &model.items {
-        let ast::Item::Error(definition) = item else { continue };
-        let name = &definition.name;
-        check_name(name, report);
-        let first = definitions.get(name.text.as_str()).map(|first| first.name.span);
-        let group = draft.groups.named.get(name.text.as_str()).map(|&group| draft.groups.groups[group].1);
-        let group = group.filter(|_| !is_reserved(&name.text));
-        if let Some(first) = first {
-            report.add(defined_twice(
-                &errors::DUPLICATE_DEFINITION,
-                &format!("error condition `{}`", name.text),
-                name.span,
-                first,
-            ));
-        } else if let Some(group) = group {
-            report.add(
-                Diagnostic::new(
-                    &errors::DUPLICATE_DEFINITION,
-                    format!("`{}` is defined by both `error` and `forbid`", name.text),
-                    name.span,
-                    "defined by `error` here",
-                )
-                .label(group, "defined by `forbid` here")
-                .help("a named `forbid` defines an error condition too, so rename one of them"),
-            );
-        }
-        definitions.entry(&name.text).or_insert(definition);
-    }
-    for name in model.items.iter().flat_map(forbids).filter_map(|forbid| forbid.name.as_ref()) {
-        check_name(name, report);
-    }
-    definitions
 }
 
 /// Whether `name` is the name of a built-in error condition.
@@ -193,47 +113,12 @@ pub(super) fn check_name(name: &Ident, report: &mut Report) {
     );
 }
 
-/// Sorts the definitions so that each comes after those that it refers to. Cycles are reported.
-fn in_order<'a>(
-    definitions: &FxHashMap<&'a str, &'a ast::ErrorDefinition>,
-    report: &mut Report,
-) -> Vec<&'a ast::ErrorDefinition> {
-    let names = definitions.keys().copied().sorted_by_key(|name| definitions[name].span);
-    let uses = |name: &'a str| {
-        names_in(&definitions[name].body).into_iter().rev().filter(|used| definitions.contains_key(used))
-    };
-    let on_cycle = |cycle: Vec<&str>| {
-        let names: Vec<&Ident> = cycle.into_iter().map(|name| &definitions[name].name).collect();
-        report_cycle("error condition", &errors::CYCLIC_ERROR, &names, report);
-    };
-    used_first(names, uses, on_cycle).into_iter().map(|name| definitions[name]).collect()
-}
-
-/// Returns the names that a definition refers to, in reverse order.
-fn names_in(body: &ErrorExpression) -> Vec<&str> {
-    let mut names = Vec::new();
-    let mut waiting = vec![body];
-    while let Some(expression) = waiting.pop() {
-        match expression {
-            ErrorExpression::Name(name) => names.push(name.text.as_str()),
-            ErrorExpression::Not(inner, _) => waiting.push(inner),
-            ErrorExpression::And(parts) | ErrorExpression::Or(parts) => waiting.extend(parts),
-            ErrorExpression::Deadlock(_)
-            | ErrorExpression::Count(_)
-            | ErrorExpression::Wsks(_)
-            | ErrorExpression::Arrangement(_) => {}
-        }
-    }
-    names
-}
-
 /// Returns the error conditions in the order of their first occurrence in the source.
 fn in_source_order(model: &ast::Model, known: &FxHashMap<&str, Option<Measured>>) -> Vec<NamedError> {
     let mut found = Vec::new();
     let mut seen = rustc_hash::FxHashSet::default();
     for item in &model.items {
         let names: Vec<&str> = match item {
-            ast::Item::Error(definition) => vec![&definition.name.text],
             ast::Item::Critical(_) => vec![CRITICAL],
             other => forbids(other).into_iter().map(|forbid| group_name(forbid).0).collect(),
         };
@@ -303,7 +188,6 @@ impl<'c, 'n, 'a> Lowerer<'c, 'n, 'a> {
         let known = system
             .errors
             .iter()
-            .chain(&system.definitions)
             .map(|error| (error.name.as_str(), Some(Measured::of(error.formula.clone()))));
         Lowerer { components, known: known.collect() }
     }

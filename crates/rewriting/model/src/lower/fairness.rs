@@ -4,14 +4,10 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 
-use super::component::Components;
-use super::names::{Report, listed, with_help};
-use super::resolve::{find_places, find_type};
 use crate::codes::errors;
-use crate::component::{PortId, Transition, TransitionId, TypeId};
+use crate::component::TypeId;
 use crate::live::fairness::{Declared, Grouping, Subject};
 use crate::live::print::declaration;
 use crate::live::{Fairness, Strength};
@@ -23,9 +19,6 @@ use paramcheck_rewriting_syntax::ast::{Item, Model};
 
 /// The number of assignments of types to an interaction for which the members of a union are compared.
 const MAX_TYPINGS: usize = 256;
-
-/// A transition of a component type.
-type Part = (TypeId, TransitionId);
 
 /// The subjects of a name other than `*`, each with the type of the component that takes part by it.
 pub type Resolved = Vec<(Subject, Option<TypeId>)>;
@@ -256,150 +249,5 @@ fn merge<'a>(
         );
         return Some(error.label(first.span(), "also named here"));
     }
-    None
-}
-
-/// Combines all fairness declarations of a model without variables.
-pub(super) fn lower_fairness<'a>(
-    model: &'a Model,
-    components: &Components,
-    report: &mut Report,
-) -> Declarations<'a> {
-    let statements = components.statements.clone();
-    let mut errors = Vec::new();
-    let subject = |(component, id): Part| match components.types[component].transitions[id].port {
-        Some(port) => (Subject::Port(component, port), Some(component)),
-        None => (
-            Subject::Internal(component, statements.get(&(component, id)).copied().unwrap_or(id)),
-            Some(component),
-        ),
-    };
-    let resolve = |item: &Transitions| {
-        Some(parts(components, item, report)?.into_iter().map(subject).dedup().collect())
-    };
-    let mut lowered = Declarations::new(model, resolve, &mut errors);
-    errors.into_iter().for_each(|error| report.add(error));
-    lowered.fairness.statements = statements;
-    lowered
-}
-
-/// Returns the transitions that an item denotes, or `None` after reporting an error.
-fn parts(components: &Components, item: &Transitions, report: &mut Report) -> Option<Vec<Part>> {
-    match item {
-        Transitions::Others(_) => Some(Vec::new()),
-        Transitions::Port(component, name) => {
-            let owner = match component {
-                Some(component) => Some(find_type(components, component, report)?),
-                None => None,
-            };
-            let port = find_port(components, owner, name, report)?;
-            let types = components.types.indices().filter(|&id| owner.is_none_or(|owner| owner == id));
-            Some(
-                types
-                    .flat_map(|id| matching(components, id, |transition| transition.port == Some(port)))
-                    .collect(),
-            )
-        }
-        Transitions::AllInternal(component) => {
-            let all = matching(components, find_type(components, component, report)?, |_| true);
-            internal(
-                components,
-                item,
-                &all,
-                format!("`{}` has no internal transition", component.text),
-                report,
-            )
-        }
-        Transitions::Internal(component, from, to) => {
-            let all = between(components, component.as_ref(), [from, to], report)?;
-            let message = format!("there is no internal transition from `{}` to `{}`", from.text, to.text);
-            internal(components, item, &all, message, report)
-        }
-    }
-}
-
-fn matching(
-    components: &Components,
-    component: TypeId,
-    is_selected: impl Fn(&Transition) -> bool,
-) -> Vec<Part> {
-    let transitions = components.types[component].transitions.enumerate();
-    transitions.filter(|(_, transition)| is_selected(transition)).map(|(id, _)| (component, id)).collect()
-}
-
-/// Returns the transitions from one state to another, with or without a port.
-fn between(
-    components: &Components,
-    component: Option<&Ident>,
-    ends: [&Ident; 2],
-    report: &mut Report,
-) -> Option<Vec<Part>> {
-    let [sources, targets] = ends.map(|state| find_places(components, component, state, report));
-    let targets = targets?;
-    let leaving = |(id, from)| {
-        matching(components, id, |transition| {
-            transition.from == from && targets.binary_search(&(id, transition.to)).is_ok()
-        })
-    };
-    Some(sources?.into_iter().flat_map(leaving).collect())
-}
-
-/// Returns the internal transitions in `all`. Reports `message` if there are none.
-fn internal(
-    components: &Components,
-    item: &Transitions,
-    all: &[Part],
-    message: String,
-    report: &mut Report,
-) -> Option<Vec<Part>> {
-    let port = |&(component, id): &Part| components.types[component].transitions[id].port;
-    let found: Vec<Part> = all.iter().copied().filter(|part| port(part).is_none()).collect();
-    if !found.is_empty() {
-        return Some(found);
-    }
-    let help =
-        |port| format!("refer to a transition that has a port by its port: `{}`", components.ports[port]);
-    let diagnostic =
-        Diagnostic::new(&errors::NO_INTERNAL_TRANSITION, message, item.span(), "matches no transition");
-    report.add(with_help(diagnostic, all.iter().find_map(port).map(help)));
-    None
-}
-
-/// Looks up a port by name, in the given type or in all types. Returns `None` after reporting an unknown
-/// port.
-fn find_port(
-    components: &Components,
-    types: Option<TypeId>,
-    name: &Ident,
-    report: &mut Report,
-) -> Option<PortId> {
-    let has =
-        |port: PortId| types.is_none_or(|id| components.types[id].transitions_on(port).next().is_some());
-    let known = || components.ports.enumerate().filter(|(port, _)| has(*port));
-    if let Some((port, _)) = known().find(|(_, other)| **other == name.text) {
-        return Some(port);
-    }
-    if !report.is_first(&errors::UNKNOWN_PORT, &name.text) {
-        return None;
-    }
-    let names = || known().map(|(_, name)| name.as_str());
-    let help = report.did_you_mean(&name.text, names()).or_else(|| {
-        if components.states_named.contains_key(name.text.as_str()) {
-            return Some(format!(
-                "`{}` is a state, but a step is identified by the port of its transition",
-                name.text
-            ));
-        }
-        listed("port", "ports", names())
-    });
-    let (message, label) = match types {
-        None => (format!("unknown port `{}`", name.text), "no transition has this port"),
-        Some(id) => {
-            let owner = &components.types[id].name;
-            (format!("`{owner}` has no port `{}`", name.text), "no transition of the type has this port")
-        }
-    };
-    let diagnostic = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
-    report.add(with_help(diagnostic, help));
     None
 }

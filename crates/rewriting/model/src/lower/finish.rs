@@ -1,28 +1,25 @@
 //! Builds the system from drafts that have no errors.
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
 
-use super::Purpose;
 use super::draft::{AtomDraft, Draft, Participant, PatternDraft, RuleDraft, Target};
-use super::duplicate;
 use super::names::Report;
 use super::ownership::Owners;
 use super::productive::Derivable;
 use super::types::{Matches, Types};
-use crate::codes::{errors, warnings};
+use crate::codes::errors;
+use crate::component::StateId;
 use crate::error::NamedError;
-use crate::error::structure::Relation;
 use crate::live::{Fairness, NamedLiveness};
 use crate::quantified_interaction::Quantifier;
+use crate::rule::MAX_COMBINATIONS;
 use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
 };
 use crate::system::System;
-use paramcheck_rewriting_syntax::ast;
 
 /// The results of the earlier passes.
 pub(crate) struct Findings<'f, 'a> {
@@ -38,47 +35,21 @@ pub(crate) struct Findings<'f, 'a> {
     pub(crate) conditions: &'f IndexVec<RuleId, Vec<Vec<Matches>>>,
 }
 
-/// Builds the system if no error has been reported. Duplicate rules are dropped with a warning.
+/// Builds the system if no error has been reported.
 pub(super) fn finish(
     findings: &Findings,
 
     named: Vec<NamedError>,
     lives: Vec<NamedLiveness>,
-    fairness: Fairness,
     report: &mut Report,
 ) -> Option<System> {
     let draft = findings.draft;
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
-    let is_architecture = draft.purpose == Purpose::Architecture;
-    let is_ordered = is_architecture
-        || duplicate::is_ordered(draft)
-        || named.iter().any(|error| error.formula.relations().contains(&Relation::Left));
-
-    let mut reordered_duplicate = None;
-    let mut seen = FxHashMap::default();
-    let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
     for (id, rule) in draft.rules.enumerate() {
-        // Rules are numbered as in the source, so a dropped rule still uses up its number.
-        let ordinal = ordinals.entry(rule.head).or_default();
-        *ordinal += 1;
-        let label = format!("{}.{ordinal}", predicates[rule.head].name);
-
-        // An architecture lacks the initial values, which may distinguish two rules.
-        let is_complete = !(is_architecture && rule.body.atoms.iter().any(ast::Atom::has_brackets));
-        if is_complete && let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
-            let span = rule_span(rule);
-            let first_span = rule_span(&draft.rules[first]);
-            let message = format!("duplicate rule for `{}`", draft.predicates[rule.head].head.text);
-            let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "ignored");
-            report.add(diagnostic.label(first_span, "first defined here"));
-            if duplicate::canonical(rule, true) != duplicate::canonical(&draft.rules[first], true) {
-                reordered_duplicate.get_or_insert(label);
-            }
-            continue;
-        }
         let predicate: &mut Predicate = &mut predicates[rule.head];
+        let label = format!("{}.{}", predicate.name, predicate.rules.len() + 1);
         predicate.rules.push(rules.push(findings.rule(id, rule, label)));
     }
 
@@ -95,21 +66,11 @@ pub(super) fn finish(
         root,
         pattern_groups: draft.groups.groups.iter().map(|(name, _)| (*name).to_owned()).collect(),
         errors: named.into_iter().collect(),
-        definitions: Vec::new(),
         lives,
-        fairness,
-        reordered_duplicate,
+        fairness: Fairness::default(),
         bounded: Vec::new(),
     })
 }
-
-/// Returns the span to show for a rule: its head, or its alternative if there are several.
-fn rule_span(rule: &RuleDraft) -> Span {
-    if rule.syntax.bodies.len() == 1 { rule.syntax.head.span } else { rule.body.span }
-}
-
-/// The maximum number of net transitions that one interaction may expand to at one node of a rewriting tree.
-const MAX_COMBINATIONS: usize = 10_000;
 
 impl Findings<'_, '_> {
     /// Rejects interactions with too many combinations of transitions, since each combination becomes a
@@ -195,9 +156,9 @@ fn resolved<T>(part: Option<T>) -> T {
 /// Builds an atom from its draft.
 fn atom(atom: &AtomDraft) -> Option<Atom> {
     match &atom.target {
-        Target::Instance(component, initial) => Some(Atom::Instance(InstanceAtom {
+        Target::Instance(component) => Some(Atom::Instance(InstanceAtom {
             component: *component,
-            initial: initial.clone(),
+            initial: vec![StateId::new(0)],
             variable: *atom.arguments.first()?,
         })),
         Target::Predicate(predicate) => {

@@ -12,7 +12,6 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use super::Purpose;
 use super::component::Components;
 use super::draft::{Groups, InteractionDraft, PatternDraft, RegionDraft, predicates_by_name};
 use super::names::{Report, defined_twice};
@@ -24,14 +23,8 @@ use paramcheck_rewriting_syntax::ast;
 /// The maximum total number of participants that all link uses may expand to.
 const MAX_EXPANSION: usize = 2_000_000;
 
-/// A participant or condition during substitution: its variable, its span, and its span in the originating
-/// link.
-type Place<'a> = (&'a mut VariableId, &'a mut Span, &'a mut Option<Span>);
-
 /// The links of a model.
 pub(crate) struct Links<'a> {
-    /// The use of the resulting system.
-    pub(crate) purpose: Purpose,
     /// The links by name.
     pub(crate) named: FxHashMap<&'a str, LinkId>,
     /// The link declarations, excluding those with a duplicate name.
@@ -40,8 +33,6 @@ pub(crate) struct Links<'a> {
     pub(crate) expanded: IndexVec<LinkId, Expanded<'a>>,
     /// The links that each link uses directly.
     pub(crate) uses: IndexVec<LinkId, Vec<LinkId>>,
-    /// The unused parameters, each with its link.
-    pub(crate) unused_parameters: Vec<(LinkId, &'a Ident)>,
 }
 
 /// The expansion of a link, in terms of its parameters.
@@ -67,7 +58,6 @@ impl Budget {
 /// Finds and expands all links.
 pub(super) fn expand_links<'a>(
     model: &'a ast::Model,
-    purpose: Purpose,
     components: &Components<'a>,
     groups: &Groups<'a>,
     budget: &mut Budget,
@@ -84,12 +74,10 @@ pub(super) fn expand_links<'a>(
         })
         .collect();
     let mut links = Links {
-        purpose,
         expanded: declarations.iter().map(|_| Expanded::default()).collect(),
         named,
         declarations,
         uses,
-        unused_parameters: Vec::new(),
     };
     let on_cycle = |cycle: Vec<LinkId>| {
         let names: Vec<&Ident> = cycle.into_iter().map(|link| &links.declarations[link].name).collect();
@@ -224,8 +212,6 @@ impl<'a> Links<'a> {
         };
         let (collector, _) =
             self.collect(&link.interactions, &link.forbids, resolver, &mut scope, budget, report);
-        let unused = scope.unused().map(|name| (id, name));
-        self.unused_parameters.extend(unused);
         self.expanded[id] = Expanded {
             interactions: collector.interactions,
             patterns: collector.patterns,
@@ -251,10 +237,12 @@ impl<'a> Links<'a> {
                 Some(Resolved::Interaction(interaction)) => collector.add_interaction(interaction, report),
                 Some(Resolved::Use(link_use)) => {
                     used_links.push(link_use.link);
-                    self.insert(&link_use, &mut collector, budget, report);
-                    if self.purpose == Purpose::Architecture {
-                        self.relate(&link_use, &mut collector, budget, report);
+                    if !link_use.arguments.iter().all_unique() {
+                        report.add(self.repeated_argument(&link_use));
+                        continue;
                     }
+                    self.insert(&link_use, &mut collector, budget, report);
+                    self.relate(&link_use, &mut collector, budget, report);
                 }
                 None => {}
             }
@@ -279,22 +267,13 @@ impl<'a> Links<'a> {
         report: &mut Report,
     ) {
         let expanded = &self.expanded[link_use.link];
-        let mut clash: Option<(Span, Span)> = None;
-        // Substitutes arguments for parameters. Returns false if two parameters become the same variable.
-        let mut substitute = |parts: &mut dyn Iterator<Item = Place<'_>>| {
-            let mut seen = FxHashMap::default();
-            let mut is_valid = true;
-            for (variable, span, link) in parts {
-                let place = link.unwrap_or(*span);
-                let Some(&argument) = link_use.arguments.get(variable.index()) else { continue };
-                (*variable, *span, *link) = (argument, link_use.span, Some(place));
-                if let Some(first) = seen.insert(argument, place) {
-                    is_valid = false;
-                    clash.get_or_insert((first, place));
-                }
-            }
-            is_valid
+        let substitute = |variable: &mut VariableId, span: &mut Span, link: &mut Option<Span>| {
+            let Some(&argument) = link_use.arguments.get(variable.index()) else { return };
+            *variable = argument;
+            link.get_or_insert(*span);
+            *span = link_use.span;
         };
+
         for interaction in &expanded.interactions {
             let size = interaction.participants.len() + interaction.quantified.len();
             if budget.left < size {
@@ -311,13 +290,10 @@ impl<'a> Links<'a> {
                     *variable = link_use.arguments[variable.index()];
                 }
             }
-            let parts = &mut interaction.participants;
-            let is_valid = substitute(
-                &mut parts.iter_mut().map(|part| (&mut part.variable, &mut part.span, &mut part.link)),
-            );
-            if is_valid {
-                collector.add_interaction(interaction, report);
+            for part in &mut interaction.participants {
+                substitute(&mut part.variable, &mut part.span, &mut part.link);
             }
+            collector.add_interaction(interaction, report);
         }
         for pattern in &expanded.patterns {
             if budget.left < pattern.conditions.len() {
@@ -325,27 +301,17 @@ impl<'a> Links<'a> {
             }
             budget.left -= pattern.conditions.len();
             let mut pattern = PatternDraft { span: link_use.span, ..pattern.clone() };
-            let parts = &mut pattern.conditions;
-            let is_valid = substitute(
-                &mut parts.iter_mut().map(|part| (&mut part.variable, &mut part.span, &mut part.link)),
-            );
-            if is_valid {
-                collector.add_pattern(pattern, report);
+            for part in &mut pattern.conditions {
+                substitute(&mut part.variable, &mut part.span, &mut part.link);
             }
+            collector.add_pattern(pattern, report);
         }
-        if let Some((first, second)) = clash {
-            let name = &self.declarations[link_use.link].name.text;
-            report.add(
-                Diagnostic::new(
-                    &errors::REPEATED_VARIABLE,
-                    format!("this use of link `{name}` repeats a variable in an interaction or pattern"),
-                    link_use.span,
-                    "the same variable is passed twice",
-                )
-                .label(first, "substituted here")
-                .label(second, "and here"),
-            );
-        }
+    }
+
+    fn repeated_argument(&self, LinkUse { link, span, .. }: &LinkUse) -> Diagnostic {
+        let message = format!("link `{}` relates a component to itself", self.declarations[*link].name.text);
+        Diagnostic::new(&errors::REPEATED_VARIABLE, message, *span, "the same variable is passed twice")
+            .help("the arguments of a link must be distinct")
     }
 
     /// Records that a link, and the links inside it, hold for the arguments of a use.
@@ -357,18 +323,6 @@ impl<'a> Links<'a> {
         report: &mut Report,
     ) {
         let LinkUse { link, arguments, span } = link_use;
-        if !arguments.iter().all_unique() {
-            let message =
-                format!("link `{}` relates a component to itself", self.declarations[*link].name.text);
-            let error = Diagnostic::new(
-                &errors::REPEATED_VARIABLE,
-                message,
-                *span,
-                "the same variable is passed twice",
-            );
-            return report
-                .add(error.help("in a model with variables, the arguments of a link must be distinct"));
-        }
 
         if !arguments.is_empty() {
             collector.add_link(AppliedLink { link: *link, arguments: arguments.clone() }, *span, report);

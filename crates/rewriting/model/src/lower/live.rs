@@ -36,7 +36,7 @@ pub fn lower_live(
     match named(&Components::of_system(system), definition, &mut report) {
         Some(live) if !report.has_errors() => {
             let mut warnings = report.into_diagnostics();
-            warnings.extend(lint::live::vacuous(system, [(definition, &live)]));
+            warnings.extend(lint::live::served_at_once(definition, &live.form));
             Ok((live, warnings))
         }
         _ => Err(report.into_diagnostics()),
@@ -50,11 +50,7 @@ pub(crate) fn definitions(model: &Model) -> impl Iterator<Item = &LivenessDefini
 /// Lowers the liveness properties of a model, in source order. A property is omitted only if an error is
 /// reported.
 pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> Vec<NamedLiveness> {
-    let errors = model.items.iter().filter_map(|item| match item {
-        Item::Error(error) => Some((error.name.text.as_str(), error.name.span)),
-        _ => None,
-    });
-    let mut taken: FxHashMap<&str, Span> = errors.chain(draft.groups.groups.iter().copied()).collect();
+    let mut taken: FxHashMap<&str, Span> = draft.groups.groups.iter().copied().collect();
     for LivenessDefinition { name, .. } in definitions(model) {
         check_name(name, report);
         if let Some(other) = taken.insert(&name.text, name.span).filter(|_| !is_reserved(&name.text)) {

@@ -4,7 +4,7 @@ use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
-use super::structure::Mention;
+use crate::lint::relations::Mention;
 
 /// The maximum number of name comparisons, after which no more suggestions are made. Without a limit, a model
 /// with many unknown names would take quadratic time.

@@ -273,7 +273,7 @@ fn not_created(
 /// Chooses a component type for an example: one that the same rule uses, or else the first type.
 fn example_type<'d>(draft: &'d Draft, rule: &RuleDraft) -> Option<&'d str> {
     let same = rule.atoms.iter().find_map(|atom| match atom.target {
-        Target::Instance(component, _) => Some(component),
+        Target::Instance(component) => Some(component),
         _ => None,
     });
     let component = same.or_else(|| draft.components.types.indices().next())?;

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -26,7 +26,6 @@ pub(super) struct Scope<'a> {
     /// The variables: parameters first, then those bound by `new`, then unbound ones.
     pub(crate) variables: IndexVec<VariableId, VariableDraft<'a>>,
     named: FxHashMap<&'a str, VariableId>,
-    is_used: Vec<bool>,
     help_unbound: &'static str,
 }
 
@@ -34,12 +33,7 @@ impl<'a> Scope<'a> {
     /// Creates a scope with these parameters. `help_unbound` ends the hint for an unbound variable, and may
     /// mention other ways to bind it.
     pub(crate) fn new(parameters: &'a [Ident], help_unbound: &'static str, report: &mut Report) -> Self {
-        let mut scope = Scope {
-            variables: IndexVec::new(),
-            named: FxHashMap::default(),
-            is_used: Vec::new(),
-            help_unbound,
-        };
+        let mut scope = Scope { variables: IndexVec::new(), named: FxHashMap::default(), help_unbound };
         for name in parameters {
             let is_bound = scope.is_free("as a parameter", name, report);
             // A parameter with a duplicate name still occupies its position.
@@ -77,9 +71,6 @@ impl<'a> Scope<'a> {
     /// Looks up a variable by name. An unknown variable is reported once and added as unbound.
     pub(crate) fn use_variable(&mut self, name: &'a Ident, report: &mut Report) -> VariableId {
         if let Some(&id) = self.named.get(name.text.as_str()) {
-            if let Some(is_used) = self.is_used.get_mut(id.index()) {
-                *is_used = true;
-            }
             return id;
         }
         let bound = self.variables.iter().filter(|variable| variable.is_bound);
@@ -103,14 +94,7 @@ impl<'a> Scope<'a> {
         variables.all(|variable| self.variables[variable].is_bound)
     }
 
-    /// Returns the unused variables.
-    pub(crate) fn unused(&self) -> impl Iterator<Item = &'a Ident> {
-        let pairs = self.variables.iter().zip(&self.is_used);
-        pairs.filter(|(_, is_used)| !**is_used).map(|(variable, _)| variable.name)
-    }
-
     fn push(&mut self, variable: VariableDraft<'a>) -> VariableId {
-        self.is_used.push(false);
         self.variables.push(variable)
     }
 }

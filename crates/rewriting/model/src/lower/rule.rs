@@ -2,17 +2,14 @@
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::reading::Ident;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::Purpose;
 use super::component::{Components, set_span};
 use super::draft::{AtomDraft, Draft, Groups, PredicateDraft, RuleDraft, Target, predicates_by_name};
 use super::link::{Budget, Links};
 use super::names::{Report, counted};
 use super::resolve::{Resolver, Scope};
 use crate::codes::errors;
-use crate::component::{ComponentType, StateId, TypeId};
 use crate::rule::VariableId;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_rewriting_syntax::codes as syntax;
@@ -27,7 +24,6 @@ pub(super) fn draft_rules<'a>(
     report: &mut Report,
 ) -> Draft<'a> {
     let mut draft = Draft {
-        purpose: links.purpose,
         components,
         groups,
         predicates: IndexVec::new(),
@@ -215,7 +211,7 @@ impl<'a> Draft<'a> {
     fn target(&self, atom: &ast::Atom, report: &mut Report) -> Target {
         let name = atom.name.text.as_str();
         if let Some(&component) = self.components.type_named.get(name) {
-            return Target::Instance(component, self.initial(component, atom, report));
+            return Target::Instance(component);
         }
         if let (Some(set), true) = (&atom.initial, self.predicate_named.contains_key(name)) {
             report.add(
@@ -249,45 +245,4 @@ impl<'a> Draft<'a> {
         }
         Target::Unknown
     }
-
-    /// Returns the possible initial states of an atom's component, in ascending order.
-    fn initial(&self, component: TypeId, atom: &ast::Atom, report: &mut Report) -> Vec<StateId> {
-        if let Some(set) = &atom.initial
-            && self.purpose == Purpose::System
-        {
-            return self.components.resolve_set(component, set, report);
-        }
-        let definition = &self.components.types[component];
-        // A type with no states, or whose `init` lists unknown states, has already been reported.
-        let declaration = self.components.declarations[component];
-        let is_init = |item: &ast::ComponentItem| matches!(item, ast::ComponentItem::Init(_));
-        if definition.initial.is_empty()
-            && !definition.states.is_empty()
-            && !declaration.items.iter().any(is_init)
-            && report.is_first(&errors::NO_INITIAL_STATE, &definition.name)
-        {
-            let name = &definition.name;
-            report.add(
-                Diagnostic::new(
-                    &errors::NO_INITIAL_STATE,
-                    format!("this `{name}` has no initial state"),
-                    atom.span,
-                    "no initial state given here",
-                )
-                .label(declaration.name.span, "this type has no `init` statement")
-                .help(format!(
-                    "add `init …;` to `{name}`, or specify the state here: `{}`",
-                    example(atom, definition)
-                )),
-            );
-        }
-        definition.initial.clone()
-    }
-}
-
-/// Formats the atom with an initial state, as an example for a hint.
-fn example(atom: &ast::Atom, definition: &ComponentType) -> String {
-    let state = definition.states.iter().next().map_or("…", |state| state.name.as_str());
-    let arguments: Vec<&str> = atom.arguments.iter().map(|name: &Ident| name.text.as_str()).collect();
-    format!("{}[{state}]({})", atom.name.text, arguments.join(", "))
 }

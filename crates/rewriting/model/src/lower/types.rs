@@ -156,7 +156,7 @@ fn flow_graph(
                 match &atom.target {
                     _ if atom.is_broken => sources.push_back((node, None)),
                     Target::Unknown => sources.push_back((node, None)),
-                    Target::Instance(component, _) => {
+                    Target::Instance(component) => {
                         sources.push_back((node, Some((*component, atom.syntax.span))));
                     }
                     Target::Predicate(callee) => {

@@ -15,11 +15,11 @@ use super::component::Components;
 use super::error::{MAX_FORMULA_DEPTH, too_large};
 use super::names::{Report, with_help};
 use super::resolve::find_type;
-use super::structure::Mention;
 use crate::codes::{errors, warnings};
 use crate::component::{StateId, TypeId};
 use crate::error::ErrorFormula;
 use crate::error::structure::{MAX_VARIABLES, Variable};
+use crate::lint::relations::Mention;
 use paramcheck_rewriting_syntax::ast::structure::Arrangement;
 use paramcheck_rewriting_syntax::ast::{
     ErrorExpression, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,

@@ -122,7 +122,8 @@ pub(super) fn check_unreserved(name: &Ident) -> Lowering<()> {
 impl Declarer<'_> {
     fn global(&mut self, name: &Ident, meaning: Global) {
         // No type has both the value `none` of an enumeration and the built-in one, so a use has only one reading.
-        if !(name.text == "none" && matches!(meaning, Global::Symbol(_))) {
+        // No expression can name the property `fault`.
+        if !(matches!(name.text.as_str(), "none" | FAULT) && matches!(meaning, Global::Symbol(_))) {
             self.report.extend(check_unreserved(name).err());
         }
 

@@ -415,7 +415,7 @@ impl<'a> Scope<'a> {
     fn named_condition(&mut self, name: &Ident, named: &NamedCondition) -> Lowering<Expr> {
         match named {
             NamedCondition::Formula(formula) => {
-                Ok(Expr { span: name.span, ..crate::model::plain::expression(formula) })
+                Ok(Expr::condition(ExprKind::Formula(formula.clone()), name.span))
             }
             NamedCondition::Counts(formula) => {
                 // Such a formula has no span of its own, so its address identifies it.

@@ -6,6 +6,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::bounds::BoundedType;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::Lowered;
+use paramcheck_rewriting_model::lower::lower_architecture;
 use paramcheck_rewriting_model::rule::PredicateId;
 use paramcheck_rewriting_syntax::ast::data::{self, TypeBody};
 use paramcheck_rewriting_syntax::ast::{
@@ -17,7 +18,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::architecture::{self, atoms};
+use super::architecture::atoms;
 use super::declarations::{constituents, innermost, parameters, variable_types};
 use super::expression::{Lowering, too_large};
 use super::items;
@@ -142,7 +143,7 @@ impl<'a> Extension<'a> {
 
     /// Lowers the architecture of the [extended model](Extension::model).
     pub(super) fn architecture(&self, model: &Model) -> Lowered {
-        let mut lowered = architecture::lower(model);
+        let mut lowered = lower_architecture(model);
         let is_generated = |span| self.types.iter().any(|ty| span == ty.name.span || span == Span::default());
         lowered.diagnostics.retain(|diagnostic| diagnostic.is_error() || !is_generated(diagnostic.span()));
 

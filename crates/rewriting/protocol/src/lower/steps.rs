@@ -82,6 +82,10 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
                 .protocol
                 .overrides
                 .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values })),
+            // A missing `init` affects every atom of its type.
+            Err(error)
+                if *error.code == errors::NO_INITIAL_STATE
+                    && report.iter().any(|earlier| earlier.message == error.message) => {}
             Err(error) => report.push(error),
         }
     }

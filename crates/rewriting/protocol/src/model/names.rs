@@ -2,13 +2,12 @@
 
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::notation::{DataType, Notation};
-use super::{Domain, LinkId, SymbolId, VariableId};
+use super::{LinkId, SymbolId, VariableId};
 
 /// The symbol tables of a protocol.
 #[derive(Clone, Debug, Default)]
@@ -29,21 +28,6 @@ pub struct Names {
     pub(crate) errors: FxHashMap<String, NamedCondition>,
 }
 
-impl Names {
-    /// Returns the names that the LTL properties of a system without variables can use.
-    pub fn of_system(system: &System) -> Self {
-        let mut names = Names::default();
-        for (id, ty) in system.types.enumerate() {
-            names.types.insert(ty.name.clone(), DataType::Scalar(Domain::Component(id).into()));
-        }
-        // The definitions come last, because an invariant's name denotes its condition as written.
-        for named in system.errors.iter().chain(&system.definitions) {
-            names.errors.insert(named.name.clone(), NamedCondition::Formula(named.formula.clone()));
-        }
-        names
-    }
-}
-
 /// The meaning of a global name.
 #[derive(Clone, Debug)]
 pub(crate) enum Global {
@@ -58,6 +42,6 @@ pub(crate) enum Global {
 pub(crate) enum NamedCondition {
     Expression(ast::data::Safety),
     Counts(ast::ErrorExpression),
-    /// `critical`, a group of `forbid` patterns, or any condition of a system without variables.
+    /// `critical`, or a group of `forbid` patterns.
     Formula(ErrorFormula),
 }

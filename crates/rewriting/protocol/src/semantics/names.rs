@@ -110,8 +110,6 @@ impl Instance<'_> {
                     let sums = self.protocol.numbers.sums_of(&action.name).len();
                     return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));
                 };
-                let is_in_net =
-                    system.types[arrow.owner].transitions.iter().any(|transition| transition.port.is_none());
                 let arrow = state.map_or(action.name.clone(), |state| {
                     let from = self.protocol.symbol(state[own]);
                     format!(
@@ -122,8 +120,8 @@ impl Instance<'_> {
                 let others =
                     names.iter().zip(&values).skip(1).map(|(name, value)| format!("{name} = {value}"));
                 let with = if values.len() > 1 { " with " } else { "" };
-                // If the transition is one of the net too, it has the same name as there.
-                let colon = if is_in_net { ":" } else { "" };
+                // If the transition is one of a net too, it has the same name as there.
+                let colon = if self.protocol.has_only_arrows() { ":" } else { "" };
                 format!("{}{colon} {arrow}{with}{}", values[0], others.format(", "))
             }
             Origin::Interaction(id) => {

@@ -7,20 +7,21 @@ use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, symmetry_pays};
-use paramcheck_rewriting_engine::nets::system::trace::Trace;
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::limits::Budget;
 
+use crate::net::ProductNet;
 use crate::protocol::foreign::run_verifier;
 use crate::protocol::initial::has_initial_fault;
 use crate::protocol::temporal::Refutation;
 use crate::protocol::{Counterexample, Searched, Violation, no_system, not_built, search};
-use crate::subject::{Invalid, Subject, net_error};
+use crate::subject::{Invalid, Subject};
 use crate::{Status, net, protocol};
 
 /// The values of `--reduction`.
@@ -61,8 +62,6 @@ impl Violated {
 /// A run that violates a property.
 #[derive(Clone, Debug)]
 pub enum Run {
-    /// A firing sequence of the net, in a model without variables.
-    Firings(Trace),
     /// A finite run to an error state.
     Steps(Counterexample),
     /// A run that violates a temporal property.
@@ -92,11 +91,14 @@ pub struct Prepared<'a> {
 
 /// An instance in the encoding that is searched fastest.
 pub struct Encoded<'a> {
-    system: &'a System,
     /// The net of its architecture.
     pub net: &'a Net,
-    /// The commands, unless the net describes the whole instance.
-    pub commands: Option<Prepared<'a>>,
+    encoding: Encoding<'a>,
+}
+
+enum Encoding<'a> {
+    Net(Box<ProductNet<'a>>),
+    Commands(Box<Prepared<'a>>),
 }
 
 /// A safety property with its meaning.
@@ -108,19 +110,20 @@ pub struct Wanted<'a> {
     pub violation: &'a Violation,
 }
 
-fn net_errors(wanted: &[Wanted<'_>]) -> Vec<NamedError> {
-    wanted.iter().map(|wanted| net_error(wanted.property, wanted.violation)).collect()
-}
+impl<'a> Encoded<'a> {
+    /// Returns the commands, unless a net describes the whole instance.
+    pub(crate) fn commands(&self) -> Option<&Prepared<'a>> {
+        if let Encoding::Commands(commands) = &self.encoding { Some(commands) } else { None }
+    }
 
-impl Encoded<'_> {
     /// Whether the instance has an initial state.
     pub fn has_initial_state(&self) -> bool {
-        self.commands.as_ref().is_none_or(|commands| commands.system.has_initial_state())
+        self.commands().is_none_or(|commands| commands.system.has_initial_state())
     }
 
     /// Whether the assumptions exclude the instance, so that it has no initial state by design.
     pub fn is_excluded(&self) -> bool {
-        self.commands.as_ref().is_some_and(|commands| commands.instance.parameter_values().is_empty())
+        self.commands().is_some_and(|commands| commands.instance.parameter_values().is_empty())
     }
 
     /// Searches for a counterexample to each property. Without properties, it visits all reachable states.
@@ -130,10 +133,9 @@ impl Encoded<'_> {
         reduction: Reduction,
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
-        let Some(Prepared { instance, system }) = &self.commands else {
-            let errors = net_errors(wanted);
-            let searched = net::search(self.system, self.net, &errors, reduction, limits);
-            return searched.map(|_, firings| Ok(Violated::new(self.net, Run::Firings(firings))));
+        let Prepared { instance, system } = match &self.encoding {
+            Encoding::Commands(commands) => &**commands,
+            Encoding::Net(net) => return net::search(net, wanted, reduction, limits),
         };
         let violations = wanted.iter().map(|wanted| wanted.violation).collect_vec();
         search(instance, system, &violations, reduction, limits)
@@ -184,10 +186,13 @@ impl Encoded<'_> {
     }
 
     fn symmetry_pays(&self, wanted: &[Wanted<'_>], budget: &Budget) -> bool {
-        let Some(Prepared { instance, system }) = &self.commands else {
-            let errors = net_errors(wanted);
-            let formulas = errors.iter().map(|error| &error.formula).collect_vec();
-            return symmetry_pays(self.system, self.net, &formulas, budget);
+        let Prepared { instance, system } = match &self.encoding {
+            Encoding::Commands(commands) => &**commands,
+            Encoding::Net(net) => {
+                let errors = net.errors(wanted);
+                let formulas = errors.iter().map(|error| &error.formula).collect_vec();
+                return symmetry_pays(&net.product.system, &net.net, &formulas, budget);
+            }
         };
         protocol::symmetry_pays(instance, system, &wanted.iter().map(|wanted| wanted.violation).collect_vec())
     }
@@ -197,52 +202,76 @@ impl Encoded<'_> {
         &self,
         verifier: &Verifier<'_>,
         name: &str,
-        Wanted { property, violation }: Wanted<'_>,
+        wanted: Wanted<'_>,
         budget: &Budget,
     ) -> Finding<Violated> {
-        let Some(Prepared { instance, system }) = &self.commands else {
-            let finding = net::run_verifier(
-                verifier,
-                name,
-                self.system,
-                self.net,
-                &net_error(property, violation),
-                budget,
-            );
-            return finding.map(|firings| Ok(Violated::new(self.net, Run::Firings(firings))));
+        let Prepared { instance, system } = match &self.encoding {
+            Encoding::Commands(commands) => &**commands,
+            Encoding::Net(net) => return net::run_verifier(verifier, name, net, wanted, budget),
         };
-        run_verifier(verifier, instance, system, &property.name, violation, budget)
+        run_verifier(verifier, instance, system, &wanted.property.name, wanted.violation, budget)
             .map(|steps| Ok(Violated::new(self.net, Run::Steps(steps))))
     }
 
     /// Whether a runtime error in `init` cannot be ruled out. Verifiers ignore the initial values that cause one.
     pub(crate) fn may_fault_initially(&self, budget: &Budget) -> bool {
-        let Some(Prepared { instance, .. }) = &self.commands else { return false };
+        let Some(Prepared { instance, .. }) = self.commands() else { return false };
         !instance.protocol.initial.is_empty() && !matches!(has_initial_fault(instance, budget), Ok(false))
     }
 }
 
 impl<'a> Subject<'a> {
-    /// Like [`Self::prepare`], but does not ground an instance that its net describes.
+    /// Like [`Self::prepare`], but returns a net if that can decide the safety properties among `goals`.
     ///
     /// # Errors
     /// An `init` condition has a runtime error.
-    pub fn encode(self, net: &'a Net, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
-        let commands = if self.exact.is_some() { Ok(None) } else { self.prepare(net, limits)?.map(Some) };
-        Ok(commands.map(|commands| Encoded { system: self.architecture(), net, commands }))
+    pub fn encode(
+        self,
+        net: &'a Net,
+        goals: &[&Goal],
+        limits: &Limits<'_>,
+    ) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+        let violations = goals
+            .iter()
+            .filter_map(|goal| if let Goal::Safety(violation) = goal { Some(violation) } else { None });
+        let encoding = match self.product_net(net, violations, limits.budget) {
+            Some(encoding) => Ok(encoding),
+            None => self.prepare(net, limits)?.map(|commands| Encoding::Commands(commands.into())),
+        };
+        Ok(encoding.map(|encoding| Encoded { net, encoding }))
     }
 
     /// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
-    pub(crate) fn encode_steps(self, net: &'a Net, budget: &Budget) -> Result<Encoded<'a>, NotBuilt> {
-        let mut commands = None;
-        if self.exact.is_none() {
-            let instance = self.instance(net, budget)?;
-            commands = Some(Prepared {
-                system: ProtocolSystem::without_initial_states(&instance, budget)?,
-                instance,
-            });
+    pub(crate) fn encode_steps(
+        self,
+        net: &'a Net,
+        violation: &Violation,
+        budget: &Budget,
+    ) -> Result<Encoded<'a>, NotBuilt> {
+        if let Some(encoding) = self.product_net(net, [violation], budget) {
+            return Ok(Encoded { net, encoding });
         }
-        Ok(Encoded { system: self.architecture(), net, commands })
+
+        let instance = self.instance(net, budget)?;
+        let system = ProtocolSystem::without_initial_states(&instance, budget)?;
+        Ok(Encoded { net, encoding: Encoding::Commands(Prepared { instance, system }.into()) })
+    }
+
+    /// Returns the net of an instance, if it has one that can express all `violations`.
+    fn product_net<'v>(
+        self,
+        architecture: &Net,
+        violations: impl IntoIterator<Item = &'v Violation>,
+        budget: &Budget,
+    ) -> Option<Encoding<'a>> {
+        let product = self.nets()?;
+        for violation in violations {
+            product.error("", violation.goal())?;
+        }
+
+        let tree = Product::lift(&product.system, architecture.tree());
+        let net = try_unfold(&product.system, &tree, MAX_TRANSITIONS, budget).ok()?;
+        Some(Encoding::Net(ProductNet { subject: self, product, net }.into()))
     }
 
     /// Grounds an instance. The inner error is the limit that prevented it.

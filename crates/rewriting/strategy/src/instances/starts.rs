@@ -43,7 +43,7 @@ impl Starts {
             self.note(encoded.net, encoded.has_initial_state());
         }
 
-        let Some(commands) = encoded.commands.as_ref().filter(|_| !self.has_start(protocol)) else { return };
+        let Some(commands) = encoded.commands().filter(|_| !self.has_start(protocol)) else { return };
         let mut state = commands.system.first_initial_state();
         if state.is_some() && protocol.numbers.are_approximated() {
             state = initial_state(&commands.instance, &Budget::unlimited().with_work(INSTANCE_WORK))

@@ -193,7 +193,7 @@ impl Totals {
         self.has_fault |= searched.faulty > 0;
 
         let transitions = searched.transitions as usize / TRANSITIONS_PER_STATE;
-        let preparation = match &encoded.commands {
+        let preparation = match encoded.commands() {
             Some(Prepared { instance, system }) => system.commands.len() + instance.slots.len(),
             None => encoded.net.member_count(),
         };
@@ -305,7 +305,8 @@ impl Sweep<'_> {
             totals.cost += EXCLUDED_COST;
             return Ok(None);
         }
-        let encoded = &match self.subject.encode(net, limits)? {
+        let goals = queries.iter().filter(|query| query.is_open()).map(|query| query.goal).collect_vec();
+        let encoded = &match self.subject.encode(net, &goals, limits)? {
             Ok(encoded) => encoded,
             Err(limit) => return Ok(Some(limit)),
         };
@@ -329,7 +330,7 @@ impl Sweep<'_> {
             totals,
         )?;
 
-        for command in encoded.commands.iter().flat_map(|commands| commands.system.enabled_so_far()) {
+        for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
             seen.enabled.extend(command.origin.and_then(Origin::action));
         }
         for query in queries.iter().filter(|query| self.is_selected && matches!(query.result, Some(Ok(_)))) {
@@ -380,7 +381,7 @@ impl Sweep<'_> {
         let mut open = queries.iter_mut().filter(|query| query.is_open()).collect_vec();
         open.retain(|query| matches!(query.goal, Goal::Temporal(_)));
         let grounded;
-        let commands = match &encoded.commands {
+        let commands = match encoded.commands() {
             _ if open.is_empty() => return Ok(()),
             Some(commands) => Ok(commands),
             None => {

@@ -134,11 +134,6 @@ impl<'p, 's> Search<'p, 's> {
                     certificate.ok_or_else(|| Bug::new("a proof by clauses was not checked"))?;
                 Ok(self.proved(outcomes, proof, certificate.map_err(|_| Ending::Exhausted)?))
             }
-            // The trees of a system also choose the initial states, so the searches have to find the run again.
-            Outcome::Violated { tree, .. } if self.problem.subject.exact.is_some() => {
-                task.suspects.push(tree.clone());
-                Err(Ending::Exhausted)
-            }
             Outcome::Violated { tree, run } => {
                 self.decided.insert(claim);
                 self.violated(task, tree, run, turn.budget)

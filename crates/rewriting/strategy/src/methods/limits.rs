@@ -9,6 +9,8 @@ use paramcheck_rewriting_certificate::check::live::Claim;
 use paramcheck_rewriting_direct::direct::live::{Limit, LivenessOutcome};
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::Variables;
 use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
@@ -61,7 +63,7 @@ impl<'p, 's> Search<'p, 's> {
         budget: &Budget,
     ) -> Result<Self, Ending> {
         let view = problem.live_system(task, variables, budget)?;
-        let mut weaker = below(problem.subject.fairness, view.declared());
+        let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
         weaker.retain(|_| !task.live_goal().is_possibility());
         Ok(Search { problem, view, weaker: weaker.into(), searched: FxHashSet::default() })
     }
@@ -80,14 +82,18 @@ impl<'p, 's> Search<'p, 's> {
             self.weaker.pop_front();
         }
 
-        let granted = granted(self.problem.subject.fairness, self.view.declared());
+        let granted = granted(self.problem.subject.fairness, &self.problem.subject.protocol.fairness);
         match self.attempt(task, &granted, budget)? {
             Status::Proved(proof) => Ok(Proof::Limits(proof).into()),
             Status::Violated(found) => Ok(self.problem.shortened(task, found, budget)?.into()),
             Status::Unknown(limit) => {
                 // The limits of a coarse product are mostly spurious.
                 if self.view.product.as_ref().is_none_or(|product| !product.is_coarse) {
-                    task.suspects.extend(limit.as_ref().map(|limit| self.view.project(&limit.tree)));
+                    task.suspects.extend(
+                        limit
+                            .as_ref()
+                            .map(|limit| Product::project(self.problem.subject.protocol, &limit.tree)),
+                    );
                     task.note(Obstacle::Limits(limit.map(Box::new), self.view.product.clone()));
                 }
                 budget.check()?;
@@ -108,13 +114,13 @@ impl<'p, 's> Search<'p, 's> {
 
         let mut lasso = None;
         let is_real = &mut |limit: &Limit| {
-            let tree = view.project(&limit.tree);
+            let tree = Product::project(problem.subject.protocol, &limit.tree);
             if task.is_cleared(&tree) || searched.contains(&tree) {
                 return false;
             }
 
             let mut query = problem.query(task);
-            query.assumptions = vec![view.assumption(level)];
+            query.assumptions = vec![Assumption::PerAction(level.clone())];
             match problem.search_instance(&tree, query, STATES_PER_LIMIT, &[], budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),

@@ -305,7 +305,7 @@ pub(crate) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_rewriting_model::lower::load;
+    use paramcheck_rewriting_translation::product::load;
     use paramcheck_text::index::Idx;
 
     use super::*;

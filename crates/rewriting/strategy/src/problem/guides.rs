@@ -18,7 +18,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::Problem;
-use crate::task::{Decision, Ending, Obstacle, Task, require};
+use crate::task::{Decision, Ending, Obstacle, Task};
 
 /// The model with the additions for one attempt at one property.
 pub(crate) struct Guide {
@@ -66,11 +66,11 @@ impl Guide {
 }
 
 impl<'s> Problem<'s> {
-    /// Returns the hints of a property. No method for a model without variables or with unbounded types uses any.
+    /// Returns the hints of a property. No method for a model with unbounded types uses any.
     pub(crate) fn hints(&self, id: PropertyId) -> Option<&'s Hints> {
         let subject = self.subject;
         let hints = subject.protocol.hints.get(&subject.properties[id.index()].name);
-        hints.filter(|_| subject.exact.is_none() && !subject.protocol.has_passive_types())
+        hints.filter(|_| !subject.protocol.has_passive_types())
     }
 
     /// Returns the other liveness properties that a property names after `by`.
@@ -97,7 +97,6 @@ impl<'s> Problem<'s> {
 
     /// Returns the model with the sets that a property names.
     pub(crate) fn with_sets(&self, task: &Task<'_>) -> Result<&'s Guide, Ending> {
-        require(self.subject.exact.is_none())?;
         self.translations(task.id).with_sets.get(|| self.guide(task, Extension::default(), None))
     }
 
@@ -134,7 +133,6 @@ impl<'s> Problem<'s> {
 
     /// Like [`Problem::with_sets`], but with one view for each order from history that the samples suggest.
     pub(crate) fn with_orders(&self, task: &Task<'_>, budget: &Budget) -> Result<&'s [Guide], Ending> {
-        require(self.subject.exact.is_none())?;
         let orders = self.storage.orders.get(|| Ok(propose(self.subject.protocol, budget)?))?;
         let guides = self.translations(task.id).with_orders.get(|| {
             Ok(orders.iter().flat_map(|order| self.guide(task, Extension::default(), Some(order))).collect())
@@ -171,12 +169,8 @@ impl<'s> Problem<'s> {
         if let Goal::Temporal(_) = task.goal {
             let names = self.subject.properties.iter().map(|property| property.name.as_str());
             let properties = &names.zip_eq(self.subject.goals).collect_vec();
-            let checker = paramcheck_rewriting_certificate::Subject {
-                protocol: original,
-                is_plain: false,
-                properties,
-                fairness: None,
-            };
+            let checker =
+                paramcheck_rewriting_certificate::Subject { protocol: original, properties, fairness: None };
             monitors =
                 checker.monitors(&task.property.name, task.live_goal(), &extension).map_err(|rejection| {
                     match rejection {

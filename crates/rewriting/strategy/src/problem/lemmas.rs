@@ -18,10 +18,10 @@ use crate::PotentialCounterexample;
 
 impl<'s> Problem<'s> {
     /// Returns the safety properties that a state of `product` violates, except those about deadlocks or about variables
-    /// that it omits. Returns `None` if the state cannot be evaluated.
+    /// that it omits. The default is the trivial product. Returns `None` if the state cannot be evaluated.
     pub(crate) fn violated_in(
         &self,
-        product: &Product,
+        product: Option<&Product>,
         found: &PotentialCounterexample,
         budget: &Budget,
     ) -> Option<Vec<PropertyId>> {
@@ -31,9 +31,15 @@ impl<'s> Problem<'s> {
         let instance = self.subject.instance(&net, budget).ok()?;
 
         let mut state: State = instance.slots.iter().map(|_| UNSET).collect();
-        for (slot, value) in product.values(&instance, &found.net, &found.marking)? {
-            state[slot] = value;
+        match product {
+            None => state = instance.with_marking(state, &found.marking),
+            Some(product) => {
+                for (slot, value) in product.values(&instance, &found.net, &found.marking)? {
+                    state[slot] = value;
+                }
+            }
         }
+
         let unset = state.enumerate().filter(|(_, value)| **value == UNSET);
         let omitted: BTreeSet<_> = unset.map(|(slot, _)| instance.slots[slot].variable).collect();
         if omitted.iter().any(|variable| protocol.is_state(*variable)) {

@@ -174,7 +174,9 @@ impl<'s> Problem<'s> {
         fallbacks: &[Fallback],
         budget: &Budget,
     ) -> Searched {
-        let Ok(encoded) = self.subject.encode_steps(net, budget) else { return Ok(Status::Unknown(())) };
+        let Ok(encoded) = self.subject.encode_steps(net, wanted.violation, budget) else {
+            return Ok(Status::Unknown(()));
+        };
         for &Fallback { engine, work } in fallbacks {
             let options = Options { max_work: Some(states.saturating_mul(work)), ..self.sweep(1).options };
             let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
@@ -256,7 +258,7 @@ impl<'s> Problem<'s> {
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
     /// the runtime errors in `init`.
     pub(crate) fn survey(&self, budget: &Budget) -> Result<(), Invalid> {
-        if !self.has_sought_start.get() && self.subject.exact.is_none() {
+        if !self.has_sought_start.get() && self.subject.trivial.is_none() {
             let never = Goal::Safety(Violation::Condition(truth(false)));
             let instances =
                 Enumeration::new(self.subject.architecture(), self.sizes(), self.subject.signature([]));

@@ -9,23 +9,27 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::violation::Violation as LiveViolation;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Finder, Run, Violated};
+use crate::net::ProductNet;
 use crate::plain::sets::not_proved;
 use crate::problem::Problem;
 use crate::protocol::projected;
-use crate::subject::{Subject, net_error};
+use crate::subject::Subject;
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Task, require};
 use crate::{Decider, Proved, Status, Unresolved, Verdict};
 
 /// The work for mapping a run of an inexact product back to the model, in budget checks.
 const MAPPING_WORK: u64 = 2_000;
+
+/// Returns the product of a view that has none of its own.
+fn trivial(subject: Subject<'_>) -> &TrivialProduct {
+    subject.trivial.unwrap_or_else(|| unreachable!("the view is of the trivial product"))
+}
 
 /// A safety property as an error condition of a system without variables.
 pub(crate) struct SystemView<'s> {
@@ -33,7 +37,7 @@ pub(crate) struct SystemView<'s> {
     /// The system, with the caches of the direct engine.
     pub(crate) decider: Rc<Decider<'s>>,
     pub(crate) error: NamedError,
-    /// The product, unless the system is the model itself.
+    /// The product, unless it is the trivial one.
     pub(crate) product: Option<&'s Arc<Product>>,
 }
 
@@ -64,7 +68,10 @@ impl<'s> SystemView<'s> {
         let is_exact = self.product.is_none_or(|product| product.is_exact);
         let finder = if reached.is_shortest && is_exact { Finder::BreadthFirst } else { Finder::Heuristic };
         let Some(product) = self.product else {
-            return Ok(Violated { net: reached.net, run: Run::Firings(reached.trace), finder }.into());
+            let instance =
+                ProductNet { subject: self.subject, product: trivial(self.subject), net: reached.net };
+            let found = instance.counterexample(&reached.trace)?.map_err(|_| Ending::Exhausted)?;
+            return Ok(Violated { finder, ..found }.into());
         };
 
         let protocol = self.subject.protocol;
@@ -98,45 +105,37 @@ impl<'s> SystemView<'s> {
 pub(crate) struct LiveView<'s> {
     subject: Subject<'s>,
     pub(crate) violation: LiveViolation,
-    /// The product, unless the system is the model itself.
+    /// The product, unless it is the trivial one.
     pub(crate) product: Option<Arc<LiveProduct>>,
 }
 
 impl LiveView<'_> {
     pub(crate) fn system(&self) -> &System {
-        self.product.as_ref().map_or(self.subject.architecture(), |product| &product.system)
-    }
-
-    /// Returns the declared fairness. The functions below translate the levels that derive from it.
-    pub(crate) fn declared(&self) -> &Fairness {
-        if self.product.is_some() { &self.subject.protocol.fairness } else { &self.system().fairness }
+        self.product.as_ref().map_or_else(|| &*trivial(self.subject).system, |product| &product.system)
     }
 
     /// Returns a fairness level in terms of the system.
     pub(crate) fn fairness(&self, level: &Fairness) -> Fairness {
-        self.product.as_ref().map_or_else(|| level.clone(), |product| product.fairness(level))
-    }
-
-    /// Returns a fairness level in terms of the model's instances.
-    pub(crate) fn assumption(&self, level: &Fairness) -> Assumption {
-        Assumption::PerAction(self.subject.exact.map_or_else(|| level.clone(), |exact| exact.fairness(level)))
-    }
-
-    /// Returns the instance of the model that corresponds to one of the system.
-    pub(crate) fn project(&self, tree: &RewritingTree) -> RewritingTree {
-        if self.product.is_some() { Product::project(self.subject.protocol, tree) } else { tree.clone() }
+        self.product
+            .as_ref()
+            .map_or_else(|| trivial(self.subject).fairness(level), |product| product.fairness(level))
     }
 }
 
 impl<'s> Problem<'s> {
+    /// Returns a safety property on the trivial product, if that can express it.
+    fn on_trivial(&self, task: &Task<'_>) -> Option<(&Rc<Decider<'s>>, NamedError)> {
+        let Goal::Safety(violation) = task.goal else { return None };
+        self.decider.as_ref().zip(self.subject.net_error(task.property, violation))
+    }
+
     /// Returns a safety property on a system with all variables that can affect it.
     pub(crate) fn system(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
         self.views(task.id).system.get(|| {
-            if self.subject.exact.is_some() {
-                let error = net_error(task.property, task.violation());
+            if let Some((decider, error)) = self.on_trivial(task) {
                 return Ok(SystemView {
                     subject: self.subject,
-                    decider: self.decider.clone(),
+                    decider: decider.clone(),
                     error,
                     product: None,
                 });
@@ -155,7 +154,7 @@ impl<'s> Problem<'s> {
     /// [`Problem::system`].
     pub(crate) fn control(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
         self.views(task.id).control.get(|| {
-            require(self.subject.exact.is_none())?;
+            require(self.subject.trivial.is_none())?;
             let product =
                 self.translations(task.id).control.get(|| self.product(task, Variables::Control, budget))?;
             require(product.is_coarse)?;
@@ -181,14 +180,9 @@ impl<'s> Problem<'s> {
         budget: &Budget,
     ) -> Result<LiveView<'s>, Ending> {
         let subject = self.subject;
-        if subject.exact.is_some() {
+        if let Some(violation) = subject.trivial.and_then(|product| product.violation(task.live_goal())) {
             require(variables != Variables::Control)?;
-            let LiveGoal::States(form) = task.live_goal() else { return Err(Ending::Declined(None)) };
-            return Ok(LiveView {
-                subject,
-                violation: form.violation(subject.architecture()),
-                product: None,
-            });
+            return Ok(LiveView { subject, violation, product: None });
         }
 
         let product = if variables == Variables::Control {
@@ -201,26 +195,21 @@ impl<'s> Problem<'s> {
         Ok(LiveView { subject, violation: product.violation.clone(), product: Some(Arc::new(product)) })
     }
 
-    /// Returns the result of a safety property in terms of nets, if these describe the model. It includes the signs
-    /// that a proof is vacuous.
+    /// Returns the result of a safety property in terms of the trivial product, unless it is a counterexample. It includes
+    /// the signs that a proof is vacuous.
     ///
     /// # Errors
     /// Evidence has failed its recheck.
     pub fn verdict_on_nets(&self, task: &Task<'_>, budget: &Budget) -> Result<Option<Verdict>, Bug> {
-        let (Goal::Safety(violation), Some(_)) = (task.goal, self.subject.exact) else { return Ok(None) };
-        let error = net_error(task.property, violation);
+        let Some((decider, error)) = self.on_trivial(task) else { return Ok(None) };
 
         let status = match task.decision.clone().transpose()? {
             Some(Decision::Proved(proof)) => {
                 let Proof::Invariant(proved, _) = *proof else { return Ok(None) };
-                let vacuous = crate::plain::vacuity::vacuous(&self.decider, &error, budget)?;
+                let vacuous = crate::plain::vacuity::vacuous(decider, &error, budget)?;
                 Status::Proved(Proved { vacuous, ..*proved })
             }
-            Some(Decision::Violated(violated)) => {
-                let Violated { net, run: Run::Firings(trace), finder } = *violated else { return Ok(None) };
-                let is_shortest = finder == Finder::BreadthFirst;
-                Status::Violated(ReachedError { tree: net.tree().clone(), net, trace, is_shortest })
-            }
+            Some(Decision::Violated(_)) => return Ok(None),
             None => {
                 let by_sets = task.obstacles.iter().find_map(|obstacle| match obstacle {
                     Obstacle::Sets(unresolved, _) => Some((**unresolved).clone()),
@@ -228,7 +217,7 @@ impl<'s> Problem<'s> {
                 });
                 let unresolved = by_sets.unwrap_or_else(|| Unresolved::because(not_proved()));
                 let why = budget.check().map_or_else(Unknown::from, |()| unresolved.why.clone());
-                let clauses = self.theory.0.get().is_some();
+                let clauses = self.translated().is_some();
                 Status::Unknown(Unresolved { why, clauses, explored: task.explored, ..unresolved })
             }
         };

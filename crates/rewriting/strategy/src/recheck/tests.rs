@@ -7,8 +7,8 @@ use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::limits::Budget;
 
 use super::recheck;

@@ -687,7 +687,7 @@ impl<'r, 'a> Run<'r, 'a> {
 }
 
 /// Returns the operator that gives the same result on swapped operands.
-fn mirrored(comparison: Comparison) -> Comparison {
+pub(super) fn mirrored(comparison: Comparison) -> Comparison {
     match comparison {
         Comparison::AtLeast => Comparison::AtMost,
         Comparison::AtMost => Comparison::AtLeast,

@@ -137,7 +137,6 @@ impl<'a> Builder<'a> {
         let system = System {
             links: IndexVec::new(),
             errors: IndexVec::new(),
-            definitions: Vec::new(),
             lives: Vec::new(),
             fairness: Fairness::default(),
             types: layout.cells.indices().map(|ty| component_type(&splitter, ty)).collect(),

@@ -46,6 +46,14 @@ pub(super) fn steps(net: &Net, marking: &Marking, budget: &Budget) -> Result<Vec
     Ok(net.steps(marking).map(|step| step.into_owned()).collect())
 }
 
+/// Whether each component of `net` is in one of the initial states of its atom.
+pub(super) fn is_initial(system: &System, net: &Net, marking: &Marking) -> bool {
+    net.components().iter().zip(marking).all(|(component, state)| {
+        let rule = &system.rules[net.tree().nodes[component.node].rule];
+        rule.instance_atoms().nth(component.atom).is_some_and(|atom| atom.initial.contains(state))
+    })
+}
+
 /// The instance of a product that corresponds to an instance of its protocol.
 pub(super) struct Image<'a> {
     system: &'a System,
@@ -98,13 +106,6 @@ impl<'a> Image<'a> {
             .collect()
     }
 
-    fn is_initial(&self, marking: &Marking) -> bool {
-        self.net.components().iter().zip(marking).all(|(component, state)| {
-            let rule = &self.system.rules[self.net.tree().nodes[component.node].rule];
-            rule.instance_atoms().nth(component.atom).is_some_and(|atom| atom.initial.contains(state))
-        })
-    }
-
     /// Checks that a state and its steps have images. Returns `None` for an arbitrary state with a local state that
     /// the product has found to be unreachable.
     pub(super) fn simulate(&self, sample: &Sample) -> Compared<Option<Simulated>> {
@@ -114,9 +115,9 @@ impl<'a> Image<'a> {
             None if sample.source == Source::Arbitrary => return Ok(None),
             None => return self.samples.mismatch(sample, "lacks a reachable state"),
         };
-        if sample.source == Source::Initial && !self.is_initial(&marking) {
+        if sample.source == Source::Initial && !is_initial(self.system, &self.net, &marking) {
             let follows_start = match self.marking(&sample.state, View { is_started: false, ..view }) {
-                Some(before) if self.is_initial(&before) => {
+                Some(before) if is_initial(self.system, &self.net, &before) => {
                     steps(&self.net, &before, self.budget)?.iter().any(|step| step.after(&before) == marking)
                 }
                 _ => false,

@@ -15,11 +15,12 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::{Claim, NoClaim, Subject, certify};
 use paramcheck_rewriting_model::live::{Strength, print};
 use paramcheck_rewriting_model::lower::Constants;
+use paramcheck_rewriting_protocol::lower::Lowered;
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Definition, Definitions, Goal, Kind};
 use paramcheck_rewriting_syntax::{ast, parse};
-use paramcheck_rewriting_translation::plain::{Exact, lower_system};
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::limits::Budget;
@@ -59,9 +60,7 @@ struct Arguments {
 /// A lowered model.
 struct Model {
     syntax: ast::Model,
-    constants: Constants,
     protocol: Protocol,
-    is_plain: bool,
 }
 
 fn main() -> ExitCode {
@@ -122,18 +121,17 @@ fn strength(word: &str) -> Result<Option<Strength>, String> {
 /// Checks a certificate. Returns the exit code and the verdict, or a message about invalid input.
 fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     let [model, certificate] = &arguments.files[..] else { return Err(HELP.to_owned()) };
-    let Model { syntax, constants, protocol, is_plain } = load(&read(model)?, &arguments.values)?;
+    let Model { syntax, protocol } = load(&read(model)?, &arguments.values)?;
     let certificate = read(certificate)?;
 
-    let context = Definitions { protocol: &protocol, is_plain, constants: &constants };
+    let context = Definitions { protocol: &protocol };
     let mut definitions = context.declared(&syntax);
     let wanted =
         arguments.property.as_ref().map(|text| select(context, &mut definitions, text)).transpose()?;
 
     let properties =
         definitions.iter().map(|definition| (definition.name.as_str(), &definition.goal)).collect_vec();
-    let subject =
-        Subject { protocol: &protocol, is_plain, properties: &properties, fairness: arguments.fairness };
+    let subject = Subject { protocol: &protocol, properties: &properties, fairness: arguments.fairness };
     let (code, verdict) = match certify(subject, &certificate.text, &Budget::unlimited()) {
         Ok(claim) if wanted.is_some_and(|wanted| wanted != claim.property) => {
             (REJECTED, format!("rejected: the certificate is for `{}`", definitions[claim.property].name))
@@ -151,7 +149,8 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
         }
     };
 
-    let listing = arguments.shows_system.then(|| listing::listing(&protocol.architecture));
+    let system = TrivialProduct::new(&protocol).map_or(protocol.architecture, |product| product.system);
+    let listing = arguments.shows_system.then(|| listing::listing(&system));
     Ok((code, listing.into_iter().chain([verdict]).join("\n")))
 }
 
@@ -163,21 +162,11 @@ fn load(source: &SourceFile, values: &BTreeMap<String, i64>) -> Result<Model, St
     let syntax = parsed.model;
     let constants = Constants::of(&syntax, values).map_err(|errors| show(source, &errors))?;
 
-    let plain = lower_system(&syntax, &constants);
-    let is_plain = plain.is_some();
-    let (protocol, diagnostics) = match plain {
-        Some(lowered) => {
-            (lowered.system.map(|system| Exact::new(&system).protocol().clone()), lowered.diagnostics)
-        }
-        None => {
-            let lowered = lower(&syntax, &constants);
-            (lowered.protocol, lowered.diagnostics)
-        }
-    };
+    let Lowered { protocol, diagnostics } = lower(&syntax, &constants);
 
     let protocol = protocol.ok_or_else(|| show(source, &diagnostics))?;
     warn(source, &diagnostics)?;
-    Ok(Model { syntax, constants, protocol, is_plain })
+    Ok(Model { syntax, protocol })
 }
 
 /// Returns the position of the property that `text` names or defines.
@@ -228,8 +217,8 @@ fn statement(subject: Subject<'_>, definition: &Definition, claim: &Claim) -> St
 }
 
 fn fairness(subject: Subject<'_>) -> String {
-    if subject.is_plain {
-        let declared = print::fairness(&subject.protocol.architecture, &subject.granted());
+    if let Some(product) = TrivialProduct::new(subject.protocol).filter(|product| !product.has_overlap) {
+        let declared = print::fairness(&product.system, &product.fairness(&subject.granted()));
         return if declared.is_empty() {
             "without fairness".to_owned()
         } else {

@@ -1,9 +1,9 @@
 //! Ill-formed models that lowering never produces.
 
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::check;

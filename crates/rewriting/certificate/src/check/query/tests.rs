@@ -1,9 +1,9 @@
 //! Compares the condition on transitions with explicit enumeration.
 
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::{Query, offers};

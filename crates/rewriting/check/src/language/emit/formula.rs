@@ -3,6 +3,7 @@
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::parse_invariants;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;
@@ -25,6 +26,7 @@ pub(in crate::language) const FORMATS: [Output; 2] =
 /// Prints the formula for `error`, the error condition of `property`.
 pub(in crate::language) fn emit(
     core: &Core,
+    system: &System,
     property: &Property,
     error: &NamedError,
     format: &str,
@@ -45,7 +47,7 @@ pub(in crate::language) fn emit(
         Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
     };
     let check_help = "`paramcheck check` also decides properties that have no formula";
-    let query = query(&core.system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+    let query = query(system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
         let help = match reason {
             EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
             EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
@@ -63,7 +65,7 @@ pub(in crate::language) fn emit(
          Satisfiable if an instance of some size has a state that satisfies the error condition and every\n\
          invariant of these kinds.\n",
         core.source.name,
-        core.system.name(),
+        system.name(),
         error.name,
         itertools::join(&kinds, ", "),
         if query.kappa == 1 { "WS1S (words)" } else { "WS2S (binary trees)" },

@@ -9,6 +9,7 @@ use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::limits::Budget;
 
@@ -39,6 +40,9 @@ fn exact_product(protocol: &Protocol, budget: &Budget) -> Result<System, NoProdu
     }
     if !protocol.parameters.variables.is_empty() {
         return Err(NoProduct::Unsupported("it has a `param`".to_owned()));
+    }
+    if let Some(product) = TrivialProduct::new(protocol) {
+        return Ok(Arc::unwrap_or_clone(product.system));
     }
     Ok(Product::new(protocol, &[], Variables::All, budget)?.system)
 }

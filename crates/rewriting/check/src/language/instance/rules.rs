@@ -5,7 +5,7 @@ use std::iter::repeat_n;
 
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{InteractionId, Rule};
-use paramcheck_rewriting_syntax::ast::{Body, ComponentItem, Interaction, Item, Transition};
+use paramcheck_rewriting_syntax::ast::{Body, Interaction, Item};
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
@@ -16,8 +16,6 @@ pub(in crate::language) struct WrittenRules {
     rules: FxHashMap<String, Body>,
     /// The number of interactions of each link.
     link_sizes: FxHashMap<String, usize>,
-    /// The internal transitions, by component type and target state.
-    internal: FxHashMap<(String, String), Vec<Transition>>,
 }
 
 impl WrittenRules {
@@ -25,20 +23,11 @@ impl WrittenRules {
         let mut counts: FxHashMap<String, usize> = FxHashMap::default();
         let mut rules = FxHashMap::default();
         let mut link_sizes = FxHashMap::default();
-        let mut internal: FxHashMap<_, Vec<_>> = FxHashMap::default();
         let written = parse(text).model;
         let items = expand_shape(&written).unwrap_or(written).items;
         for item in items {
             if let Item::Link(link) = &item {
                 link_sizes.insert(link.name.text.clone(), link.interactions.len());
-            }
-            if let Item::Component(component) = &item {
-                for item in &component.items {
-                    if let ComponentItem::Transition(transition @ Transition { port: None, to, .. }) = item {
-                        let key = (component.name.text.clone(), to.text.clone());
-                        internal.entry(key).or_default().push(transition.clone());
-                    }
-                }
             }
             let Item::Rule(rule) = item else { continue };
             let name = rule.head.text;
@@ -48,18 +37,7 @@ impl WrittenRules {
                 rules.insert(format!("{name}.{count}"), body);
             }
         }
-        WrittenRules { rules, link_sizes, internal }
-    }
-
-    /// The source position of an internal transition.
-    pub(in crate::language) fn internal_span(
-        &self,
-        component_type: &str,
-        from: &str,
-        to: &str,
-    ) -> Option<Span> {
-        let transitions = self.internal.get(&(component_type.to_owned(), to.to_owned()))?;
-        Some(transitions.iter().find(|transition| transition.from.contains(from))?.span)
+        WrittenRules { rules, link_sizes }
     }
 
     /// The source position of an interaction, or of the use of the link that inserts it. Falls back to the

@@ -184,7 +184,7 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let system = &model.core.system;
+    let system = model.shown_system();
     let explained = explained(model, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = families(&explained.explanation);
     let mut instance = match scene {

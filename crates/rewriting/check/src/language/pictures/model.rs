@@ -17,7 +17,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
-use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -38,15 +37,12 @@ pub(in crate::language) fn draw(
 ) -> Result<String, Failure> {
     let system = &*model.core.system.without_bounds();
     match picture {
-        _ if model.plain.is_some() => draw_net(model, picture, about, budget),
+        _ if model.trivial.is_some() => draw_net(model, picture, about, budget),
         "proof" | "limit" => Err(Failure::unsupported(
             format!("there is no picture `{picture}` for a model with variables"),
             "`--why` explains the result as text",
         )),
-        "architecture" if about.trace.is_none() && !about.properties.is_empty() => Err(Failure::unsupported(
-            "in a model with variables, a property can be drawn only at the end of a trace",
-            "write a counterexample with `paramcheck FILE --trace PATH`, and draw it with `--trace PATH`",
-        )),
+        "architecture" if about.trace.is_none() && !about.properties.is_empty() => Err(needs_trace()),
         "paths" if model.selected.is_none() => {
             pictures::draw_scene(picture, model, None, None, about, budget)
         }
@@ -81,7 +77,14 @@ pub(in crate::language) fn draw(
     }
 }
 
-/// Draws a model without variables, whose state is a marking.
+fn needs_trace() -> Failure {
+    Failure::unsupported(
+        "this property can be drawn only at the end of a trace",
+        "write a counterexample with `paramcheck FILE --trace PATH`, and draw it with `--trace PATH`",
+    )
+}
+
+/// Draws the trivial product, whose state is a marking.
 fn draw_net(
     model: &RewritingModel,
     picture: &str,
@@ -96,12 +99,16 @@ fn draw_net(
     }
     let selected = model.selection(budget)?;
     let unfolded = selected.one(system, budget)?;
-    let marking = unfolded.marking.clone().unwrap_or_else(|| unfolded.net.initial());
+    let net = model.shown_instance(&unfolded.tree, budget)?.net;
+    let marking = unfolded.marking.clone().unwrap_or_else(|| net.initial());
     let error = match about.properties.first().map(|&id| model.get(id)).transpose()? {
-        Some((property, Goal::Safety(violation))) => Some(net_error(property, violation)),
+        Some((property, Goal::Safety(violation))) => match model.subject().net_error(property, violation) {
+            None if picture == "architecture" && about.trace.is_none() => return Err(needs_trace()),
+            error => error,
+        },
         _ => None,
     };
-    let scene = Scene::new(system, &unfolded.net, &marking);
+    let scene = Scene::new(model.shown_system(), &net, &marking);
     pictures::draw_scene(picture, model, Some(scene), error.as_ref(), about, budget)
 }
 

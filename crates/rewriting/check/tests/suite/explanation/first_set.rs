@@ -4,7 +4,7 @@ use std::path::Path;
 
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every};
 
@@ -14,9 +14,9 @@ use crate::suite::support;
 /// Leader election in a binary tree. One invariant excludes each error.
 const ELECTION: &str = "tests/cases/rewriting/invariants/tree-election.rws";
 
-fn system_of(path: &Path) -> System {
+fn system_of(path: &Path) -> NetModel {
     let text = std::fs::read_to_string(path).expect("a model");
-    paramcheck_rewriting_model::lower::load(&text).system.expect("a system")
+    NetModel::load(&text).expect("a system")
 }
 
 /// The first invariant is the main argument. It must have places in every examined instance, or name the

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_model::lower::{Purpose, expand_shape, lower_expanded};
+use paramcheck_rewriting_model::lower::{expand_shape, lower_architecture};
 use paramcheck_rewriting_syntax::parser::parse;
 
 use super::*;
@@ -162,7 +162,7 @@ fn statements(text: &str, property: &str, kinds: &[InvariantKind]) -> Vec<String
 
     // As an architecture, the system records the applications of its links.
     let expanded = expand_shape(&syntax).expect("a valid shape");
-    let linked = lower_expanded(&expanded, Purpose::Architecture).system.expect("an architecture");
+    let linked = lower_architecture(&expanded).system.expect("an architecture");
     let mut applications = 0;
     for tree in (1..20).flat_map(|size| trees(&system, size)).take(INSTANCES) {
         applications += assert_statements_hold(&linked, &unfold(&system, &tree), &found);

@@ -2,9 +2,10 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::{Liveness, Places, print};
-use paramcheck_rewriting_model::lower::{load, lower_live};
+use paramcheck_rewriting_model::lower::lower_live;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::parse_live_definition;
+use paramcheck_rewriting_translation::product::load;
 
 use super::{codes_of, models};
 use crate::suite::support::system;
@@ -74,7 +75,7 @@ fn printing_preserves_properties_and_fairness() {
         let rest =
             text.lines().filter(|line| !line.starts_with("fair ") && !line.starts_with("unfair ")).join("\n");
         let again = system(&format!("{rest}\n{}", print::fairness(&first, &first.fairness)));
-        assert_eq!(again, first, "{}", path.display());
+        assert_eq!(*again, *first, "{}", path.display());
     }
 }
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region};
 use paramcheck_rewriting_model::rule::Ownership;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::{codes_of, invariants, models};
@@ -84,10 +84,10 @@ fn each_mistake_gives_one_diagnostic() {
 #[test]
 fn a_link_gives_its_side_to_the_argument_and_has_no_atoms() {
     let links = "link inner(a, b) = <go(a) all free left of b>; link outer(a, b) = <inner(b, a)>;";
-    let mut linked = support::system(&(tree("outer(x, z)") + links));
+    let mut linked = load(&(tree("outer(x, z)") + links)).system.unwrap();
     let interactions = linked.rules.iter_mut().flat_map(|rule| rule.interactions.iter_mut());
     assert_eq!(interactions.filter_map(|it| Some(it.link.take()?.name)).collect::<Vec<_>>(), ["outer"]);
-    assert_eq!(linked, support::system(&tree("go(z) all free left of x")));
+    assert_eq!(linked, *support::system(&tree("go(z) all free left of x")));
     assert_eq!(codes_of(&(tree("outer(y, x) + outer(z, x)") + links)), ["E0234"]);
     assert_eq!(codes_of(&(tree("below()") + "link below() = <all go in Tree>;")), ["E0233"]);
 }
@@ -101,25 +101,11 @@ fn guards_and_several_sources_are_abbreviations() {
         ("a, b -p-> b; * -> a;", "a -p-> b; b -p-> b; a -> a; b -> a;"),
     ] {
         // For fairness, a statement with several sources is one action.
-        let mut short = support::system(&text(short));
+        let mut short = load(&text(short)).system.unwrap();
         assert!(!std::mem::take(&mut short.fairness.statements).is_empty());
-        assert_eq!(short, support::system(&text(long)));
+        assert_eq!(short, *support::system(&text(long)));
     }
     assert_eq!(codes_of(&text("guard p: *; * -p-> a;")), ["W0203"]);
-}
-
-#[test]
-fn rules_differ_by_regions_and_by_order_if_it_matters() {
-    let codes = |region: &str, second: &str| {
-        codes_of(&format!(
-            "{NODE} S() <- <all go in A> (A(), B()) | {second};
-             A() <- new x . <go(x) all free {region}> Node(x); B() <- new x . Node[busy](x);"
-        ))
-    };
-    assert_eq!(codes("", "<all go in A> (B(), A())"), ["W0201"]);
-    assert_eq!(codes("right of x", "<all go in A> (A(), B())"), ["W0201"]);
-    assert!(codes("", "<all go in B> (B(), A())").is_empty());
-    assert!(codes("right of x", "<all go in A> (B(), A())").is_empty());
 }
 
 #[test]

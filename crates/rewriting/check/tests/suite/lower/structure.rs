@@ -4,16 +4,17 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::lower::{load, lower_error};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_protocol::lower::lower_ltl;
-use paramcheck_rewriting_syntax::parser::{parse_error_definition, parse_property};
-use paramcheck_rewriting_translation::plain::Exact;
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::lower::lower_safety;
+use paramcheck_rewriting_protocol::model::SafetyKind;
+use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_syntax::parser::parse_safety;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
-use super::{codes_of, invariants, models};
+use super::{invariants, models};
 use crate::suite::support;
 use crate::suite::support::random;
 
@@ -23,17 +24,22 @@ Line(x) <- Node(x) | new y . <out(x) in(y)> (Node(x), Line(y));
 Unused() <- new x . Node(x);";
 
 /// Lowers an additional error definition. Returns its formula, if it is valid, and its diagnostics.
-fn lower_definition(system: &System, definition: &str) -> (Option<ErrorFormula>, Vec<Diagnostic>) {
-    match parse_error_definition(definition) {
-        (Some(parsed), diagnostics) if diagnostics.is_empty() => match lower_error(system, &parsed) {
-            Ok((error, diagnostics)) => (Some(error.formula), diagnostics),
-            Err(diagnostics) => (None, diagnostics),
-        },
+fn lower_definition(system: &NetModel, definition: &str) -> (Option<ErrorFormula>, Vec<Diagnostic>) {
+    match parse_safety(definition, SafetyKind::Error) {
+        (Some(parsed), diagnostics) if diagnostics.is_empty() => {
+            match lower_safety(&system.protocol, &parsed) {
+                Ok((safety, warnings)) => {
+                    let error = system.product.error(&safety.name, Goal::Condition(&safety.error));
+                    (error.map(|error| error.formula), warnings)
+                }
+                Err(error) => (None, vec![error]),
+            }
+        }
         (_, diagnostics) => (None, diagnostics),
     }
 }
 
-fn read(system: &System, formula: &str) -> ErrorFormula {
+fn read(system: &NetModel, formula: &str) -> ErrorFormula {
     let (meaning, diagnostics) = lower_definition(system, &format!("asked = {formula}"));
     meaning.unwrap_or_else(|| panic!("{formula}: {diagnostics:?}"))
 }
@@ -49,7 +55,6 @@ fn the_cases_have_a_meaning() {
         let system = support::system(&text);
         invariants::check(&system);
         assert!(system.errors.iter().any(|error| error.formula.has_structure()), "{}", path.display());
-        assert!(!codes_of(&text).contains(&"W0201"), "{}", path.display());
     }
 }
 
@@ -150,18 +155,6 @@ fn random_errors_are_read_as_they_are_printed() {
             assert_eq!(read(&system, &print_formula(&system, &error.formula)), error.formula, "{text}");
         }
     }
-}
-
-#[test]
-fn order_is_rejected_after_a_reordered_rule_was_dropped() {
-    let system = support::case("structure/bad/warn-duplicate-unordered.rws");
-    assert_eq!(lower_definition(&system, "e = some B.on left of some A.on").1[0].code.id, "E0239");
-    let text = "p = G wsks { all1 x: x first in on => x in A }";
-    let rejected = lower_ltl(Exact::new(&system).protocol(), &parse_property(text).0.unwrap()).unwrap_err();
-    assert_eq!(rejected.code.id, "E0239");
-    read(&system, "some B.on above some A.on");
-    // Dropping an exact duplicate of a rule loses nothing.
-    read(&support::system(&format!("{LINE} Line(z) <- Node(z);")), "some a left of some b");
 }
 
 #[test]

@@ -74,8 +74,7 @@ pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
 /// Returns the reason why a proof is rejected, if it is. The premises of a whole certificate do not matter here.
 pub(super) fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
     let protocol = &paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap();
-    let declared =
-        Definitions { protocol, is_plain: false, constants: &<_>::default() }.declared(&parse(text).model);
+    let declared = Definitions { protocol }.declared(&parse(text).model);
     let name = &certificate.error;
     let property = declared.iter().find(|property| property.name == *name).unwrap();
     let property::Goal::Safety(violation) = &property.goal else { panic!("`{name}` is no safety property") };

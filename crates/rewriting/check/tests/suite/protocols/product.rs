@@ -421,7 +421,7 @@ fn the_control_product_of_a_guarded_system_is_that_system() {
         .replace("init idle;", "init idle; idle -> inside;");
     let guarded = plain.replace("idle -> inside;", "idle -> inside when open { open := any; }")
         + "var open: bool = any;";
-    let system = paramcheck_rewriting_model::lower::load(&plain).system.unwrap();
+    let system = paramcheck_rewriting_translation::product::load(&plain).system.unwrap();
     let protocol = paramcheck_rewriting_protocol::lower::load(&guarded).protocol.unwrap();
 
     let control = product(&protocol, goals(&protocol)[2], Variables::Control).unwrap();

@@ -85,7 +85,7 @@ fn assert_unused_declarations_change_nothing(path: &str) {
     let mut padded =
         format!("{text}\ntype Unused = 0..1; const UNUSED = 2; def unused_test(bit: Unused) = bit == 0;");
     // Another variable appears in the traces of a model that has some.
-    if paramcheck_rewriting_model::lower::load(&text).system.is_some() {
+    if paramcheck_rewriting_translation::product::load(&text).system.is_some() {
         padded += "var unused: Unused = 0; var undecided: bool = any;";
     }
     assert_eq!(outcomes(&padded), outcomes(&text), "{path}");

@@ -1,12 +1,11 @@
 //! Translation validation accepts the translations of random models and of the cases.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Response};
-use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
@@ -147,34 +146,39 @@ fn the_translations_of_the_cases_are_valid() {
 
 #[test]
 fn the_theories_of_random_systems_are_valid() {
-    let budget = &Budget::unlimited();
     let mut translations = 0;
     for seed in seeds(15, 15) {
         let texts = [random::structure::system(seed).0, random::quantified_interaction::system(seed).0];
         for text in texts {
             let _context = Context(seed, &text);
             let system = support::system(&text);
-            let errors = system.errors.iter().cloned().chain([System::deadlock()]).collect_vec();
-            let mut validator = validator(budget);
-            validator.system(&system, &errors).unwrap_or_else(|mismatch| panic!("{mismatch}"));
-            translations += validator.coverage.translations.len();
+            translations +=
+                validate(&system.protocol, &mut Random::new(seed), PRODUCT_WORK).translations.len();
         }
     }
     assert_enough!(translations >= 50, "{translations}");
 }
 
 #[test]
-fn the_exact_protocols_of_random_systems_are_valid() {
+fn the_trivial_products_of_random_systems_are_valid() {
     let budget = &Budget::unlimited();
     let mut instances = 0;
     for seed in seeds(25, 100) {
         for generate in [random::live::system, random::live::net, random::quantified_interaction::system] {
-            let (text, mut system) = generate(seed);
+            let (text, system) = generate(seed);
             let _context = Context(seed, &text);
-            system.fairness = random::live::queries(&system, seed).0;
+            let mut protocol = system.protocol.clone();
+            protocol.fairness = support::written_fairness(&system, &random::live::queries(&system, seed).0);
+            let deadlock = protocol.deadlock();
+            let declared = protocol
+                .properties
+                .iter()
+                .map(|property| (&*property.name, Goal::Condition(&property.error)));
+            let goals = declared.chain([("deadlock", Goal::Condition(&deadlock))]).collect::<Vec<_>>();
+
             let mut validator = validator(budget);
             validator
-                .exact(&system, &support::errors(&system), &Exact::new(&system))
+                .trivial(&protocol, &TrivialProduct::new(&protocol).unwrap(), &goals)
                 .unwrap_or_else(|mismatch| panic!("{mismatch}"));
             instances += validator.coverage.instances.len();
         }

@@ -11,8 +11,7 @@
 
 use std::fmt::Write as _;
 
-use paramcheck_rewriting_model::lower::load;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 
 pub(crate) mod arrays;
 pub(crate) mod combination;
@@ -87,15 +86,15 @@ struct Predicate {
 const PORTS: [&str; 4] = ["p", "q", "r", "t"];
 
 /// The random system of `seed` with its text, or `None` if the text is invalid.
-pub(crate) fn system(seed: u64) -> Option<(String, System)> {
+pub(crate) fn system(seed: u64) -> Option<(String, NetModel)> {
     let text = text(seed);
-    let system = load(&text).system?;
+    let system = NetModel::load(&text)?;
     Some((text, system))
 }
 
 /// The seed, text and system for each seed. Every eighth seed also yields a system with quantified
 /// interactions.
-pub(crate) fn mixed(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (u64, String, System)> {
+pub(crate) fn mixed(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (u64, String, NetModel)> {
     seeds.flat_map(|seed| {
         let both =
             system(seed).into_iter().chain((seed % 8 == 0).then(|| quantified_interaction::system(seed)));

@@ -2,19 +2,19 @@
 
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::corpus;
 use paramcheck_text::source::SourceFile;
 
 /// The system of `text`, which must be valid.
-pub(crate) fn system(text: &str) -> System {
-    let loaded = load(text);
-    loaded.system.unwrap_or_else(|| panic!("no system: {:#?}\n{text}", loaded.diagnostics))
+pub(crate) fn system(text: &str) -> NetModel {
+    NetModel::load(text).unwrap_or_else(|| panic!("no system: {:#?}\n{text}", load(text).diagnostics))
 }
 
 /// The system of a case, as in `table1/star.rws`.
-pub(crate) fn case(name: &str) -> System {
+pub(crate) fn case(name: &str) -> NetModel {
     system(&read(name).text)
 }
 

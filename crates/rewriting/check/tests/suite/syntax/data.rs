@@ -1,9 +1,7 @@
 //! Parsing and formatting of models with variables, and diagnostics for the syntax of other model checkers.
 
-use std::collections::BTreeMap;
-
-use paramcheck_rewriting_model::lower::{self, Constants};
 use paramcheck_rewriting_syntax::{format, parse};
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::corpus;
@@ -12,18 +10,9 @@ use super::corpus;
 const PLAIN: &str =
     "component P { states idle, busy; init idle; idle -> busy; busy -> idle; }\nsystem many P;\n";
 
-fn is_protocol(text: &str) -> bool {
-    let model = parse(text).model;
-    lower::is_protocol(&model, &Constants::of(&model, &BTreeMap::new()).unwrap())
-}
-
 /// The diagnostics of parsing and lowering.
 fn diagnostics(text: &str) -> Vec<Diagnostic> {
-    if is_protocol(text) {
-        paramcheck_rewriting_protocol::lower::load(text).diagnostics
-    } else {
-        lower::load(text).diagnostics
-    }
+    paramcheck_rewriting_protocol::lower::load(text).diagnostics
 }
 
 /// Checks that the first diagnostic of `items` points at `caret`, and that its help contains `fix`.
@@ -59,7 +48,7 @@ fn first_attempts_at_data_are_valid_or_get_a_fix() {
     ] {
         let text = std::format!("{PLAIN}{items}");
         assert_eq!(diagnostics(&text), [], "{items}");
-        assert!(!is_protocol(&text), "{items}");
+        assert!(load(&text).system.is_some(), "{items}");
     }
     for (items, caret, fix) in [
         ("var n: 0..3;", "var n: 0..3", "`= 0`"),
@@ -141,8 +130,8 @@ fn contextual_keywords_do_not_change_the_grammar_of_a_plain_model() {
 #[test]
 fn expansion_is_bounded() {
     let products = |count| std::format!("{PLAIN}error e = {};", vec!["1000 * #busy > 1"; count].join(" | "));
-    assert!(!is_protocol(&products(10)));
-    assert!(is_protocol(&products(10_000)));
+    assert!(load(&products(10)).system.is_some());
+    assert!(diagnostics(&products(10_000)).len() <= 1);
     let shape = std::format!("component P {{ }} link l(x); system {} by l;", vec!["P"; 101].join(", "));
     assert!(diagnostics(&shape)[0].message.contains("at most 100 parts"));
 }

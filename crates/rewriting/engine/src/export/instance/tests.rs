@@ -4,7 +4,7 @@ use paramcheck_emulation::evolution::Evolution;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::encode;

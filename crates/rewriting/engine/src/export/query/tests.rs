@@ -7,8 +7,8 @@ use paramcheck_rewriting_instance::term::parse_term;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::{NoCondition, of_error};

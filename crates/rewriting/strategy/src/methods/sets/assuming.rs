@@ -51,14 +51,7 @@ impl Assuming {
             useful: Vec::new(),
             tried: vec![task.id],
         };
-        if view.product.is_none() {
-            // The model is its own system, whose states cannot be mapped back like those of a product.
-            let goal = (&*task.property.name, task.violation().goal());
-            search.product =
-                Some(Product::new(problem.subject.protocol, &[goal], Variables::Cone, budget).ok()?.into());
-            return failure.is_beyond_invariants().then_some(search);
-        }
-        search.find_useful(problem, view.product?, failure, budget).then_some(search)
+        search.find_useful(problem, view.product.map(Arc::as_ref), failure, budget).then_some(search)
     }
 
     /// Takes a turn. A search that the last turn has interrupted starts again.
@@ -72,7 +65,7 @@ impl Assuming {
             let view = SystemView::of_product(problem.subject, &product);
             let mut status = resume(&mut None, &view, &problem.tuning.invariants, budget)?;
             if let Status::Unknown(failure) = &status
-                && self.find_useful(problem, &product, failure, budget)
+                && self.find_useful(problem, Some(&product), failure, budget)
             {
                 self.product = None;
                 continue;
@@ -89,7 +82,7 @@ impl Assuming {
     fn find_useful(
         &mut self,
         problem: &Problem<'_>,
-        product: &Product,
+        product: Option<&Product>,
         failure: &Unresolved,
         budget: &Budget,
     ) -> bool {

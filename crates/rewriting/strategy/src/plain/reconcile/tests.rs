@@ -1,8 +1,8 @@
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::lower::load;
 
 use super::*;
+use crate::NetModel;
 use crate::{Proved, Tuning, Unresolved, decide};
 
 /// A proof with this number of linear invariants, which have no formula.
@@ -12,7 +12,7 @@ fn proved(linear: usize) -> Status {
 
 fn violated() -> Status {
     let text = "component A { states a, b; init a; a -go-> b; } S() <- new x . <go(x)> (A(x)); error moved = #b >= 1;";
-    let system = load(text).system.unwrap();
+    let system = NetModel::load(text).unwrap();
     decide(&system, &system.error_named("moved").unwrap(), &Tuning::default()).unwrap().status
 }
 

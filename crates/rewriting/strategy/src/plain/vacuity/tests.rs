@@ -1,15 +1,14 @@
 use std::time::Duration;
 
-use paramcheck_rewriting_model::lower::load;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::mentioned::{mentioned_in, suffices};
 use super::{UpTo, Vacuous, vacuous};
+use crate::NetModel;
 use crate::{Decider, Status, Tuning, decide};
 
 /// Users of a lock, which starts in `STATE`.
-fn users(state: &str, errors: &str) -> System {
+fn users(state: &str, errors: &str) -> NetModel {
     let text = format!(
         "component Lock {{ states free, taken; init {state}; final *; free -take-> taken; taken -give-> free; }}
          component User {{ states idle, crit, lost; init idle; final *;
@@ -19,10 +18,10 @@ fn users(state: &str, errors: &str) -> System {
                    | new u . <enter(u) take(l) + leave(u) give(l)> (User(u));
          {errors}"
     );
-    load(&text).system.expect("a model")
+    NetModel::load(&text).expect("a model")
 }
 
-fn found(system: &System, error: &str) -> Option<Vacuous> {
+fn found(system: &NetModel, error: &str) -> Option<Vacuous> {
     let error = system.error_named(error).expect("an error");
     match decide(system, &error, &Tuning::default()).expect("no bug").status {
         Status::Proved(proved) => proved.vacuous,
@@ -31,7 +30,7 @@ fn found(system: &System, error: &str) -> Option<Vacuous> {
 }
 
 /// The names of the reported states, which are easier to read than indices.
-fn names(system: &System, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
+fn names(system: &NetModel, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
     vacuous.states.iter().map(|&((owner, state), up_to)| (system.state_name(owner, state), up_to)).collect()
 }
 
@@ -75,7 +74,7 @@ fn only_unreachable_parts_are_reported() {
 #[test]
 fn what_happens_in_large_instances_only_is_not_called_impossible() {
     let length = 20;
-    let system = load(&signal(length)).system.expect("a model");
+    let system = NetModel::load(&signal(length)).expect("a model");
     let error = system.error_named("late").expect("an error");
     let found =
         vacuous(&Decider::new(&system), &error, &Budget::unlimited()).expect("no bug").expect("a remark");
@@ -150,7 +149,7 @@ fn patterns_of_one_state_are_about_that_state() {
             "component N {{ states a, b, c; init a; final *; a -go-> b; b -go-> a; }}
              Sys() <- new x, y . <go(x) go(y)> forbid <{forbidden}> (N(x), N(y));"
         );
-        load(&text).system.expect("a model")
+        NetModel::load(&text).expect("a model")
     };
     assert_eq!(found(&ring("c(x)"), "forbidden"), None);
     let system = ring("c(x) b(y)");

@@ -4,13 +4,13 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::component::Transition;
 use paramcheck_rewriting_model::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Kind, Random, known_shape, random_grammar, write_system};
 
 /// The system of `seed`, with its text. A sixth of them has one instance.
-pub(crate) fn system(seed: u64) -> (String, System) {
+pub(crate) fn system(seed: u64) -> (String, NetModel) {
     let mut random = Random::new(seed);
     loop {
         let kinds = (0..1 + random.below(2)).map(|number| kind(&mut random, number)).collect_vec();
@@ -22,7 +22,7 @@ pub(crate) fn system(seed: u64) -> (String, System) {
             }
             _ => write_system(Random::new(random.next()), &kinds, &known_shape(&mut random, &kinds), false),
         };
-        if let Some(system) = load(&text).system {
+        if let Some(system) = NetModel::load(&text) {
             return (text, system);
         }
     }
@@ -80,7 +80,7 @@ fn protocol(random: &mut Random) -> String {
 }
 
 /// A system with one instance of at most seven places, and a few transitions.
-pub(crate) fn net(seed: u64) -> (String, System) {
+pub(crate) fn net(seed: u64) -> (String, NetModel) {
     let mut random = Random::new(seed);
     let sizes = *random.pick::<&[usize]>(&[&[2, 2], &[3, 2], &[3, 3], &[2, 2, 2], &[3, 2, 2]]);
     let mut transitions = vec![Vec::new(); sizes.len()];
@@ -107,7 +107,7 @@ pub(crate) fn net(seed: u64) -> (String, System) {
     let atoms = each(sizes.len(), |one| format!("C{one}(x{one})"));
     let text =
         format!("{}Net() <- new {variables} . <{}> ({atoms});\n", types.join(""), interactions.join(" + "));
-    let system = load(&text).system.expect(&text);
+    let system = NetModel::load(&text).expect(&text);
     (text, system)
 }
 

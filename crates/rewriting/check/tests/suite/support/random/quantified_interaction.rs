@@ -4,8 +4,7 @@
 //! The generator extends the basic one with more topologies (recursive roots, clusters), with guards and
 //! broadcasts, and with `all` and `some`, either added to interactions or on their own.
 
-use paramcheck_rewriting_model::lower::load;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 
 use super::{
     Atom, Body, Kind, PORTS, Predicate, Random, call, instance, kinds, known_shape, random_grammar,
@@ -13,11 +12,11 @@ use super::{
 };
 
 /// The random system of `seed`, with its text.
-pub(crate) fn system(seed: u64) -> (String, System) {
+pub(crate) fn system(seed: u64) -> (String, NetModel) {
     let mut seeds = Random::new(seed);
     loop {
         let text = attempt(Random::new(seeds.next()));
-        let Some(system) = load(&text).system else { continue };
+        let Some(system) = NetModel::load(&text) else { continue };
         let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
         if rules.flat_map(|rule| &rule.interactions).any(|one| one.is_quantified()) {
             return (text, system);

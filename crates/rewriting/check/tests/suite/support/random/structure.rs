@@ -4,14 +4,16 @@
 //! `error` items are replaced by `e0`, `e1` and `e2`: formulas and arrangements, alone or combined with
 //! counts, `deadlock` and each other.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
-use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Random, quantified_interaction};
 
 /// The random system of `seed`, with its text. All its errors are structural.
-pub(crate) fn system(seed: u64) -> (String, System) {
+pub(crate) fn system(seed: u64) -> (String, NetModel) {
     let mut random = Random::new(seed ^ 0x5712_0c70);
     loop {
         let inner = random.next();
@@ -22,9 +24,9 @@ pub(crate) fn system(seed: u64) -> (String, System) {
         let mut writer = Writer { random: &mut random, system: &plain, components: 0, has_set: false };
         let errors = (0..3).map(|number| format!("error e{number} = {};\n", writer.error(number))).join("");
         let text = format!("{}\n{errors}", kept.format("\n"));
-        let lowered = load(&text);
-        let mut system = lowered.system.unwrap_or_else(|| panic!("{text}\n{:?}", lowered.diagnostics));
-        system.errors = system.errors.iter().filter(|error| error.formula.has_structure()).cloned().collect();
+        let mut system = crate::suite::support::system(&text);
+        let errors = system.errors.iter().filter(|error| error.formula.has_structure()).cloned().collect();
+        Arc::make_mut(&mut system.product.system).errors = errors;
         if !system.errors.is_empty() {
             return (text, system);
         }

@@ -2,7 +2,7 @@
 
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_translation::product::load;
 
 use super::*;
 use crate::nets::system::petri::MarkingLayout;
