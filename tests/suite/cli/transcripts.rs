@@ -249,6 +249,7 @@ const QUICK: &[&str] = &[
     "guides/workflow",
     "docs/tutorial.md",
     "transcripts/calls",
+    "transcripts/conditions",
     "transcripts/explain",
     "transcripts/fmt",
     "transcripts/new",

@@ -1,7 +1,9 @@
 //! All parsers report names in quotes in the same way.
 
 use paramcheck_ccs_model::Language;
-use paramcheck_rewriting_syntax::{parse, parse_error_definition};
+use paramcheck_rewriting_syntax::ast::data::SafetyKind;
+use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_text::diagnostic::Diagnostic;
 
 /// Quoted names get one diagnostic with the correct spelling, in every language and for every style of
@@ -11,7 +13,7 @@ fn names_in_quotes_are_met_once() {
     type Read = fn(&str) -> Vec<Diagnostic>;
     let languages: [(&str, Read); 4] = [
         ("component C { states a, b; init a; }", |text| parse(text).diagnostics),
-        ("error two = #a + #b >= 2;", |text| parse_error_definition(text).1),
+        ("error two = #a + #b >= 2;", |text| parse_safety(text, SafetyKind::Error).1),
         ("P = (a.0 | 'b.0) \\ {a, b}; system P;", |text| {
             paramcheck_ccs_model::parser::parse(text, Language::Ccs).diagnostics
         }),

@@ -62,11 +62,11 @@ fn a_certificate_is_accepted() {
 
 #[test]
 fn the_warnings_of_the_model_and_of_a_definition_are_printed() {
-    let call = Call::new(&format!("{MODEL} error never = #busy < 0;"), CERTIFICATE);
+    let call = Call::new(&format!("{MODEL} error never = wsks {{ ex1 x: false }};"), CERTIFICATE);
     let (code, _, errors) = call.run::<&str>(&[]);
-    assert!(code == 0 && errors.contains("W0210"), "{errors}");
-    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["-p", "never = #busy < 0"]);
-    assert!(errors.contains("W0210"), "{errors}");
+    assert!(code == 0 && errors.contains("W0212"), "{errors}");
+    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["-p", "never = wsks { ex1 x: false }"]);
+    assert!(errors.contains("W0212"), "{errors}");
 }
 
 #[test]

@@ -164,7 +164,7 @@ impl Lowering<'_> {
         if formulas
             .iter()
             .flat_map(|ltl| ltl.formula.atoms())
-            .any(|atom| !matches!(atom, PropertyAtom::Error(_)))
+            .any(|atom| !matches!(atom, PropertyAtom::Condition(_)))
         {
             coverage.omitted.insert("LTL atoms about steps or single components".to_owned());
         }

@@ -9,8 +9,7 @@ use paramcheck_rewriting_syntax::ast::data::{
 use paramcheck_rewriting_syntax::ast::live::{LivenessDefinition, ResponseDefinition};
 use paramcheck_rewriting_syntax::ast::property::PropertyDefinition;
 use paramcheck_rewriting_syntax::ast::{
-    Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Item, Link, Model, Rule, StateSet,
-    SystemDeclaration,
+    Body, Component, ComponentItem, CountTerm, Forbid, Item, Link, Model, Rule, StateSet, SystemDeclaration,
 };
 use paramcheck_text::reading::Ident;
 
@@ -52,7 +51,6 @@ pub(crate) struct Declarations<'a> {
 /// The declaration of a safety property.
 #[derive(Clone, Copy)]
 pub(crate) enum Condition<'a> {
-    Error(&'a ErrorExpression),
     Safety(&'a Safety),
     Critical,
     /// A group of `forbid` patterns.
@@ -187,9 +185,6 @@ impl<'a> Declarations<'a> {
             Item::Initial(constraint) => self.initial.push(&constraint.condition),
             Item::Final(constraint) => self.final_when.push(&constraint.condition),
 
-            Item::Error(error) => {
-                _ = self.conditions.insert(text(&error.name), Condition::Error(&error.body))
-            }
             Item::Safety(safety) => _ = self.conditions.insert(text(&safety.name), Condition::Safety(safety)),
             Item::Critical(critical) => {
                 self.critical.extend(&critical.states);

@@ -188,7 +188,7 @@ impl<'a, 's> Scope<'a, 's> {
                 Ok(Value::Bool(self.tally(binder, body, true)? > 0))
             }
 
-            Kind::Formula(formula) => self.global().error(formula).map(Value::Bool),
+            Kind::Formula(formula) => self.global().component_formula(formula).map(Value::Bool),
             Kind::Not(inner) => Ok(Value::Bool(!self.holds(inner)?)),
             Kind::And(operands) => self.all_hold(operands).map(Value::Bool),
             Kind::Or(operands) => any(operands, |operand| self.holds(operand)).map(Value::Bool),

@@ -7,14 +7,14 @@ use paramcheck_rewriting_model::quantified_interaction::Side;
 use paramcheck_rewriting_syntax::ast::data::SafetyKind;
 use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, StructuralAtom};
 use paramcheck_rewriting_syntax::ast::{
-    ErrorExpression, Order, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
+    ComponentFormula, Order, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
 };
 use paramcheck_text::reading::Ident;
 
 use crate::declarations::{Condition, text};
-use crate::expression::{Scope, any, compare};
+use crate::expression::{Scope, any};
 use crate::value::{Type, Value, extended, limited};
-use crate::{Outcome, TOO_LARGE, undefined, unless_fault};
+use crate::{Outcome, undefined, unless_fault};
 
 impl<'a> Scope<'a, '_> {
     /// Whether the state violates the safety property `name`. A runtime error in the property does.
@@ -29,7 +29,6 @@ impl<'a> Scope<'a, '_> {
     pub(crate) fn condition_named(&mut self, name: &'a str) -> Outcome<bool> {
         let declarations = self.interpreter.declarations;
         match (declarations.conditions.get(name), name) {
-            (Some(Condition::Error(error)), _) => self.global().error(error),
             (Some(Condition::Safety(safety)), _) => self.global().holds(&safety.body),
             (Some(Condition::Critical), _) => {
                 let mut inside = BTreeSet::new();
@@ -55,21 +54,11 @@ impl<'a> Scope<'a, '_> {
         }
     }
 
-    pub(crate) fn error(&mut self, error: &'a ErrorExpression) -> Outcome<bool> {
-        self.nested(|scope| match error {
-            ErrorExpression::Deadlock(_) => scope.interpreter.is_deadlock(scope.state),
-            ErrorExpression::Name(name) => scope.holds_named(text(name)),
-            ErrorExpression::Count(count) => {
-                let sum = count.terms.iter().map(|term| scope.count(term)).sum::<Outcome<i64>>()?;
-                let bound = i64::try_from(count.bound).map_err(|_| TOO_LARGE)?;
-                Ok(compare(count.comparison, &Value::Integer(sum), &Value::Integer(bound)))
-            }
-            ErrorExpression::Wsks(wsks) => scope.formula(&wsks.formula),
-            ErrorExpression::Arrangement(arrangement) => scope.arrangement(arrangement),
-            ErrorExpression::Not(inner, _) => Ok(!scope.error(inner)?),
-            ErrorExpression::And(operands) => Ok(!any(operands, |operand| Ok(!scope.error(operand)?))?),
-            ErrorExpression::Or(operands) => any(operands, |operand| scope.error(operand)),
-        })
+    pub(crate) fn component_formula(&mut self, formula: &'a ComponentFormula) -> Outcome<bool> {
+        match formula {
+            ComponentFormula::Wsks(wsks) => self.formula(&wsks.formula),
+            ComponentFormula::Arrangement(arrangement) => self.arrangement(arrangement),
+        }
     }
 
     pub(crate) fn holds_named(&mut self, name: &'a str) -> Outcome<bool> {

@@ -7,7 +7,6 @@ pub mod errors {
         UNKNOWN_ATOM = "E0202";
         UNKNOWN_PORT = "E0203";
         UNKNOWN_STATE = "E0204";
-        UNKNOWN_ERROR = "E0205";
         RESERVED_NAME = "E0206";
         PORT_AND_LINK = "E0207";
         NO_STATES = "E0208";
@@ -59,11 +58,9 @@ pub mod warnings {
         LINK_NEVER_USED = "W0207";
         NEVER_FINAL = "W0208";
         UNUSED_PARAMETER = "W0209";
-        CONSTANT_COMPARISON = "W0210";
         REPEATED_STATE = "W0211";
         UNUSED_VARIABLE = "W0212";
         HIDDEN_NAME = "W0213";
-        EXCLUDED = "W0214";
         NEVER_ENTERED = "W0215";
         NEVER_FIRES = "W0216";
         EMPTY_REGION = "W0217";

@@ -4,7 +4,6 @@
 //! change a system, so this module is not part of the trusted base.
 
 mod arrows;
-pub(crate) mod exclusion;
 pub(crate) mod live;
 mod never;
 mod regions;

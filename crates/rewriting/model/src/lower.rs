@@ -46,7 +46,7 @@ pub(crate) mod types;
 mod wsks;
 
 pub use constants::Constants;
-pub use error::lower_formula;
+pub use error::{counted_states, lower_formula};
 pub use link::used_first;
 pub use live::lower_live;
 pub use shape::expand_shape;

@@ -124,7 +124,8 @@ fn passes(
     report: &mut Vec<Diagnostic>,
 ) -> Option<Protocol> {
     let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
-    let written = expand_shape(model).map_err(|error| report.push(error)).ok()?;
+    let mut written = expand_shape(model).map_err(|error| report.push(error)).ok()?;
+    temporal::resolve_bare_conditions(&mut written);
     let extension = passive::Extension::new(&written).map_err(|error| report.push(error)).ok()?;
     let model = extension.model();
     let architecture = extension.architecture(&model);

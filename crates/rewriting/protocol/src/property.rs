@@ -9,11 +9,12 @@ use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::{ast, parser};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
 
 use crate::goal;
 use crate::goal::LiveGoal;
 use crate::lower::hints::check_absent;
-use crate::lower::{FAULT, lower_ltl, lower_response, lower_safety};
+use crate::lower::{FAULT, items, lower_ltl, lower_response, lower_safety};
 use crate::model::Response;
 use crate::model::{Expr, Protocol, Safety, SafetyKind};
 use crate::temporal::Ltl;
@@ -165,9 +166,10 @@ impl Definitions<'_> {
         all.push(Definition::built_in(FAULT, Violation::Fault));
         all.extend(protocol.properties.iter().cloned().map(Definition::from));
 
-        let spans = syntax.items.iter().filter(|item| matches!(item, Item::Liveness(_))).map(Item::span);
-        for (live, span) in system.lives.iter().zip(spans) {
-            all.push(Definition { span: Some(span), ..live.clone().into() });
+        let spans: FxHashMap<_, _> =
+            items!(syntax, Liveness).map(|live| (&live.name.text, live.span)).collect();
+        for live in system.lives.iter() {
+            all.push(Definition { span: spans.get(&live.name).copied(), ..live.clone().into() });
         }
         all.extend(protocol.responses.iter().cloned().map(Definition::from));
         all
@@ -186,8 +188,16 @@ impl Definitions<'_> {
         // Liveness comes first, because `terminates` also parses as the name of an error condition.
         let kinds = keyword.or(kind).map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
         let mut failures = Vec::new();
-        for kind in kinds {
+        for &kind in &kinds {
             match self.lower_as(&text, kind) {
+                // `G (a)` also parses as a call.
+                Ok(Err(errors))
+                    if kind == Kind::Error
+                        && kinds.contains(&Kind::Ltl)
+                        && is_about_operator(&errors[0], &text) =>
+                {
+                    return self.lower_as(&text, Kind::Ltl)?;
+                }
                 Ok(lowering) => return lowering,
                 Err(errors) => failures.push((kind, errors)),
             }
@@ -312,6 +322,12 @@ fn keyword(text: &str) -> Option<Kind> {
         "ltl" => Some(Kind::Ltl),
         _ => None,
     }
+}
+
+/// Whether an error in `text` points at the name of a unary temporal operator.
+fn is_about_operator(error: &Diagnostic, text: &str) -> bool {
+    let word = error.labels.first().and_then(|label| text.get(label.span.start..label.span.end));
+    matches!(word, Some("X" | "F" | "G"))
 }
 
 /// Returns the parsed construct, or its syntax errors.

@@ -16,7 +16,7 @@ use paramcheck_text::index::Idx;
 
 use crate::instance::{Instance, NotBuilt, Participant, component, reference};
 use crate::model::build::{any, constant, equal, read, truth};
-use crate::model::{ActionId, Domain, Expr, ExprKind, PortTransitionId, Protocol, Quantifier, Response};
+use crate::model::{ActionId, Domain, Expr, PortTransitionId, Protocol, Quantifier, Response, is_same};
 use crate::semantics::Origin;
 
 /// The maximum number of obligations of one response in one instance.
@@ -357,11 +357,7 @@ impl Atom {
     /// Whether two atoms are evidently equivalent.
     fn is_same(&self, other: &Atom) -> bool {
         match (self, other) {
-            (Atom::Condition(left), Atom::Condition(right)) => match (&left.kind, &right.kind) {
-                (ExprKind::Formula(left), ExprKind::Formula(right)) => left == right,
-                (ExprKind::Deadlock, ExprKind::Deadlock) => true,
-                _ => false,
-            },
+            (Atom::Condition(left), Atom::Condition(right)) => is_same(left, right, &[]),
             (Atom::Step(kind, selector), Atom::Step(other_kind, other_selector)) => {
                 kind == other_kind && selector == other_selector
             }

@@ -32,8 +32,6 @@ pub enum Item {
     Rule(Rule),
     /// `link pass(x, y) = <…> forbid <…>;`
     Link(Link),
-    /// `error NAME = …;`
-    Error(ErrorDefinition),
     /// `critical s, t;`
     Critical(Critical),
     /// `live NAME = …;`
@@ -64,7 +62,7 @@ pub enum Item {
     Parameters(data::ModelParameters),
     /// `assume …;`
     Assumption(data::Constraint),
-    /// `invariant NAME = …;`, or `error NAME = …;` with a general expression.
+    /// `invariant NAME = …;` or `error NAME = …;`
     Safety(data::Safety),
 }
 
@@ -85,7 +83,6 @@ impl Item {
             Item::Component(Component { span, .. })
             | Item::Rule(Rule { span, .. })
             | Item::Link(Link { span, .. })
-            | Item::Error(ErrorDefinition { span, .. })
             | Item::Critical(Critical { span, .. })
             | Item::Liveness(live::LivenessDefinition { span, .. })
             | Item::Response(live::ResponseDefinition { span, .. })
@@ -282,49 +279,13 @@ pub struct Link {
     pub span: Span,
 }
 
-/// `error NAME = …;`
+/// A formula over components, which is an operand of conditions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ErrorDefinition {
-    /// The name of the error condition.
-    pub name: Ident,
-    /// The formula.
-    pub body: ErrorExpression,
-    /// The span of the item.
-    pub span: Span,
-}
-
-/// A Boolean combination of counts, `deadlock`, names and formulas over components.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ErrorExpression {
-    /// `deadlock`
-    Deadlock(Span),
-    /// The name of an error condition or a pattern group.
-    Name(Ident),
-    /// `#a + #T.b >= 2`
-    Count(Count),
+pub enum ComponentFormula {
     /// `wsks { … }`
     Wsks(Wsks),
     /// `some a left of some b`
     Arrangement(structure::Arrangement),
-    /// `!e`
-    Not(Box<ErrorExpression>, Span),
-    /// `a & b & …`, with at least two operands.
-    And(Vec<ErrorExpression>),
-    /// `a | b | …`, with at least two operands.
-    Or(Vec<ErrorExpression>),
-}
-
-/// `#a + #T.b >= 2`
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Count {
-    /// The terms of the sum. There is at least one.
-    pub terms: Vec<CountTerm>,
-    /// The comparison operator.
-    pub comparison: Comparison,
-    /// The constant on the right-hand side.
-    pub bound: u64,
-    /// The span of the comparison.
-    pub span: Span,
 }
 
 /// `#s` or `#Type.s`

@@ -11,5 +11,5 @@ pub mod parser;
 pub mod print;
 pub mod vocabulary;
 
-pub use parser::{Parsed, parse, parse_error_definition, parse_live_definition};
+pub use parser::{Parsed, parse, parse_live_definition};
 pub use print::{format, print};

@@ -5,11 +5,11 @@
 //! at the next token that can only start an item.
 //!
 //! Each construct has its own submodule: `item` (components, links, rule heads and other items), `body` (rule
-//! bodies), `error` (error formulas), `wsks` (formulas over components), `structure` (relations and
+//! bodies), `wsks` (formulas over components), `structure` (relations and
 //! arrangements), `quantified_interaction` (`all`, `some`, `guard`), `live` (`live`, `fair`, `unfair`) and
 //! `property` (LTL). `data` parses variables, actions and shapes, and
-//! `expression` their expressions. `input` contains the shared helpers, and `hints` the help
-//! for the syntax of other languages.
+//! `expression` their expressions. `input` contains the shared helpers, `mistakes` the diagnostics for
+//! conditions, and `hints` the help for the syntax of other languages. The tree of an item does not depend on other items.
 //!
 //! Small, unambiguous mistakes, such as `=` for `<-` or a missing `)`, are reported and then parsed as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is therefore a
@@ -19,20 +19,20 @@ use nom::Parser;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{self, Comment};
 
+use crate::ast::Model;
 use crate::ast::data::{Safety, SafetyKind};
 use crate::ast::property::PropertyDefinition;
-use crate::ast::{ErrorDefinition, Model};
 use crate::foreign;
 use crate::vocabulary::{Rewriting, Symbol, TokenKind};
 
 mod body;
 mod data;
-mod error;
 mod expression;
 mod hints;
 mod input;
 mod item;
 mod live;
+mod mistakes;
 mod property;
 mod quantified_interaction;
 mod structure;
@@ -42,15 +42,6 @@ mod wsks;
 mod tests;
 
 use input::{Input, ParseResult, SyntaxError};
-
-/// The grammar that is tried first for the `error` items of a text.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Conditions {
-    /// Boolean combinations of counts and formulas over components.
-    Counts,
-    /// General expressions.
-    Expressions,
-}
 
 /// The result of [`parse`].
 #[derive(Clone, Debug)]
@@ -66,36 +57,19 @@ pub struct Parsed {
 
 /// Parses a model. This never fails: errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str) -> Parsed {
-    let mut read = reading::read(Rewriting, text, |input| {
-        let grammar = if data::declares_names(input) { Conditions::Expressions } else { Conditions::Counts };
-        reading::items(input, |input| item::item(input, grammar), next_item)
-    });
+    let mut read = reading::read(Rewriting, text, |input| reading::items(input, item::item, next_item));
     if read.diagnostics.iter().any(Diagnostic::is_error)
         && let Some(other) = foreign::recognized(text)
     {
         read.diagnostics = vec![other];
     }
-    live::resolve_bare_conditions(&mut read.value);
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 
-/// Parses an error definition that is given separately from a model, such as `NAME = #busy >= 2`. The leading
-/// `error` and the trailing `;` are optional. The definition is returned whenever it could be parsed, even if
-/// there are diagnostics.
-pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagnostic>) {
-    reading::single(Rewriting, text, error::single_definition)
-}
-
-/// Parses an invariant or an error condition that is given separately from a model, and may be any expression.
+/// Parses an invariant or an error condition that is given separately from a model, such as `NAME = #busy >= 2`.
 /// The keyword and the trailing `;` are optional, and `kind` takes precedence over the keyword.
 pub fn parse_safety(text: &str, kind: SafetyKind) -> (Option<Safety>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, |input| data::single_safety(kind, input))
-}
-
-/// Whether an error condition that is given separately has a quantifier, an arrow or a product, so that it needs
-/// [`parse_safety`].
-pub fn exceeds_counts(text: &str) -> bool {
-    reading::read(Rewriting, text, |input| data::exceeds_counts(input.advance())).value
 }
 
 /// Parses a liveness property that is given separately from a model, such as `NAME = waits ~> holds`. The

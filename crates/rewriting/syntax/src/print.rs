@@ -19,7 +19,7 @@ use paramcheck_text::source::Span;
 
 use crate::ast::data::{Expression, Variables};
 use crate::ast::live::{LivenessDefinition, ResponseDefinition};
-use crate::ast::{Component, ComponentItem, ErrorExpression, Guard, Item, Model, Transition};
+use crate::ast::{Component, ComponentFormula, ComponentItem, Guard, Item, Model, Transition};
 use crate::parser::parse;
 
 mod data;
@@ -50,9 +50,9 @@ fn flattened(doc: &Doc) -> String {
     Layout::text(doc, Source::default()).split_whitespace().join(" ")
 }
 
-/// Prints an error formula on one line.
-pub fn expression(expression: &ErrorExpression) -> String {
-    pieces::formula(expression).iter().map(|piece| &piece.text).join(" ")
+/// Prints a formula over components on one line.
+pub fn formula(formula: &ComponentFormula) -> String {
+    pieces::formula(formula).iter().map(|piece| &piece.text).join(" ")
 }
 
 /// Prints the part of a liveness property after the `=`, on one line.
@@ -108,7 +108,7 @@ fn section(item: &Item) -> u8 {
         Item::Component(_) => 0,
         Item::Link(_) | Item::Shape(_) => 1,
         Item::Rule(_) => 2,
-        Item::Error(_) | Item::Critical(_) | Item::Safety(_) | Item::Final(_) => 3,
+        Item::Critical(_) | Item::Safety(_) | Item::Final(_) => 3,
         Item::System(_) => 4,
         Item::Liveness(_) | Item::Response(_) | Item::Fairness(_) => 5,
         Item::Constant(_) | Item::Type(_) | Item::Parameters(_) | Item::Assumption(_) => 6,
@@ -126,7 +126,6 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Component(inner) => component(inner, source),
         Item::Rule(rule) => arranged(pieces::rule(rule)),
         Item::Link(link) => arranged(pieces::link(link)),
-        Item::Error(error) => arranged(pieces::error(error)),
         Item::Critical(critical) => arranged(pieces::critical(critical)),
         Item::Liveness(live) => arranged(pieces::live(live)),
         Item::Response(response) => printer.response(response),

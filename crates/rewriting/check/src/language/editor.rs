@@ -23,7 +23,7 @@ use paramcheck_rewriting_syntax::ast::data::{Safety, SafetyKind, Shape};
 use paramcheck_rewriting_syntax::ast::live::{States, Transitions};
 use paramcheck_rewriting_syntax::ast::structure::{Position, Relation, StructuralAtom};
 use paramcheck_rewriting_syntax::ast::{
-    Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Region, Rule,
+    Component, ComponentFormula, ComponentItem, CountTerm, Forbid, Interaction, Item, Model, Region, Rule,
     StateSet, WsksAtom, WsksFormula, WsksName,
 };
 use paramcheck_rewriting_syntax::parse;
@@ -161,7 +161,6 @@ impl<'a> Indexer<'a> {
                 self.builder.announce(PREDICATE, "", &rule.head);
                 rule.bodies.iter().for_each(|body| self.announce_patterns(&body.forbids));
             }
-            Item::Error(error) => self.builder.announce(ERROR, "", &error.name),
             Item::Safety(safety) => self.builder.announce(kind_of(safety), "", &safety.name),
             Item::Liveness(live) => self.builder.announce(LIVENESS, "", &live.name),
             Item::Response(response) => self.builder.announce(LIVENESS, "", &response.name),
@@ -271,10 +270,6 @@ impl<'a> Indexer<'a> {
                 link.interactions.iter().for_each(|interaction| self.interaction(interaction));
                 link.forbids.iter().for_each(|forbid| self.forbid(forbid));
             }
-            Item::Error(error) => {
-                self.builder.declare(ERROR, "", &error.name, error.span);
-                self.expression(&error.body);
-            }
             Item::Critical(critical) => {
                 self.builder.declare_unnamed(ERROR, "critical", critical.span);
                 self.terms(&critical.states);
@@ -290,6 +285,9 @@ impl<'a> Indexer<'a> {
                 self.builder.declare(LIVENESS, "", &live.name, live.span);
                 for states in live.from.iter().chain(&live.to) {
                     match states {
+                        States::Named(None, name) if !self.builder.has(STATE, &name.text) => {
+                            _ = self.name(name)
+                        }
                         States::Named(component, state) => self.state(component.as_ref(), state),
                         States::All(component) => self.global(TYPE, [component]),
                     }
@@ -468,24 +466,16 @@ impl<'a> Indexer<'a> {
         terms.iter().for_each(|term| self.state(term.component.as_ref(), &term.state));
     }
 
-    /// Indexes an error condition. The recursion is safe because the parser limits the depth of expressions
-    /// and formulas.
-    fn expression(&mut self, expression: &'a ErrorExpression) {
-        match expression {
-            ErrorExpression::Deadlock(_) => {}
-            ErrorExpression::Name(name) => self.global(ERROR, [name]),
-            ErrorExpression::Count(count) => self.terms(&count.terms),
-            ErrorExpression::Wsks(wsks) => self.formula(&wsks.formula),
-            ErrorExpression::Arrangement(arrangement) => {
+    /// Indexes a formula over components. The parser limits its depth.
+    fn component_formula(&mut self, formula: &'a ComponentFormula) {
+        match formula {
+            ComponentFormula::Wsks(wsks) => self.formula(&wsks.formula),
+            ComponentFormula::Arrangement(arrangement) => {
                 self.set(&arrangement.first);
                 for (relation, set) in &arrangement.rest {
                     self.relation(relation);
                     self.set(set);
                 }
-            }
-            ErrorExpression::Not(inner, _) => self.expression(inner),
-            ErrorExpression::And(parts) | ErrorExpression::Or(parts) => {
-                parts.iter().for_each(|part| self.expression(part));
             }
         }
     }

@@ -10,8 +10,9 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_syntax::ast::{ErrorDefinition, ErrorExpression};
-use paramcheck_rewriting_syntax::parse_error_definition;
+use paramcheck_rewriting_syntax::ast::ComponentFormula;
+use paramcheck_rewriting_syntax::ast::data::{Kind, SafetyKind};
+use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use rand::rngs::SmallRng;
@@ -34,13 +35,13 @@ pub(super) fn system() -> System {
 }
 
 /// Reads a formula over components.
-pub(super) fn read(system: &System, formula: &str) -> (ErrorDefinition, NamedError) {
-    let (definition, diagnostics) = parse_error_definition(&format!("e = wsks {{ {formula} }}"));
+pub(super) fn read(system: &System, formula: &str) -> (ComponentFormula, NamedError) {
+    let (definition, diagnostics) = parse_safety(&format!("e = wsks {{ {formula} }}"), SafetyKind::Error);
     assert!(diagnostics.is_empty(), "{formula}: {diagnostics:?}");
-    let definition = definition.unwrap();
+    let Kind::Formula(definition) = definition.unwrap().body.kind else { panic!("{formula}") };
     let (lowered, _) =
-        lower_formula(system, &definition.body).unwrap_or_else(|found| panic!("{formula}: {found:?}"));
-    (definition, NamedError { name: "e".to_owned(), formula: lowered })
+        lower_formula(system, &definition).unwrap_or_else(|found| panic!("{formula}: {found:?}"));
+    (*definition, NamedError { name: "e".to_owned(), formula: lowered })
 }
 
 /// Generates `count` components in random states.
@@ -60,7 +61,7 @@ fn some_components(system: &System, count: usize, rng: &mut SmallRng) -> Compone
 /// often the formula holds.
 fn check(system: &System, text: &str, all: &[Components]) -> usize {
     let (definition, error) = read(system, text);
-    let ErrorExpression::Wsks(wsks) = &definition.body else { panic!("not a formula over components") };
+    let ComponentFormula::Wsks(wsks) = &definition else { panic!("not a formula over components") };
     let (types, _) = SYSTEM.split_once("Sys()").unwrap();
     let mut held = 0;
     for components in all {
@@ -138,7 +139,7 @@ fn known_formulas_have_the_expected_values() {
     let holds = |text: &str, counts: [usize; 7]| {
         let components = at(&system, counts);
         let (definition, _) = read(&system, text);
-        let ErrorExpression::Wsks(wsks) = definition.body else { panic!("not a formula over components") };
+        let ComponentFormula::Wsks(wsks) = definition else { panic!("not a formula over components") };
         check(&system, text, std::slice::from_ref(&components));
         truth(&system, &wsks.formula, &components)
     };

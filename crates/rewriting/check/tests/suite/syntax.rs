@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use paramcheck_driver::codes::explanation;
-use paramcheck_rewriting_syntax::{format, parse, parse_error_definition, print};
+use paramcheck_rewriting_syntax::ast::data::SafetyKind;
+use paramcheck_rewriting_syntax::parser::parse_safety;
+use paramcheck_rewriting_syntax::{format, parse, print};
 use paramcheck_test_support::root;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
@@ -161,7 +163,7 @@ fn slips_in_components() {
         "component Node states idle; init idle; }",
         "Component Node { states idle; init idle; }",
         "component Node { states 1st, 2; }",
-        "init idle;",
+        "final idle;",
     ]);
     insta::assert_snapshot!(shown);
 }
@@ -195,9 +197,7 @@ fn slips_in_errors() {
     let shown = messages(&[
         "error crowd = #busy = 2;\nerror a = #b => 2;\nerror a = #b =< 2;\nerror a = #b <> 2;",
         "error crowd = #busy >= 2 && !deadlock || #idle == 0;\nerror a = not b and c or d;",
-        "error crowd = busy >= 2;\nerror a = Node.busy + #idle > 2;",
-        "error crowd = 2 <= #busy;\nerror a = #b;\nerror a = #b >= #c;\nerror a = #b >= -1;",
-        "error crowd = (#a + #b) >= 2;\nerror a = #b >= 99999999999999999999;",
+        "error a = #b >= 99999999999999999999;",
         "error crowd = (#a >= 2 | #b >= 1;\nerror = #a >= 2;\nerror a #b >= 2;\nerror a <- #b >= 2;",
         "error far = wsks { ex1 x: x in busy;",
         "critical #busy, ;\ncritical;",
@@ -252,27 +252,27 @@ fn names_in_quotes() {
 #[test]
 fn a_definition_may_be_given_alone() {
     for text in ["crowd = #busy >= 2", "error crowd = #busy >= 2;", "\tcrowd=#busy>=2 // many"] {
-        let (definition, diagnostics) = parse_error_definition(text);
+        let (definition, diagnostics) = parse_safety(text, SafetyKind::Error);
         assert_eq!(diagnostics, []);
         let shown = print(&paramcheck_rewriting_syntax::ast::Model {
-            items: vec![paramcheck_rewriting_syntax::ast::Item::Error(definition.unwrap())],
+            items: vec![paramcheck_rewriting_syntax::ast::Item::Safety(definition.unwrap())],
         });
         assert_eq!(shown, "error crowd = #busy >= 2;\n");
     }
-    let (definition, diagnostics) = parse_error_definition("x = wsks { ex1 y: y in b }");
+    let (definition, diagnostics) = parse_safety("x = wsks { ex1 y: y in b }", SafetyKind::Error);
     assert!(definition.is_some() && diagnostics.is_empty());
     for text in ["", "crowd", "crowd = ", "crowd = #busy >= 2 error", "a = #b >= 1; c = #d >= 1", "= #b > 1"]
     {
-        let (definition, diagnostics) = parse_error_definition(text);
+        let (definition, diagnostics) = parse_safety(text, SafetyKind::Error);
         assert!(definition.is_none() && diagnostics.len() == 1, "{text}: {diagnostics:?}");
     }
     // For a bare formula, the diagnostic reports the missing name.
     for text in ["#busy >= 2", "(#busy >= 2)", "!deadlock  // no"] {
-        let (_, diagnostics) = parse_error_definition(text);
+        let (_, diagnostics) = parse_safety(text, SafetyKind::Error);
         let formula = text.split("  //").next().unwrap();
         let [diagnostic] = &diagnostics[..] else { panic!("{text}: {diagnostics:?}") };
         assert!(diagnostic.help.as_ref().unwrap().contains(&format!("'NAME = {formula}")), "{diagnostic:?}");
     }
-    let (definition, diagnostics) = parse_error_definition("crowd = #busy = 2");
+    let (definition, diagnostics) = parse_safety("crowd = #busy = 2", SafetyKind::Error);
     assert!(definition.is_some() && diagnostics.len() == 1);
 }

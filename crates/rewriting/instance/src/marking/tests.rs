@@ -4,7 +4,8 @@ use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::Count;
 use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_syntax::parse_error_definition;
+use paramcheck_rewriting_syntax::ast::data::{Kind, SafetyKind};
+use paramcheck_rewriting_syntax::parser::parse_safety;
 
 use super::*;
 use crate::enumerate::trees;
@@ -72,8 +73,9 @@ fn common_to_sets(system: &System, sets: usize) -> ErrorFormula {
 }
 
 fn read(system: &System, text: &str) -> ErrorFormula {
-    let (definition, _) = parse_error_definition(text);
-    lower_formula(system, &definition.unwrap().body).unwrap().0
+    let (definition, _) = parse_safety(text, SafetyKind::Error);
+    let Kind::Formula(formula) = definition.unwrap().body.kind else { panic!("{text}") };
+    lower_formula(system, &formula).unwrap().0
 }
 
 #[test]

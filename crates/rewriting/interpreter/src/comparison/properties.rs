@@ -81,8 +81,8 @@ impl<'a> Pair<'a> {
         }
 
         for pair in written.formula.atoms().into_iter().zip(ltl.formula.atoms()) {
-            if let (PropertyAtom::Error(error), Atom::Condition(condition)) = pair
-                && Ok(scope.error(error)?) != self.lowered.holds(condition, state)?
+            if let (PropertyAtom::Condition(atom), Atom::Condition(condition)) = pair
+                && Ok(scope.holds(atom)?) != self.lowered.holds(condition, state)?
             {
                 return Ok(false);
             }

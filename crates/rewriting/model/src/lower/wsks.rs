@@ -22,7 +22,7 @@ use crate::error::structure::{MAX_VARIABLES, Variable};
 use crate::lint::relations::Mention;
 use paramcheck_rewriting_syntax::ast::structure::Arrangement;
 use paramcheck_rewriting_syntax::ast::{
-    ErrorExpression, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
+    ComponentFormula, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
 };
 use paramcheck_rewriting_syntax::print;
 
@@ -39,7 +39,7 @@ pub(super) fn lower_wsks(
 ) -> Option<ErrorFormula> {
     let mut lowerer = Lowerer::new(components, wsks.span, report);
     let resolved = lowerer.formula(&wsks.formula, 1)?;
-    lowerer.structural(&resolved, &ErrorExpression::Wsks(wsks.clone()))
+    lowerer.structural(&resolved, &ComponentFormula::Wsks(wsks.clone()))
 }
 
 /// Lowers an arrangement, or returns `None` after reporting an error.
@@ -50,7 +50,7 @@ pub(super) fn lower_arrangement(
 ) -> Option<ErrorFormula> {
     let mut lowerer = Lowerer::new(components, arrangement.span, report);
     let resolved = lowerer.arrangement(arrangement)?;
-    lowerer.structural(&resolved, &ErrorExpression::Arrangement(arrangement.clone()))
+    lowerer.structural(&resolved, &ComponentFormula::Arrangement(arrangement.clone()))
 }
 
 /// A variable in scope.
@@ -81,10 +81,10 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
     }
 
     /// Builds a structural error formula, or returns `None` after reporting that it is too large.
-    fn structural(self, resolved: &Resolved, written: &ErrorExpression) -> Option<ErrorFormula> {
-        let formula = resolved.structural(&self.sets, print::expression(written));
+    fn structural(self, resolved: &Resolved, written: &ComponentFormula) -> Option<ErrorFormula> {
+        let formula = resolved.structural(&self.sets, print::formula(written));
         if formula.is_none() {
-            too_large(Some(self.span), self.report);
+            too_large(self.span, self.report);
         }
         Some(ErrorFormula::Structure(Arc::new(formula?)))
     }
@@ -105,7 +105,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
     /// Lowers a formula at the given nesting depth.
     fn formula(&mut self, formula: &'w WsksFormula, depth: usize) -> Option<Resolved> {
         if depth > MAX_FORMULA_DEPTH {
-            too_large(Some(self.span), self.report);
+            too_large(self.span, self.report);
             return None;
         }
         match formula {

@@ -2,13 +2,13 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::lower::counted_states;
 use paramcheck_rewriting_syntax::ast::data::{Binder, Expression, Kind};
-use paramcheck_rewriting_syntax::ast::{Comparison, Count, CountTerm, ErrorExpression};
+use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::expression::{Context, Lowering, Scope, ambiguous, too_large};
+use super::expression::{Context, Lowering, Scope, ambiguous, first_error, too_large};
 use super::places::not_local;
 use super::types::value_count;
 use super::value::Value;
@@ -55,6 +55,17 @@ pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span
     }
 }
 
+/// Returns the help for a state that is used without `#`.
+pub(super) fn count_hint(state: &str) -> String {
+    format!("to count the components in this state, write `#{state}`, as in `#{state} >= 1`")
+}
+
+/// Returns the diagnostic for a state in the place of something else that is `expected`.
+pub(super) fn uncounted_state(state: &str, expected: &str, span: Span) -> Diagnostic {
+    let message = format!("`{state}` is a state, not {expected}");
+    Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(count_hint(state))
+}
+
 /// The meaning of the names after `#`.
 enum Counted {
     State,
@@ -63,6 +74,19 @@ enum Counted {
 }
 
 impl Scope<'_> {
+    /// Whether some component type has the state `name`.
+    pub(super) fn is_state(&self, name: &str) -> bool {
+        self.protocol.architecture.types.iter().any(|ty| ty.state_named(name).is_some())
+    }
+
+    /// Returns the name of the state that `value` is, if it is one.
+    pub(super) fn state_name(&self, value: &Expr) -> Option<&str> {
+        let (ExprKind::Constant(symbol), Domain::Enumeration(_)) = (&value.kind, &value.ty.domain) else {
+            return None;
+        };
+        Some(self.protocol.symbol(*symbol)).filter(|name| self.is_state(name))
+    }
+
     /// Lowers `count(j in T: F)`.
     pub(super) fn cardinality(
         &mut self,
@@ -79,8 +103,20 @@ impl Scope<'_> {
 
     /// Lowers the size of a set, or the length of a sequence.
     pub(super) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
+        // This size is 1, but reads like the number of components in the state.
+        if let Kind::Set(members) = &written.kind
+            && let [Expression { kind: Kind::Name(name), .. }] = &members[..]
+            && self.is_state(&name.text)
+            && self.own_variable(&name.text).is_none()
+        {
+            return Err(uncounted_state(&name.text, "a set of components", written.span));
+        }
+
         let set = match self.operand(written)? {
             Value::Sequence(sequence) => return self.length(&sequence.form, span),
+            Value::Scalar(value) if let Some(state) = self.state_name(&value) => {
+                return Err(uncounted_state(state, "a set", value.span));
+            }
             value => self.as_set(value, written.span)?,
         };
         let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
@@ -97,8 +133,7 @@ impl Scope<'_> {
         let is_symbol = matches!(names.globals.get(&first.text), Some((Global::Symbol(_), _)));
         let is_value =
             self.is_declared(&first.text) && !is_symbol || self.own_variable(&first.text).is_some();
-        let is_state = is_symbol
-            && self.protocol.architecture.types.iter().any(|ty| ty.state_named(&first.text).is_some());
+        let is_state = self.is_state(&first.text);
 
         let operand = Expression { kind: Kind::Name(first.clone()), span: first.span };
         Ok(match (&term.component, ty) {
@@ -138,22 +173,6 @@ impl Scope<'_> {
         }
     }
 
-    /// Whether all terms of a comparison in the grammar of counts are states.
-    pub(super) fn counts_states(&self, count: &Count) -> bool {
-        count.terms.iter().all(|term| matches!(self.classify(term), Ok(Counted::State)))
-    }
-
-    /// Lowers a comparison in the grammar of counts that has sizes of types or sets.
-    pub(super) fn size_comparison(&mut self, count: &Count) -> Lowering<Expr> {
-        let terms = count.terms.iter().map(|term| self.count(term)).try_collect()?;
-        let bound =
-            i32::try_from(count.bound).map_err(|_| too_large("the bound is too large", count.span))?.into();
-        let bound = Expr::constant(bound, Type::range(bound, bound), count.span);
-        let total = self.total(terms, count.span)?;
-        let bound = self.adapted(bound, &total.ty);
-        Ok(compare_count(total, count.comparison, bound, count.span))
-    }
-
     /// Adds up at least one number.
     fn total(&self, terms: Vec<Expr>, span: Span) -> Lowering<Expr> {
         let total = terms
@@ -165,18 +184,17 @@ impl Scope<'_> {
 
     fn state_count(&mut self, term: &CountTerm) -> Lowering<Expr> {
         let span = term.span;
-        let count = Count { terms: vec![term.clone()], comparison: Comparison::AtLeast, bound: 1, span };
-        let ErrorFormula::Count(count) = self.state_formula(&ErrorExpression::Count(count))? else {
-            unreachable!("a count is lowered to a count")
-        };
-        let places = count.weights.iter().map(|&(component, state, _)| (component, state));
+        let places = counted_states(&self.protocol.architecture, term).map_err(first_error)?;
         match self.context {
             Context::Property | Context::Definition => {
-                Ok(Expr { kind: ExprKind::Count(places.collect()), ty: Type::range(0, MAX_COUNT), span })
+                Ok(Expr { kind: ExprKind::Count(places), ty: Type::range(0, MAX_COUNT), span })
             }
             Context::Port => Err(not_local(span)),
             Context::Step => {
-                let terms = places.map(|(owner, state)| self.occupants(owner, state, span)).try_collect()?;
+                let terms = places
+                    .into_iter()
+                    .map(|(owner, state)| self.occupants(owner, state, span))
+                    .try_collect()?;
                 self.total(terms, span)
             }
         }

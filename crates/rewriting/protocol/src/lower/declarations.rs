@@ -28,7 +28,7 @@ use crate::model::{Domain, Initial, MAX_COUNT, NONE, Protocol, Sort, States, Typ
 use crate::numbers::Numbers;
 
 /// The built-in names that are conditions, and so cannot name a property.
-const BUILT_IN_CONDITIONS: [&str; 4] = ["deadlock", FAULT, "false", "true"];
+const BUILT_IN_CONDITIONS: [&str; 5] = ["deadlock", FAULT, "false", "forbidden", "true"];
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
 pub(super) fn declare(
@@ -413,14 +413,17 @@ impl Declarer<'_> {
         for item in &model.items {
             let (name, condition) = match item {
                 Item::Safety(safety) => (&safety.name, Some(NamedCondition::Expression(safety.clone()))),
-                Item::Error(error) => (&error.name, Some(NamedCondition::Counts(error.body.clone()))),
                 Item::Liveness(live) => (&live.name, None),
                 Item::Response(response) => (&response.name, None),
                 _ => continue,
             };
             if let Some(first) = spans.insert(&name.text, name.span) {
                 self.report.push(defined_twice("property", name, first));
-            } else if names.errors.contains_key(&name.text) || BUILT_IN_CONDITIONS.contains(&&*name.text) {
+            } else if BUILT_IN_CONDITIONS.contains(&&*name.text) {
+                let message = format!("the name `{}` is reserved", name.text);
+                let error = Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "");
+                self.report.push(error.help("it is built in and needs no definition; choose another name"));
+            } else if names.errors.contains_key(&name.text) {
                 let message = format!("there is already a property `{}`", name.text);
                 let error = Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "");
                 self.report.push(error.help("choose another name"));

@@ -3,15 +3,15 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::lower_formula;
-use paramcheck_rewriting_syntax::ast::ErrorExpression;
+use paramcheck_rewriting_syntax::ast::ComponentFormula;
 use paramcheck_rewriting_syntax::ast::data::{self, Definition, Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::counts::{count_hint, uncounted_state};
 use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sequences::FUNCTIONS;
@@ -33,11 +33,15 @@ const MAX_EXPANSION: usize = 1_000_000;
 pub(super) const PRIME_HELP: &str = "there are no primed variables; write `x := e;` in the block, and `assert e >= x;` before it \
     for a property of the step";
 
-/// Returns the replacement for an operator of the standard modules of TLA+ or Quint.
+/// Returns the replacement for an operator of temporal logic, or of the standard modules of TLA+ or Quint.
 fn foreign_function(name: &str) -> Option<&'static str> {
     Some(match name.to_lowercase().as_str() {
         "len" | "length" | "size" | "cardinality" => {
             "write `#s` for the size of a set or the length of a sequence"
+        }
+        "count" | "card" => "write `#busy` for the components in a state, or `count(j in T: …)`",
+        "g" | "ag" | "globally" | "never" | "f" | "af" | "ef" | "finally" => {
+            "a condition has no temporal operators; use `invariant` for all states, or `live` for the future"
         }
         "subseq" | "slice" => "there are no slices; write `take(s, n)` for a prefix, or `tail(s)`",
         "isprefix" => "write `s <= t` for a prefix",
@@ -277,7 +281,7 @@ impl<'a> Scope<'a> {
             Kind::Number(number) => Ok(Expr::constant(*number, Type::range(*number, *number), span)),
             Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
             Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),
-            Kind::Formula(formula) => self.error_formula(formula, span),
+            Kind::Formula(formula) => self.component_formula(formula, span),
             Kind::Count(term) => self.count(term),
             Kind::Size(set) => self.set_size(set, span),
             Kind::Cardinality(binder, body) => self.cardinality(binder, body, span),
@@ -370,7 +374,6 @@ impl<'a> Scope<'a> {
         match self.protocol.names.errors.get(text) {
             None => Ok(()),
             Some(NamedCondition::Expression(safety)) if safety.body.is_word(text) => Ok(()),
-            Some(NamedCondition::Counts(ErrorExpression::Name(body))) if body.text == *text => Ok(()),
             Some(_) => Err(ambiguous(name, "property", "value")),
         }
     }
@@ -417,13 +420,6 @@ impl<'a> Scope<'a> {
             NamedCondition::Formula(formula) => {
                 Ok(Expr::condition(ExprKind::Formula(formula.clone()), name.span))
             }
-            NamedCondition::Counts(formula) => {
-                // Such a formula has no span of its own, so its address identifies it.
-                let address = std::ptr::from_ref(formula).addr();
-                self.within(name, Span::new(address, address), Vec::new(), |scope| {
-                    scope.error_formula(formula, name.span)
-                })
-            }
             NamedCondition::Expression(safety) => {
                 self.within(name, safety.body.span, Vec::new(), |scope| scope.condition(&safety.body))
             }
@@ -454,13 +450,13 @@ impl<'a> Scope<'a> {
             None if protocol.names.types.contains_key(text) => {
                 format!("`{text}` is a type; bind a name to it, as in `exists p in {text}: …`")
             }
-            None if protocol.architecture.types.iter().any(|ty| ty.state_named(text).is_some()) => {
-                format!("`{text}` is a state; to count the components in it, write `#{text} >= 1`")
-            }
+            None if self.is_state(text) => count_hint(text),
+            None if text == "critical" => "declare the critical states: `critical s, t;`".to_owned(),
+            None if text == "forbidden" => "no rule has an unnamed `forbid`".to_owned(),
             None => did_you_mean(
                 text,
                 known
-                    .chain(["true", "false", "none"])
+                    .chain(["true", "false", "none", "deadlock"])
                     .chain(protocol.names.errors.keys().map(String::as_str)),
             )
             .unwrap_or_else(|| "declare it with `var`, `const` or `def`, or as a parameter".to_owned()),
@@ -478,44 +474,18 @@ impl<'a> Scope<'a> {
             .help(help))
     }
 
-    /// Lowers a condition in the grammar of counts.
-    pub(super) fn error_formula(&mut self, formula: &ErrorExpression, span: Span) -> Lowering<Expr> {
+    /// Lowers a `wsks` formula or an arrangement.
+    fn component_formula(&mut self, formula: &ComponentFormula, span: Span) -> Lowering<Expr> {
         self.only_in_properties(span)?;
-        self.charge(1, 1, span)?;
-        self.depth += 1;
-        let kind = match formula {
-            ErrorExpression::Deadlock(_) => self.deadlock(span)?.kind,
-            ErrorExpression::Count(count) if !self.counts_states(count) => self.size_comparison(count)?.kind,
-            ErrorExpression::Name(name) => {
-                self.condition(&Expression { kind: Kind::Name(name.clone()), span: name.span })?.kind
-            }
-            ErrorExpression::Not(inner, _) => self.error_formula(inner, span)?.negated().kind,
-            ErrorExpression::And(parts) => {
-                conjunction(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
-            }
-            ErrorExpression::Or(parts) => {
-                ExprKind::Or(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
-            }
-            ErrorExpression::Wsks(_) | ErrorExpression::Arrangement(_)
-                if self.protocol.has_passive_types() =>
-            {
-                let message = "a model with unbounded types cannot use `wsks` or an arrangement";
-                let help = "use quantifiers, as in `exists p, q in Node: p left of q & …`";
-                return Err(Diagnostic::new(&codes::MISPLACED, message, span, "").help(help));
-            }
-            _ => ExprKind::Formula(self.state_formula(formula)?),
-        };
-        self.depth -= 1;
-        Ok(Expr::condition(kind, span))
-    }
+        if self.protocol.has_passive_types() {
+            let message = "a model with unbounded types cannot use `wsks` or an arrangement";
+            let help = "use quantifiers, as in `exists p, q in Node: p left of q & …`";
+            return Err(Diagnostic::new(&codes::MISPLACED, message, span, "").help(help));
+        }
 
-    /// Lowers a count of states, or a formula over components.
-    pub(super) fn state_formula(&mut self, formula: &ErrorExpression) -> Lowering<ErrorFormula> {
-        let first_error = |all: Vec<Diagnostic>| all.into_iter().find(Diagnostic::is_error);
-        let (formula, warnings) = lower_formula(&self.protocol.architecture, formula)
-            .map_err(|all| first_error(all).unwrap_or_else(|| unreachable!("lowering has failed")))?;
+        let (formula, warnings) = lower_formula(&self.protocol.architecture, formula).map_err(first_error)?;
         self.warn(warnings);
-        Ok(formula)
+        Ok(Expr::condition(ExprKind::Formula(formula), span))
     }
 
     /// Returns the type of the components that `reference` refers to.
@@ -540,6 +510,9 @@ impl<'a> Scope<'a> {
             }
             _ if name.text == history::LONGER && !self.protocol.names.links.contains_key(&name.text) => {
                 Err(history::misplaced(span))
+            }
+            _ if self.is_state(&name.text) && !self.protocol.names.links.contains_key(&name.text) => {
+                Err(uncounted_state(&name.text, "a link or a definition", name.span))
             }
             _ => self.link(name, arguments, Relation::Link, span).map(Value::from),
         }
@@ -677,6 +650,11 @@ pub(super) fn conjunction(operands: Vec<Expr>) -> ExprKind {
         _ => vec![operand],
     });
     ExprKind::And(flattened.collect())
+}
+
+/// Returns the first error among the diagnostics of a lowering that has failed.
+pub(super) fn first_error(diagnostics: Vec<Diagnostic>) -> Diagnostic {
+    diagnostics.into_iter().find(Diagnostic::is_error).unwrap_or_else(|| unreachable!("lowering has failed"))
 }
 
 pub(super) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {

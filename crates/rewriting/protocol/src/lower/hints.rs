@@ -36,7 +36,6 @@ pub(super) fn lower(
     for item in &model.items {
         let name = match item {
             Item::Safety(safety) => &safety.name,
-            Item::Error(error) => &error.name,
             Item::Liveness(live) => &live.name,
             Item::Response(response) => &response.name,
             _ => continue,

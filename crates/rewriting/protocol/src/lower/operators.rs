@@ -10,7 +10,7 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::counts::compare_count;
+use super::counts::{compare_count, count_hint, uncounted_state};
 use super::did_you_mean;
 use super::expression::{Lowering, Scope, conjunction, too_large};
 use super::value::Value;
@@ -124,6 +124,14 @@ impl Scope<'_> {
             return error;
         }
 
+        if let Some(state) = self.state_name(found)
+            && expected.domain == Domain::Bool
+        {
+            let help =
+                format!("write `#{state} >= 1` for some component, or `p.state == {state}` for a given one");
+            return uncounted_state(state, "a condition", found.span).help(help);
+        }
+
         let describe = |ty: &Type| match ty.domain {
             Domain::Bool => "a Boolean".to_owned(),
             Domain::Range { .. } => "a number".to_owned(),
@@ -142,11 +150,17 @@ impl Scope<'_> {
             }
             (_, domain, _) => {
                 let help = match (domain, &expected.domain) {
+                    (_, Domain::Bool) if matches!(found.kind, ExprKind::Count(_)) => {
+                        "compare the count with a number, as in `#busy >= 2`".to_owned()
+                    }
                     (Domain::Range { .. }, Domain::Bool) => {
                         "Booleans are not numbers; use `true`, `false` or a comparison".to_owned()
                     }
                     (Domain::Enumeration(_), Domain::Bool) => {
                         "compare it with a variable, as in `p.state == idle`".to_owned()
+                    }
+                    (_, Domain::Range { .. }) if let Some(state) = self.state_name(found) => {
+                        count_hint(state)
                     }
                     (Domain::Range { .. }, Domain::Enumeration(values)) if values.len() == 1 => {
                         "to count the components in a state, write `#` before it".to_owned()
@@ -192,7 +206,9 @@ impl Scope<'_> {
 
     /// Lowers `written`, which must be compatible with `left`. Returns both, since either can be a literal.
     pub(super) fn comparable(&mut self, left: Expr, written: &Expression) -> Lowering<[Expr; 2]> {
-        if !matches!(left.ty.domain, Domain::Range { .. }) {
+        if let (Some(state), Kind::Number(_)) = (self.state_name(&left), &written.kind) {
+            return Err(uncounted_state(state, "a number", left.span));
+        } else if !matches!(left.ty.domain, Domain::Range { .. }) {
             let right = self.compatible(written, &left.ty)?;
             return Ok([left, right]);
         }
@@ -285,6 +301,9 @@ impl Scope<'_> {
                 let help =
                     "for a larger value of an ordered type, use a parameter `t` with the guard `t > x`";
                 Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
+            }
+            _ if let Some(state) = self.state_name(operand) => {
+                Err(uncounted_state(state, "a number", operand.span))
             }
             _ => Err(self
                 .mismatch(operand, &Type::range(0, i32::MAX.into()))

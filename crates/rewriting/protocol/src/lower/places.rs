@@ -8,6 +8,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::counts::uncounted_state;
 use super::declarations::field;
 use super::did_you_mean;
 use super::expression::{Context, Lowering, PRIME_HELP, Scope};
@@ -175,6 +176,17 @@ impl<'a> Scope<'a> {
         let may_be_element = !indices.is_empty() && self.protocol.has_passive_types();
         let (variable, owner) = match &base.kind {
             Kind::Name(name) if !may_be_element || self.is_variable(&name.text) => self.unprefixed(name)?,
+            Kind::Field(written, name)
+                if let Kind::Name(owner) = &written.kind
+                    && self.type_named(owner).is_some()
+                    && self.is_state(&name.text) =>
+            {
+                return Err(uncounted_state(
+                    &format!("{}.{}", owner.text, name.text),
+                    "a variable",
+                    base.span,
+                ));
+            }
             Kind::Field(written, name) => {
                 let prefix = self.prefix(written)?;
                 match select_field(&prefix, name, span)? {

@@ -12,7 +12,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::architecture::{atoms, bracketed_atoms};
 use super::counters;
@@ -61,10 +61,12 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     let mut lowerer =
         Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
 
+    let mut follow_ups = Vec::new();
     let mut types = declarations.architecture.types.indices();
     for item in &model.items {
         let Item::Component(component) = item else {
-            report.extend(lowerer.item(item).err());
+            let errors = if names_property(&declarations, item) { &mut follow_ups } else { &mut *report };
+            errors.extend(lowerer.item(item).err());
             continue;
         };
         let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
@@ -73,6 +75,11 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
             report.extend(lowerer.statement(owner, item).err());
         }
     }
+
+    // An error in a property recurs in each property that names it.
+    let errors = report.iter().filter(|diagnostic| diagnostic.is_error());
+    let mut messages: FxHashSet<_> = errors.map(|error| error.message.clone()).collect();
+    report.extend(follow_ups.into_iter().filter(|error| messages.insert(error.message.clone())));
 
     let system = &declarations.architecture;
     let mut located = bracketed_atoms(model, system);
@@ -105,6 +112,12 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     }
     lowerer.protocol.properties.sort_by_key(|property| property.span);
     report.extend(lowerer.scope.warnings);
+}
+
+/// Whether `item` is a safety property that has the name of one as an operand.
+fn names_property(protocol: &Protocol, item: &Item) -> bool {
+    let Item::Safety(safety) = item else { return false };
+    safety.body.names().iter().any(|name| protocol.names.errors.contains_key(&name.text))
 }
 
 /// Returns the disjunction of the `final when` conditions, if there are any.
@@ -202,23 +215,22 @@ impl<'a> Lowerer<'a> {
         match item {
             Item::Variables(variables) => self.variables(None, variables)?,
             Item::Action(action) => self.action(action)?,
-            Item::Initial(initial) => self.protocol.initial.push(self.scope.condition(&initial.condition)?),
+            Item::Initial(initial) => self.initial_condition(&initial.condition)?,
             Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
-            Item::Error(ast::ErrorDefinition { name, body, span }) => {
-                self.scope.enter_property(name);
-                let error = self.scope.error_formula(body, *span)?;
-                let text = print::expression(body);
-                self.protocol.properties.push(Safety {
-                    name: name.text.clone(),
-                    kind: SafetyKind::Error,
-                    text,
-                    error,
-                    has_free_witness: false,
-                    span: Some(*span),
-                });
-            }
             _ => {}
         }
+        Ok(())
+    }
+
+    fn initial_condition(&mut self, condition: &data::Expression) -> Lowering<()> {
+        let mut lowered = self.scope.condition(condition);
+        if let data::Kind::Name(name) = &condition.kind
+            && self.scope.is_state(&name.text)
+        {
+            let help = format!("to start in this state, move `init {};` into the component", name.text);
+            lowered = lowered.map_err(|error| error.help(help));
+        }
+        self.protocol.initial.push(lowered?);
         Ok(())
     }
 

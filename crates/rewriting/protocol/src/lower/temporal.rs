@@ -7,25 +7,42 @@ use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::lower::fairness::{Declarations, Resolved};
 use paramcheck_rewriting_model::property::{Component, Owner};
-use paramcheck_rewriting_syntax::ast::Model;
 use paramcheck_rewriting_syntax::ast::live::{ResponseDefinition, Transitions};
 use paramcheck_rewriting_syntax::ast::property as written;
 use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
+use paramcheck_rewriting_syntax::ast::{Item, Model};
 use paramcheck_rewriting_syntax::print;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
+use rustc_hash::FxHashSet;
 use std::cell::RefCell;
 
 use super::expression::{Context, Lowering, Scope};
 use super::types::unbounded_range;
-use super::{did_you_mean, encoding, relocated};
+use super::{did_you_mean, encoding, items, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::model::notation::DataType;
 use crate::model::{ActionId, Arrow, Expr, Protocol, Reads, Response};
 use crate::temporal::{Atom, Ltl, Selector};
+
+/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
+/// distinguish it from one about states.
+pub(super) fn resolve_bare_conditions(model: &mut Model) {
+    let variables = items!(model, Variables).flat_map(|variables| &variables.declared);
+    let mut declared: FxHashSet<String> = variables.map(|variable| variable.name.text.clone()).collect();
+    declared.extend(items!(model, Definition).map(|definition| definition.name.text.clone()));
+
+    for item in &mut model.items {
+        if let Item::Liveness(live) = item
+            && let Some(response) = live.as_response(|name| declared.contains(name))
+        {
+            *item = Item::Response(response);
+        }
+    }
+}
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
 pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
@@ -234,8 +251,7 @@ fn check_eventuality(
     Ok(())
 }
 
-/// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties. Returns it
-/// with its warnings.
+/// Lowers an LTL property. Returns it with its warnings.
 ///
 /// # Errors
 /// The property is invalid. The spans refer to its own text.
@@ -268,14 +284,13 @@ pub fn lower_ltl(
 
     let scope = RefCell::new(Scope::new(protocol));
     let atom = |atom: &PropertyAtom| match atom {
-        PropertyAtom::Error(formula) => {
+        PropertyAtom::Condition(condition) => {
             let mut scope = scope.borrow_mut();
             scope.enter(Context::Property);
-            let span = definition.name.span;
-            let ideal = scope.error_formula(formula, span)?;
+            let ideal = scope.condition(condition)?;
             encoding::condition(protocol, &ideal, &[])
                 .map(Atom::Condition)
-                .map_err(|error| relocated(error, span))
+                .map_err(|error| relocated(error, condition.span))
         }
         PropertyAtom::State(own, name) => {
             let own = component(own)?;
@@ -290,8 +305,7 @@ pub fn lower_ltl(
                 .help(
                     did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()))
                         .unwrap_or_else(|| {
-                            "to test variables, name a condition with `def` in the model, and use that name"
-                                .to_owned()
+                            "to test variables, quantify, as in `(exists p in Node: p.flag)`".to_owned()
                         }),
                 )
             })

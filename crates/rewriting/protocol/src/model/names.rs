@@ -41,7 +41,6 @@ pub(crate) enum Global {
 #[derive(Clone, Debug)]
 pub(crate) enum NamedCondition {
     Expression(ast::data::Safety),
-    Counts(ast::ErrorExpression),
     /// `critical`, or a group of `forbid` patterns.
     Formula(ErrorFormula),
 }

@@ -1,6 +1,7 @@
 //! Tests of lowering that need no engine.
 #![cfg(test)]
 
+mod conditions;
 mod hints;
 mod numbers;
 mod readings;

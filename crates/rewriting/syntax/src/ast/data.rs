@@ -8,7 +8,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::structure::Relation;
-use super::{CountTerm, ErrorExpression, StateSet};
+use super::{ComponentFormula, CountTerm, StateSet};
 
 /// An expression. The parser bounds its depth.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub enum Kind {
     /// `{src: n, kind: ack}`, with at least one field.
     Record(Vec<NamedValue>),
     /// A `wsks` formula or an arrangement.
-    Formula(Box<ErrorExpression>),
+    Formula(Box<ComponentFormula>),
     /// `(e)`. The tree keeps parentheses, so a printer never has to add any.
     Parenthesized(Box<Expression>),
     /// `!e`

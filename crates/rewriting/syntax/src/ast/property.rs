@@ -4,7 +4,7 @@ use paramcheck_temporal::formula::Formula;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::ErrorExpression;
+use super::data::Expression;
 
 /// `NAME = φ`
 #[derive(Clone, Debug, PartialEq)]
@@ -20,8 +20,8 @@ pub struct PropertyDefinition {
 /// An atomic proposition.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PropertyAtom {
-    /// The current global state satisfies an error condition: `#busy >= 2`, `deadlock`, or a name.
-    Error(ErrorExpression),
+    /// The current global state satisfies a condition: `#busy >= 2`.
+    Condition(Expression),
     /// A component is in the given state: `Node#1.busy`.
     State(Component, Ident),
     /// The last transition moved a component through this port: `did out`.

@@ -9,11 +9,11 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::expression::{
-    begins_count, begins_quantifier, begins_record, binder, expression, target, type_of, within_limit,
+    begins_quantifier, begins_record, binder, expression, target, type_of, within_limit,
 };
+use super::hints;
 use super::input::{Input, ParseResult, list, name, names, semicolon, symbol};
 use super::item::{begins_item, equals, is_rule_head};
-use super::{hints, wsks};
 use crate::ast::data::{
     Action, Arithmetic, Behavior, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
     ModelParameters, NamedValue, Parameters, Part, Safety, SafetyKind, Shape, Statement, StatementKind,
@@ -58,48 +58,6 @@ pub(super) fn begins_variables(input: Input<'_>) -> bool {
     input.at_word("var")
         && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Keyword(_))
         && !input.is_ahead(2, Symbol::RightArrow)
-}
-
-/// Whether the text from here on declares a name that expressions can use. In other texts, an error condition is
-/// parsed by the grammar of counts, which has more specific diagnostics.
-pub(super) fn declares_names(input: Input<'_>) -> bool {
-    let declares = |input: Input<'_>| match input.slice(input.previous()) {
-        // A `wsks` formula can start with any name.
-        "{" => begins_variables(input) && input.peek_at(2).kind != TokenKind::Name,
-        // After `;`, a transition can start with any name.
-        "" | ";" | "}" => {
-            is_declaration(input)
-                && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
-        }
-        _ => false,
-    };
-    !input.skip_to(declares).is_at_end()
-}
-
-/// Whether the condition that starts here has a quantifier, an arrow or a product, which the grammar of counts
-/// lacks.
-pub(super) fn exceeds_counts(mut input: Input<'_>) -> bool {
-    while !input.is_at_end() && !matches!(input.word(), ";" | "}") && !begins_item(input) {
-        let is_before_number = input.peek_at(1).kind == TokenKind::Number;
-        let exceeds = match input.word() {
-            // `#busy => 2` is a misspelled `>=`.
-            "=>" => !is_before_number,
-            "<=>" => true,
-            "by" if input.peek_at(1).kind == TokenKind::Name => {
-                matches!(input.advance().advance().word(), ";" | ",")
-            }
-            "*" => is_before_number || input.is_ahead(1, Symbol::Hash),
-            _ => begins_quantifier(input) || begins_count(input),
-        };
-        if exceeds {
-            return true;
-        }
-        if wsks::begins(input) {
-            input = input.skip_to(|input| input.at(Symbol::RightBrace) || begins_item(input.advance()));
-        }
-        input = input.advance();
-    }
-    false
 }
 
 /// Parses an item that satisfies [`is_declaration`].
@@ -171,11 +129,17 @@ pub(super) fn single_safety(kind: SafetyKind, input: Input<'_>) -> ParseResult<'
     let has_word = matches!(input.word(), "error" | "invariant") && !input.is_ahead(1, Symbol::Equal);
     let rest = if has_word { input.advance() } else { input };
     if !rest.is_ahead(1, Symbol::Equal) {
-        return rest.fail(super::error::nameless(rest, "property"));
+        return rest.fail(super::mistakes::nameless(rest));
     }
-    let (input, safety) = safety(kind, input.peek().span, rest)?;
+
+    let hinted = |error| hints::add(error, None);
+    let (input, safety) = safety(kind, input.peek().span, rest).map_err(hinted)?;
     let input = input.skip(Symbol::Semicolon);
-    if input.is_at_end() { Ok((input, safety)) } else { input.expected("the end of the definition") }
+    if input.is_at_end() {
+        Ok((input, safety))
+    } else {
+        input.expected("the end of the definition").map_err(hinted)
+    }
 }
 
 /// Parses the rest of a `const` or `def`, after the keyword at `start`.

@@ -7,14 +7,16 @@ use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::source::Span;
 
-use super::error::{is_temporal, is_word_not, temporal, wrong_connective};
 use super::input::{Input, ParseResult, name, names, symbol};
 use super::item::{begins_item, qualified};
+use super::mistakes::{
+    is_temporal, is_word_not, single_component, temporal, wrong_comparison, wrong_connective,
+};
 use super::{hints, structure, wsks};
 use crate::ast::data::{Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type};
 use crate::ast::quantified_interaction::Side;
 use crate::ast::structure::Relation;
-use crate::ast::{Comparison, CountTerm, ErrorExpression};
+use crate::ast::{Comparison, ComponentFormula, CountTerm};
 use crate::codes;
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 
@@ -47,6 +49,16 @@ enum Infix {
 /// Parses an expression that is not nested in another.
 pub(super) fn expression(input: Input<'_>) -> ParseResult<'_, Expression> {
     climb(input, Level::Arrow, 0)
+}
+
+/// Parses an expression up to its first connective, as an atom of an LTL formula.
+pub(super) fn comparison(input: Input<'_>) -> ParseResult<'_, Expression> {
+    climb(input, Level::Comparison, 0)
+}
+
+/// Whether the next token continues a [`comparison`] after an operand.
+pub(super) fn continues_comparison(input: Input<'_>) -> bool {
+    matches!(input.word(), "." | "[") || infix(input).is_some_and(|(level, ..)| level >= Level::Comparison)
 }
 
 /// Parses the target of an assignment, which has no infix operator.
@@ -170,7 +182,9 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
 
 /// Reports a misspelled operator, and rejects chained comparisons. The input is at the operator.
 fn check_operator<'a>(input: Input<'a>, left: &Expression, level: Level) -> ParseResult<'a, ()> {
-    if input.at(Symbol::Equal) {
+    if let Some(diagnostic) = wrong_comparison(input) {
+        return input.fail(diagnostic);
+    } else if input.at(Symbol::Equal) {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, "==").help("compare with `==`, and assign with `:=`"),
         );
@@ -205,7 +219,7 @@ fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -
 }
 
 /// Whether an operand can start here. Words such as `if` are keywords only before an operand.
-fn begins_operand(input: Input<'_>) -> bool {
+pub(super) fn begins_operand(input: Input<'_>) -> bool {
     let signs = [Symbol::LeftParen, Symbol::Not, Symbol::Hash, Symbol::Dash];
     matches!(input.kind(), TokenKind::Name | TokenKind::Number)
         || signs.into_iter().any(|sign| input.at(sign))
@@ -341,6 +355,12 @@ fn postfixed(input: Input<'_>, mut depth: usize) -> ParseResult<'_, Expression> 
 }
 
 fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    if let Some(diagnostic) = single_component(input.skip(Symbol::Hash)) {
+        return input.fail(diagnostic);
+    } else if is_temporal(input) {
+        return input.fail(temporal(input));
+    }
+
     let start = input.peek().span;
     let rest = input.advance();
     match input.kind() {
@@ -355,10 +375,6 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         TokenKind::Symbol(Symbol::Hash) => size(input, depth),
         TokenKind::Symbol(Symbol::LeftBrace) => braced(input, depth + 1),
         TokenKind::Symbol(Symbol::LeftBracket) if rest.at(Symbol::RightBracket) => {
-            // `[] p` is a temporal formula.
-            if matches!(rest.advance().word(), "(" | "!" | "#") {
-                return input.expected("an expression");
-            }
             Ok((rest.advance(), Kind::Sequence(Vec::new())))
         }
         TokenKind::Symbol(Symbol::LeftBracket) => {
@@ -376,14 +392,11 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         }
         TokenKind::Name if wsks::begins(input) => {
             let (rest, formula) = wsks::block(input);
-            Ok((rest, Kind::Formula(Box::new(ErrorExpression::Wsks(formula)))))
+            Ok((rest, Kind::Formula(Box::new(ComponentFormula::Wsks(formula)))))
         }
         TokenKind::Name if structure::begins_arrangement(input) => {
             let (rest, arrangement) = structure::arrangement(input)?;
-            Ok((rest, Kind::Formula(Box::new(ErrorExpression::Arrangement(arrangement)))))
-        }
-        TokenKind::Name if matches!(input.word(), "always" | "eventually") && is_temporal(input) => {
-            input.fail(temporal(input))
+            Ok((rest, Kind::Formula(Box::new(ComponentFormula::Arrangement(arrangement)))))
         }
         TokenKind::Name if rest.at(Symbol::LeftParen) && rest.is_ahead(1, Symbol::RightParen) => {
             Ok((rest.advance().advance(), Kind::Call(input.ident(), Vec::new())))
@@ -461,7 +474,7 @@ fn field_value(input: Input<'_>, depth: usize) -> ParseResult<'_, NamedValue> {
 
 /// Whether a parenthesis opens here that directly contains a comma. This distinguishes `next+(x, y)` from the
 /// sum `n+(x)`.
-fn has_several_arguments(mut input: Input<'_>) -> bool {
+pub(super) fn has_several_arguments(mut input: Input<'_>) -> bool {
     let mut open = 0;
     if !input.at(Symbol::LeftParen) {
         return false;

@@ -31,7 +31,7 @@ const CONSTRUCTS: [(&str, &str); 13] = [
         "an action is a top-level item such as `action enter(i: Proc) when !i.flag { i.flag := true; }`",
     ),
     (
-        "invariant safety always never unsafe",
+        "invariant error safety always never unsafe",
         "a safety property is a top-level item such as `invariant mutex = #busy <= 1;` or \
          `error crowd = #busy >= 2;`",
     ),
@@ -125,7 +125,6 @@ fn operator(at: Input<'_>) -> Option<&'static str> {
         [":=", "?" | "." | "*", _] => "write `any` for an arbitrary value",
         [_, "?", ";"] => "only a variable can be optional: `var owner: Proc? = none;`",
         [_, "?", _] | ["IF" | "case" | "CASE", ..] => CONDITIONAL,
-        ["<", ">", _] => "write `!=` for inequality",
         [_, "#", _] if at.peek().span.end < at.peek_at(1).span.start => "write `!=` for inequality",
         [_, "<-", ">"] => "write `<=>` for equivalence",
         [_, "<-", _] => "`<-` is the arrow of a rule; write `n < -1` with a space",
@@ -136,7 +135,11 @@ fn operator(at: Input<'_>) -> Option<&'static str> {
         [_, "implies", _] => "write `=>` for implication",
         [_, "mod", _] => "write `%` for the remainder",
         [_, "notin", _] | [_, "not", "in"] => "write `!(x in {a, b})`",
-        ["forall_other" | "exists_other" | "all" | "some" | "every" | "no", ..] => QUANTIFIER,
+        ["forall_other" | "exists_other" | "all" | "every", ..] => QUANTIFIER,
+        ["some", ..] => {
+            "write `#busy >= 1`, `exists j in Proc: …`, or an arrangement such as `some a left of some b`"
+        }
+        ["no", ..] => "write `#busy == 0`, or `forall i, j in Proc: …`",
         _ => return None,
     })
 }

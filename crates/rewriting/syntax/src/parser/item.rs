@@ -7,12 +7,11 @@ use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
 use super::body::{body, forbids, group};
-use super::error::definition;
 use super::input::{
     Input, ParseResult, SyntaxError, arguments, keyword, list, name, names, semicolon, symbol,
 };
 use super::quantified_interaction::{begins_guard, guard};
-use super::{Conditions, data, hints, live};
+use super::{data, hints, live};
 use crate::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };
@@ -21,28 +20,18 @@ use crate::vocabulary::{Keyword, Symbol, TokenKind};
 
 /// Parses one item. Returns `None` if it consumed input that is not an item, such as a stray `;` or `}`, or a
 /// component without a name.
-pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Option<Item>> {
+pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     match input.kind() {
         TokenKind::Keyword(Keyword::Component) => component(input),
         TokenKind::Keyword(Keyword::Link) => link.map(|link| Some(Item::Link(link))).parse(input),
-        TokenKind::Keyword(Keyword::Error)
-            if grammar == Conditions::Expressions
-                || data::exceeds_counts(input.advance().advance().advance()) =>
-        {
-            with_hint(input, data::error(input))
-        }
-        TokenKind::Keyword(Keyword::Error) => definition.map(|error| Some(Item::Error(error))).parse(input),
+        TokenKind::Keyword(Keyword::Error) => with_hint(input, data::error(input)),
         TokenKind::Keyword(Keyword::Critical) => {
             critical.map(|critical| Some(Item::Critical(critical))).parse(input)
         }
         TokenKind::Keyword(Keyword::System) if data::begins_shape(input) => {
             with_hint(input, data::shape.map(Item::Shape).parse(input))
         }
-        TokenKind::Keyword(Keyword::Init)
-            if grammar == Conditions::Expressions || data::exceeds_counts(input) =>
-        {
-            with_hint(input, data::initial.map(Item::Initial).parse(input))
-        }
+        TokenKind::Keyword(Keyword::Init) => with_hint(input, data::initial.map(Item::Initial).parse(input)),
         TokenKind::Keyword(Keyword::Final) if data::begins_final(input) => {
             with_hint(input, data::termination.map(Item::Final).parse(input))
         }
@@ -52,16 +41,14 @@ pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Opt
             component_after(input.peek().span, input.advance())
         }
         TokenKind::Name if data::is_declaration(input) => with_hint(input, data::declaration(input)),
-        TokenKind::Name if live::is_item(input) => {
-            live::item(input, grammar).map(|(rest, item)| (rest, Some(item)))
-        }
+        TokenKind::Name if live::is_item(input) => live::item(input).map(|(rest, item)| (rest, Some(item))),
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
             input.report(input.diagnose(&codes::UNMATCHED_BRACKET, "unmatched `}`", "no matching `{`"));
             Ok((input.advance(), None))
         }
-        TokenKind::Keyword(Keyword::States | Keyword::Init | Keyword::Final) => input.fail(
+        TokenKind::Keyword(Keyword::States | Keyword::Final) => input.fail(
             input
                 .diagnose(
                     &codes::UNKNOWN_ITEM,

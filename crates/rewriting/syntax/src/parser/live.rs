@@ -8,13 +8,12 @@ use nom::combinator::cut;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashSet;
 
 use super::data::proof_hints;
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
-use super::{Conditions, while_at};
+use super::while_at;
 use crate::ast::Item;
 use crate::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
@@ -46,9 +45,9 @@ pub(super) fn begins_item(input: Input<'_>) -> bool {
 }
 
 /// Parses `live …;`, `fair …;` or `unfair …;`.
-pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
+pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, item) = if input.word() == "live" {
-        cut(|rest| named_form(input.peek().span, rest, grammar)).parse(input.advance())?
+        cut(|rest| named_form(input.peek().span, rest)).parse(input.advance())?
     } else {
         cut(fairness).map(Item::Fairness).parse(input)?
     };
@@ -60,14 +59,13 @@ pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Ite
 pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, Item> {
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
-    let (input, definition) =
-        named_form(start, if has_word { input.advance() } else { input }, Conditions::Expressions)?;
+    let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
     let input = input.skip(Symbol::Semicolon);
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
 /// Parses `NAME = …`, which gives an [`Item::Liveness`] or an [`Item::Response`].
-fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
+fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
@@ -80,7 +78,7 @@ fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult
     let (input, ()) = equals("a liveness property").parse(input)?;
     if let Some(diagnostic) = nested_arrow(input) {
         return input.fail(diagnostic);
-    } else if has_conditions(input) || is_eventuality(input, grammar) {
+    } else if has_conditions(input) || is_eventuality(input) {
         return response(start, name, input);
     } else if begins_quantifier(input) {
         let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
@@ -106,24 +104,6 @@ fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult
         input,
         Item::Liveness(LivenessDefinition { name, form, from, to, hints, span: input.span_from(start) }),
     ))
-}
-
-/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
-/// distinguish it from one about states.
-pub(super) fn resolve_bare_conditions(items: &mut [Item]) {
-    let declared = items.iter().flat_map(|item| match item {
-        Item::Variables(variables) => variables.declared.iter().map(|variable| &variable.name).collect(),
-        Item::Definition(definition) => vec![&definition.name],
-        _ => Vec::new(),
-    });
-    let declared: FxHashSet<String> = declared.map(|name| name.text.clone()).collect();
-    for item in items {
-        if let Item::Liveness(live) = item
-            && let Some(response) = live.as_response(|name| declared.contains(name))
-        {
-            *item = Item::Response(response);
-        }
-    }
 }
 
 /// Returns the error for a `~>` inside parentheses in the property that starts here, if there is one.
@@ -160,16 +140,13 @@ fn has_conditions(mut input: Input<'_>) -> bool {
 }
 
 /// Whether `eventually CONDITION` comes next, possibly after a `forall`.
-fn is_eventuality(input: Input<'_>, grammar: Conditions) -> bool {
+fn is_eventuality(input: Input<'_>) -> bool {
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = input.skip_to(|input| matches!(input.word(), ":" | ";") || begins_item(input));
         return begins_eventually(colon.advance());
     }
-    // In a text that declares no names, only a state can stand alone.
-    let is_state = grammar == Conditions::Counts
-        && input.peek_at(1).kind == TokenKind::Name
-        && matches!(input.advance().advance().word(), "" | ";" | "," | ".");
-    begins_eventually(input) && !is_state
+    // Only states are listed with commas.
+    begins_eventually(input) && !input.is_ahead(2, Symbol::Comma)
 }
 
 /// Whether `eventually` comes next, and is followed by a condition.
@@ -254,7 +231,7 @@ fn targets(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
 fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
     let (rest, from) = list(input, states)?;
     if rest.at(Symbol::RightArrow) || rest.at(Symbol::FatArrow) {
-        rest.report(super::error::wrong_connective(rest, "~>"));
+        rest.report(super::mistakes::wrong_connective(rest, "~>"));
     } else if !rest.at(Symbol::LeadsTo) {
         let message = format!("expected `~>`, found {}", rest.found());
         let diagnostic = rest.diagnose(&codes::MALFORMED_LIVE, message, "");

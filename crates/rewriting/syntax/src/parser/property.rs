@@ -1,25 +1,29 @@
 //! Parses LTL properties, whose atoms refer to global states and transitions.
+//!
+//! A condition is an expression that ends before the first connective, because the connectives belong to the formula.
 
 use nom::Parser;
 use paramcheck_temporal::formula::parser::{self, Notation};
 use paramcheck_text::diagnostic::Code;
 
-use super::error;
+use super::expression::{begins_operand, comparison, continues_comparison, has_several_arguments};
+use super::hints;
 use super::input::{Input, ParseResult, name};
 use super::item::equals;
+use super::mistakes::{begins_component, is_temporal, nameless, wrong_connective};
+use crate::ast::data::{Expression, Kind};
 use crate::ast::property::{Component, Owner, Port, PropertyAtom, PropertyDefinition};
 use crate::codes;
 use crate::vocabulary::{Rewriting, Symbol, TokenKind};
 
 /// The description of the possible atoms, for messages.
-const ATOMS: &str = "a count such as `#busy >= 1`, `Node#1.busy`, `did port`, `can port` or the \
-    name of an error condition";
+const ATOMS: &str = "a condition such as `#busy >= 1`, `Node#1.busy`, `did port` or `can port`";
 
 /// Parses `NAME = φ` as the entire input. The `;` is optional.
 pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefinition> {
     let is_nameless = input.kind() != TokenKind::End && !input.is_ahead(1, Symbol::Equal);
     if is_nameless {
-        return input.fail(error::nameless(input, "property"));
+        return input.fail(nameless(input));
     }
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
@@ -52,6 +56,18 @@ impl Notation for Temporal {
     fn observation(input: Input<'_>) -> ParseResult<'_, Self::Atom> {
         with_text(input, observation)
     }
+
+    /// In `(a + b) > 1`, the token after the parentheses shows that they enclose a term.
+    fn begins_atom(mut input: Input<'_>) -> bool {
+        let mut open = 0;
+        loop {
+            open += i64::from(input.at(Symbol::LeftParen)) - i64::from(input.at(Symbol::RightParen));
+            input = input.advance();
+            if open == 0 || input.is_at_end() {
+                return continues_comparison(input);
+            }
+        }
+    }
 }
 
 fn with_text<'a>(
@@ -59,12 +75,16 @@ fn with_text<'a>(
     read: fn(Input<'a>) -> ParseResult<'a, PropertyAtom>,
 ) -> ParseResult<'a, (PropertyAtom, String)> {
     let (rest, atom) = read(input)?;
-    Ok((rest, (atom, parser::one_line(input, rest.span_from(input.peek().span)))))
+    let mut text = parser::one_line(input, rest.span_from(input.peek().span));
+    if matches!(&atom, PropertyAtom::Condition(condition) if is_open_ended(condition)) {
+        text = format!("({text})");
+    }
+    Ok((rest, (atom, text)))
 }
 
 fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
     if let Some(right) = other_spelling(input) {
-        return input.fail(error::wrong_connective(input, right));
+        return input.fail(wrong_connective(input, right));
     }
     let is_before_name = input.peek_at(1).kind == TokenKind::Name;
     match input.word() {
@@ -79,16 +99,49 @@ fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
         _ => match component(input)? {
             Some((input, component)) => {
                 let (input, state) = after_dot(input, "a state")?;
+                if continues_comparison(input) {
+                    let error = input.diagnose(
+                        &codes::UNEXPECTED,
+                        "a numbered component can only be tested for a state",
+                        "",
+                    );
+                    return input.fail(
+                        error.help("write `Node#1.busy`, or quantify: `(exists p in Node: p.n == 0)`"),
+                    );
+                }
                 Ok((input, PropertyAtom::State(component, state)))
             }
-            None if matches!(input.kind(), TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
-                || matches!(input.kind(), TokenKind::Keyword(_) | TokenKind::Number) =>
-            {
-                let (input, operand) = error::operand(input)?;
-                Ok((input, PropertyAtom::Error(operand)))
-            }
-            None => input.expected(ATOMS),
+            None => condition.map(PropertyAtom::Condition).parse(input),
         },
+    }
+}
+
+fn condition(input: Input<'_>) -> ParseResult<'_, Expression> {
+    let is_sequence = input.at(Symbol::LeftBracket) && !is_temporal(input);
+    if !begins_operand(input) && !is_sequence && !matches!(input.word(), "{" | "critical") {
+        return input.expected(ATOMS);
+    }
+    let (rest, condition) = comparison(input).map_err(|error| hints::add(error, None))?;
+
+    // In `exists p in T: a & b U c`, the quantifier would take `b` away from `U`.
+    if is_open_ended(&condition) && matches!(rest.word(), "U" | "R" | "W" | "<-") {
+        let error = rest.diagnose(
+            &codes::UNEXPECTED,
+            "it is unclear where the condition before this operator ends",
+            "",
+        );
+        return rest.fail(error.help("put the quantifier or the `if` in parentheses"));
+    }
+    Ok((rest, condition))
+}
+
+/// Whether an expression ends with a quantifier or an `if`, which extend as far to the right as possible.
+fn is_open_ended(expression: &Expression) -> bool {
+    match &expression.kind {
+        Kind::Quantified(..) | Kind::If(_) => true,
+        Kind::Not(last) | Kind::Negative(last) => is_open_ended(last),
+        Kind::Binary(_, operands) | Kind::In(operands) => is_open_ended(&operands[1]),
+        _ => false,
     }
 }
 
@@ -109,7 +162,7 @@ fn other_spelling(input: Input<'_>) -> Option<&'static str> {
     match input.word() {
         "always" | "globally" | "AG" | "Globally" if is_operand => Some("G"),
         "eventually" | "finally" | "AF" | "Finally" if is_operand => Some("F"),
-        "next" | "AX" if is_operand => Some("X"),
+        "next" | "AX" if is_operand && !has_several_arguments(input.advance()) => Some("X"),
         "not" if is_operand => Some("!"),
         "~" => Some("!"),
         _ => None,
@@ -119,8 +172,7 @@ fn other_spelling(input: Input<'_>) -> Option<&'static str> {
 /// Parses a component such as `Node#1`, if one comes next.
 fn component(input: Input<'_>) -> Result<Option<(Input<'_>, Component)>, nom::Err<super::SyntaxError<'_>>> {
     let number = input.peek_at(2);
-    if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::Hash) || number.kind != TokenKind::Number
-    {
+    if !begins_component(input) {
         return Ok(None);
     }
     let (rest, component_type) = name("a component type").parse(input)?;

@@ -3,8 +3,9 @@
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 use pretty_assertions::assert_eq;
 
-use super::{parse, parse_error_definition};
+use super::{parse, parse_property, parse_safety};
 use crate::ast::Item;
+use crate::ast::data::{Kind, SafetyKind};
 use crate::print;
 
 /// Parses a valid text and returns its canonical form.
@@ -67,10 +68,36 @@ fn alternatives_have_their_own_parts() {
 
 #[test]
 fn negation_binds_tightest_then_and_then_or() {
-    let explicit = read("error e = ((!(#a >= 1)) & deadlock) | (b & c);");
-    assert_eq!(read("error e = !#a >= 1 & deadlock | b & c;"), explicit);
-    assert_eq!(explicit, "error e = !#a >= 1 & deadlock | b & c;\n");
-    assert_eq!(read("error e = (a | b) & !(c & d) | (e | f);"), "error e = (a | b) & !(c & d) | (e | f);\n");
+    let (safety, _) = parse_safety("e = !#a >= 1 & deadlock | b & c", SafetyKind::Error);
+    let Kind::Or(disjuncts) = safety.unwrap().body.kind else { panic!() };
+    let Kind::And(conjuncts) = &disjuncts[0].kind else { panic!() };
+    let Kind::Not(negated) = &conjuncts[0].kind else { panic!() };
+    assert_eq!(print::one_line(negated), "#a >= 1");
+    assert_eq!(print::one_line(&disjuncts[1]), "b & c");
+}
+
+#[test]
+fn an_atom_of_ltl_is_an_expression_up_to_a_connective() {
+    for (formula, atoms, text) in [
+        ("G F (n == 0)", 1, "G F n == 0"),
+        ("G ((n + 1) * 2 > m -> F -n < 0)", 2, "G ((n + 1) * 2 > m -> F -n < 0)"),
+        ("((a | b) == c) U (a | b)", 3, "(a | b) == c U (a | b)"),
+        ("R + W > 2 W 2 <= #busy <-> p.x[0]", 3, "R + W > 2 W 2 <= #busy <-> p.x[0]"),
+        ("(exists p in T: p.a & p.b) & X s == []", 2, "(exists p in T: p.a & p.b) & X s == []"),
+        ("G forall p in T: p.a => p.b", 1, "G (forall p in T: p.a => p.b)"),
+        ("(n == if a then 0 else 1) | next(p, q)", 2, "(n == if a then 0 else 1) | next(p, q)"),
+    ] {
+        let (property, diagnostics) = parse_property(&format!("p = {formula}"));
+        assert_eq!(diagnostics, [], "{formula}");
+        let property = property.unwrap();
+        assert_eq!((property.formula.atoms().len(), property.text.as_str()), (atoms, text));
+    }
+
+    for formula in
+        ["exists p in T: p.a & b U c", "forall p in T: F p.a", "G T#1.n == 0", "(F a) == b", "G (n +"]
+    {
+        assert_eq!(parse_property(&format!("p = {formula}")).1.len(), 1, "{formula}");
+    }
 }
 
 #[test]
@@ -109,7 +136,8 @@ fn operator_precedence_in_formulas_over_components() {
         read("error e = !wsks{true}&(#a >= 1|wsks { ex1 x: x in a });"),
         "error e = !wsks { true } & (#a >= 1 | wsks { ex1 x: x in a });\n"
     );
-    let kept = "error e = wsks { // all\n    ex1 x: // one\n    x in a\n    // or\n    | x in b }; // done\n";
+    let kept =
+        "error e =\n    wsks { // all\n    ex1 x: // one\n    x in a\n    // or\n    | x in b }; // done\n";
     assert_eq!(crate::format(kept).unwrap(), kept);
 }
 
@@ -212,23 +240,27 @@ fn empty_bodies_are_reported() {
 
 #[test]
 fn bounds_are_64_bit_numbers() {
-    assert_eq!(read("error e = #a < 18446744073709551615;"), "error e = #a < 18446744073709551615;\n");
-    assert_eq!(codes("error e = #a < 18446744073709551616;"), ["E0105"]);
-    assert_eq!(codes("error e = #a < -1;"), ["E0122"]);
+    assert_eq!(read("error e = #a < 9223372036854775807;"), "error e = #a < 9223372036854775807;\n");
+    assert_eq!(codes("error e = #a < 9223372036854775808;"), ["E0105"]);
 }
 
 #[test]
 fn nesting_is_bounded() {
+    // The program parses on its main thread, whose stack is larger than that of a test.
+    std::thread::Builder::new().stack_size(8 << 20).spawn(read_nested_conditions).unwrap().join().unwrap();
+}
+
+fn read_nested_conditions() {
     let nested = |depth: usize| format!("error e = {}a{};", "(".repeat(depth), ")".repeat(depth));
-    assert!(codes(&nested(200)).is_empty());
-    assert_eq!(codes(&nested(201)), ["E0107"]);
+    assert!(codes(&nested(100)).is_empty());
+    assert_eq!(codes(&nested(101)), ["E0107"]);
     assert_eq!(codes(&format!("error e = {}a;", "!".repeat(100_000))), ["E0107"]);
     let alternating = |pairs: usize| format!("error e = {}a{};", "!(a & ".repeat(pairs), ")".repeat(pairs));
-    assert_eq!(read(&alternating(100)).matches('!').count(), 100);
-    assert_eq!(codes(&alternating(101)), ["E0107"]);
+    assert_eq!(read(&alternating(33)).matches('!').count(), 33);
+    assert_eq!(codes(&alternating(34)), ["E0107"]);
     // Sibling negations do not add to the depth.
     assert!(codes(&format!("error e = {}a;", "!(a) & ".repeat(1000))).is_empty());
-    let (definition, diagnostics) = parse_error_definition(&format!("e = {}a", "!(".repeat(5000)));
+    let (definition, diagnostics) = parse_safety(&format!("e = {}a", "!(".repeat(5000)), SafetyKind::Error);
     assert!(definition.is_none() && diagnostics.len() == 1);
 }
 
@@ -283,19 +315,19 @@ fn nested_comments_get_one_diagnostic() {
 fn unsupported_constructs_in_an_error_get_one_diagnostic() {
     let temporal = [
         "eventually #busy == 1",
-        "#busy >= 1 & F (#idle >= 1)",
+        "#busy >= 1 & eventually (#idle >= 1)",
         "!finally busy",
         "AF #busy >= 1",
         "<> #busy >= 1",
         "always #busy <= 1",
         "[] #busy <= 1",
         "G !#busy >= 2",
-        "never (#busy >= 2)",
+        "never #busy >= 2",
     ];
     for formula in temporal {
         let found = parse(&format!("error e = {formula};")).diagnostics;
         let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(diagnostic.message.contains("cannot be used in an error condition"), "{diagnostic:?}");
+        assert!(diagnostic.message.contains("cannot be used in a condition"), "{diagnostic:?}");
         let pages = ["docs/guides/modeling.md", "docs/guides/liveness.md"];
         let help = diagnostic.help.as_deref().unwrap_or_default();
         assert!(pages.iter().any(|page| help.contains(page)), "{diagnostic:?}");
@@ -389,35 +421,23 @@ fn help(formula: &str) -> String {
 }
 
 #[test]
-fn errors_in_other_notations_get_a_count_as_a_hint() {
-    for (formula, code, count) in [
-        ("exists x . busy(x)", "E0110", "`#busy >= 1`"),
-        ("exists x : busy(x)", "E0110", "`#busy >= 1`"),
-        ("some busy", "E0110", "`#busy >= 1`"),
-        ("any busy", "E0110", "`#busy >= 1`"),
-        ("two busy", "E0110", "`#busy >= 2`"),
-        ("no busy", "E0110", "`#busy == 0`"),
-        ("forall x . busy(x)", "E0110", "`#busy >= 1`"),
-        ("all busy", "E0110", "`#busy >= 1`"),
-        ("#idle >= 1 & all busy", "E0110", "`#busy >= 1`"),
-        ("busy(x)", "E0110", "`#busy >= 1`"),
-        ("(busy(x))", "E0110", "`#busy >= 1`"),
-        ("count(busy) >= 2", "E0110", "`#busy >= 2`"),
-        ("count(Node.busy) >= 2", "E0110", "`#Node.busy >= 2`"),
-        ("Node.busy", "E0125", "`#Node.busy >= 1`"),
-        ("Node.busy(x)", "E0125", "`#Node.busy >= 1`"),
-        ("Node.busy & deadlock", "E0125", "`#Node.busy >= 1`"),
+fn conditions_in_other_notations_get_a_hint() {
+    for (formula, code, hint) in [
+        ("exists x . busy(x)", "E0110", "`exists j in"),
+        ("exists x : busy(x)", "E0110", "`exists j in"),
+        ("forall x . busy(x)", "E0110", "`forall i, j in"),
+        ("some busy", "E0111", "`exists j in"),
+        ("no busy", "E0111", "`forall i, j in"),
+        ("#idle >= 1 & all busy", "E0111", "`forall i, j in"),
+        ("two busy", "E0111", "#busy >= 2"),
+        ("Node.busy(x)", "E0111", "#busy >= 2"),
         ("Node#1.want", "E0110", "`#Node.want >= 1`"),
-        ("Node[1].want", "E0110", "`#Node.want >= 1`"),
         ("#Node#1.want >= 1", "E0110", "`#Node.want >= 1`"),
-        ("#Node[1] >= 1", "E0110", "`#Node.busy >= 1`"),
-        ("#(busy) >= 2", "E0110", "`#busy`"),
-        ("#{Node.busy} >= 2", "E0110", "`#Node.busy`"),
-        ("#busy", "E0122", "`#busy >= 2`"),
-        ("#busy > #idle", "E0122", "compare each count with a number"),
+        ("#busy =< 1", "E0122", "`<=`"),
+        ("#busy <> 1", "E0122", "`!=`"),
     ] {
         let help = help(formula);
-        assert!(help.starts_with(code) && help.contains(count), "{formula}: {help}");
+        assert!(help.starts_with(code) && help.contains(hint), "{formula}: {help}");
     }
     // The keywords of other notations are valid names here.
     for text in ["error all = deadlock;", "error e = all & some;", "error e = no | (any);"] {

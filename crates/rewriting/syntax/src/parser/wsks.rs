@@ -11,9 +11,9 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 use paramcheck_text::source::Span;
 
-use super::error::{connective, is_word_not, wrong_connective};
 use super::input::{Input, ParseResult};
 use super::item::begins_item;
+use super::mistakes::{is_word_not, wrong_connective};
 use crate::ast::{Wsks, WsksFormula, WsksQuantified};
 use crate::codes;
 use crate::vocabulary::{Symbol, TokenKind};
@@ -164,7 +164,7 @@ fn next<'a>(
             input.report(Diagnostic::new(&codes::WRONG_CONNECTIVE, message, span, "expected `<=>`"));
             (input.advance().advance(), IFF)
         }
-        _ => return connective(input, WsksFormula::And, WsksFormula::Or),
+        _ => return connective(input),
     };
     if pending.infix(IFF).is_some() || level == IFF && pending.infix(IMPLIES).is_some() {
         return input.fail(mixed(input));
@@ -202,4 +202,21 @@ fn is_relation(input: Input<'_>) -> bool {
         || ["in", "notin", "sub"].iter().any(|word| input.at_word(word))
         || (super::structure::at_word(input) && input.peek_at(1).kind == TokenKind::Name)
         || super::structure::at_closure(input)
+}
+
+/// The precedence levels of `|` and `&`. The arrows bind less tightly.
+const OR: u8 = 2;
+const AND: u8 = 3;
+
+/// Parses `&` or `|`. Other spellings are reported and accepted.
+fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, WsksFormula>> {
+    let (right, next) = match input.word().to_ascii_lowercase().as_str() {
+        "&" | "&&" | "and" => ("&", Next::list(AND, WsksFormula::And)),
+        "|" | "||" | "or" => ("|", Next::list(OR, WsksFormula::Or)),
+        _ => return Ok((input, Next::End)),
+    };
+    if input.word() != right {
+        input.report(wrong_connective(input, right));
+    }
+    Ok((input.advance(), next))
 }

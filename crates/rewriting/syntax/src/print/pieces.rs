@@ -8,8 +8,8 @@ use paramcheck_text::reading::Ident;
 use crate::ast::data::{NamedValue, Shape};
 use crate::ast::live::{FairnessDeclaration, LivenessDefinition, States, declaration};
 use crate::ast::{
-    Body, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid, Interaction, Link, PortAtom,
-    Rule, StateSet, SystemDeclaration, Transition,
+    Body, ComponentFormula, CountTerm, Critical, Forbid, Interaction, Link, PortAtom, Rule, StateSet,
+    SystemDeclaration, Transition,
 };
 
 mod wsks;
@@ -97,15 +97,14 @@ pub(crate) fn link(link: &Link) -> Construct {
     Construct { head: head + " =", style: Style::Block, bodies: vec![segments] }
 }
 
-/// Splits an error definition into pieces.
-pub(crate) fn error(definition: &ErrorDefinition) -> Construct {
-    Construct::filled(format!("error {} =", definition.name.text), formula(&definition.body))
-}
-
-/// Splits an error formula into pieces.
-pub(super) fn formula(expression: &ErrorExpression) -> Segment {
+/// Splits a formula over components into pieces.
+pub(super) fn formula(formula: &ComponentFormula) -> Segment {
     let mut pieces = Vec::new();
-    Formula { pieces: &mut pieces, prefix: String::new() }.add(expression);
+    let mut builder = Formula { pieces: &mut pieces, prefix: String::new() };
+    match formula {
+        ComponentFormula::Wsks(wsks) => builder.wsks(wsks),
+        ComponentFormula::Arrangement(arrangement) => builder.arrangement(arrangement),
+    }
     pieces
 }
 
@@ -294,47 +293,6 @@ struct Formula<'a> {
 }
 
 impl Formula<'_> {
-    /// Adds the pieces of a formula. The recursion depth is bounded by the parser's nesting limit.
-    fn add(&mut self, formula: &ErrorExpression) {
-        match formula {
-            ErrorExpression::Deadlock(span) => self.operand(span.start, "deadlock"),
-            ErrorExpression::Name(name) => self.operand(name.span.start, &name.text),
-            ErrorExpression::Count(count) => self.count(count),
-            ErrorExpression::Wsks(wsks) => self.wsks(wsks),
-            ErrorExpression::Arrangement(arrangement) => self.arrangement(arrangement),
-            ErrorExpression::Not(inner, _) => {
-                self.prefix.push('!');
-                let is_joined = matches!(
-                    **inner,
-                    ErrorExpression::Arrangement(_) | ErrorExpression::And(_) | ErrorExpression::Or(_)
-                );
-                self.enclosed(inner, is_joined);
-            }
-            ErrorExpression::And(parts) => {
-                for (position, part) in parts.iter().enumerate() {
-                    self.prefix.push_str(if position == 0 { "" } else { "& " });
-                    self.enclosed(part, matches!(part, ErrorExpression::And(_) | ErrorExpression::Or(_)));
-                }
-            }
-            ErrorExpression::Or(parts) => {
-                for (position, part) in parts.iter().enumerate() {
-                    self.prefix.push_str(if position == 0 { "" } else { "| " });
-                    self.enclosed(part, matches!(part, ErrorExpression::Or(_)));
-                }
-            }
-        }
-    }
-
-    fn enclosed(&mut self, formula: &ErrorExpression, in_parentheses: bool) {
-        if in_parentheses {
-            self.prefix.push('(');
-        }
-        self.add(formula);
-        if in_parentheses {
-            self.append(")");
-        }
-    }
-
     /// Appends a closing delimiter to the last piece.
     fn append(&mut self, text: &str) {
         if let Some(last) = self.pieces.last_mut() {
@@ -345,15 +303,5 @@ impl Formula<'_> {
     fn operand(&mut self, at: usize, text: &str) {
         let text = std::mem::take(&mut self.prefix) + text;
         self.pieces.push(Piece { at, text });
-    }
-
-    fn count(&mut self, count: &Count) {
-        for (position, term) in count.terms.iter().enumerate() {
-            self.prefix.push_str(if position == 0 { "#" } else { "+ #" });
-            self.operand(term.span.start, &counted(term));
-        }
-        if let Some(last) = self.pieces.last_mut() {
-            last.text.push_str(&format!(" {} {}", count.comparison.symbol(), count.bound));
-        }
     }
 }

@@ -32,7 +32,10 @@ fn spelling_becomes_canonical() {
             .as_str(),
         "A(x) <- new y, z . <p(x) q(y) + r(z)> forbid m <> (B[*](x));\r\n",
     );
-    formats_to("critical a,N.b , ;error e=!(#a+#N.b>=2);", "critical a, N.b;\nerror e = !#a + #N.b >= 2;\n");
+    formats_to(
+        "critical a,N.b , ;error e=!(#a+#N.b>=2);",
+        "critical a, N.b;\nerror e = !(#a + #N.b >= 2);\n",
+    );
     formats_to("link f ( x ) = < > ;link g()=forbid<a(x)>;", "link f(x);\nlink g() = forbid <a(x)>;\n");
 }
 
@@ -108,7 +111,7 @@ fn long_lists_are_filled() {
     let sum = names.join(" + #");
     let formatted = format(&format!("error e = deadlock & #{sum} >= 2 | a;")).unwrap();
     assert!(formatted.lines().all(|line| line.chars().count() <= 80));
-    assert_eq!(formatted.lines().count(), 5, "{formatted}");
+    assert_eq!(formatted.lines().count(), 8, "{formatted}");
 }
 
 #[test]

@@ -105,13 +105,13 @@ fn an_error_may_refer_to_others() {
     assert_eq!(rejected("both = deadlock"), ["E0201"]);
     assert_eq!(rejected("deadlock = deadlock"), ["E0206"]);
     assert_eq!(rejected("forbidden = deadlock"), ["E0206"]);
-    assert_eq!(rejected("extra = extra"), ["E0205"]);
-    assert_eq!(
-        rejected("extra = nea | #bussy == 1 | #Nod.busy == 1 | #Node.hbusy == 1"),
-        ["E0205", "E0204", "E0202", "E0204"]
-    );
+    assert_eq!(rejected("extra = extra"), ["E1114"]);
+    assert_eq!(rejected("extra = nea"), ["E1101"]);
+    assert_eq!(rejected("extra = #bussy == 1"), ["E0204"]);
+    assert_eq!(rejected("extra = #Nod.busy == 1"), ["E0202"]);
+    assert_eq!(rejected("extra = #Node.hbusy == 1"), ["E0204"]);
     // A warning does not cause rejection.
-    assert!(lower_given(&model, "extra = #busy >= 0").is_ok());
+    assert!(lower_given(&model, "extra = wsks { ex1 x: true }").is_ok());
 }
 
 #[test]
@@ -119,21 +119,4 @@ fn a_broken_definition_is_reported_once_however_often_it_is_named() {
     let text = format!("{NODE}{SYSTEM}error a = #bussy >= 1;\nerror b = a | a;\nerror c = b & a;");
     assert_eq!(codes(&text), ["E0204"]);
     assert_eq!(load(&text).system, None);
-}
-
-#[test]
-fn comparisons_that_never_change() {
-    let warned = |comparison: &str| {
-        let text = format!("{NODE}{SYSTEM}error e = {comparison};");
-        assert!(load(&text).system.is_some());
-        codes(&text) == ["W0210"]
-    };
-    for constant in ["#busy >= 0", "#busy < 0", "#busy + #busy == 1", "#busy + #busy != 3"] {
-        assert!(warned(constant), "{constant}");
-    }
-    for changing in
-        ["#busy > 0", "#busy <= 0", "#busy == 0", "#busy != 0", "#busy + #busy == 2", "#busy + #busy >= 1"]
-    {
-        assert!(!warned(changing), "{changing}");
-    }
 }

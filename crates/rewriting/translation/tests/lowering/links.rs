@@ -94,5 +94,5 @@ fn patterns_of_an_unused_link_define_no_error_condition() {
     assert_eq!(system.pattern_groups.as_slice(), ["forbidden"]);
     let errors: Vec<&str> = system.errors.iter().map(|error| error.name.as_str()).collect();
     assert_eq!(errors, ["forbidden"]);
-    assert_eq!(codes(&format!("{text}\nerror e = rare;")), ["E0205"]);
+    assert_eq!(codes(&format!("{text}\nerror e = rare;")), ["E1101"]);
 }

@@ -6,7 +6,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
 
 mod errors;
-mod exclusion;
 mod links;
 mod mistakes;
 mod never;

@@ -6,7 +6,7 @@ use paramcheck_rewriting_protocol::lower::Lowered;
 use paramcheck_text::reading::Ident;
 
 use super::{NODE, codes, load};
-use paramcheck_rewriting_syntax::ast::{self, ErrorExpression};
+use paramcheck_rewriting_syntax::ast;
 
 const MANY: usize = 10_000;
 
@@ -109,20 +109,7 @@ fn errors_that_are_deep_after_inlining() {
     }
     assert_eq!(codes(&text), ["E0229"]);
     let cycle = text.replace("error e0 = deadlock", &format!("error e0 = e{MANY}"));
-    assert_eq!(codes(&cycle), ["E0222"]);
-}
-
-#[test]
-fn a_deep_formula_built_without_the_parser() {
-    let mut expression = ErrorExpression::Deadlock(Default::default());
-    for _ in 0..5_000 {
-        expression = ErrorExpression::Not(Box::new(expression), Default::default());
-    }
-    let name = Ident { text: "deep".to_owned(), span: Default::default() };
-    let definition = ast::ErrorDefinition { name, body: expression, span: Default::default() };
-    let lowered = lower(&ast::Model { items: vec![ast::Item::Error(definition)] });
-    let found: Vec<&str> = lowered.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();
-    assert_eq!(found, ["E0223", "E0229"]);
+    assert_eq!(codes(&cycle), ["E0229"]);
 }
 
 #[test]

@@ -242,7 +242,7 @@ impl<'a> Indexer<'a> {
                     _ => _ = self.value(&operands[1]),
                 }
             }
-            Kind::Formula(formula) => self.expression(formula),
+            Kind::Formula(formula) => self.component_formula(formula),
             Kind::Binary(Operator::Related(relation), operands) => {
                 self.relation(relation);
                 self.values(operands.iter());
@@ -280,7 +280,7 @@ impl<'a> Indexer<'a> {
 
     /// Records a name without a prefix, and returns its type. Words such as `self` are keywords only if the
     /// model does not declare them.
-    fn name(&mut self, name: &'a Ident) -> TypeName<'a> {
+    pub(super) fn name(&mut self, name: &'a Ident) -> TypeName<'a> {
         let text = name.text.as_str();
         if let Some(symbol) = self.builder.mention_bound(name) {
             return self.local_types.get(&symbol).copied();

@@ -85,7 +85,7 @@ fn a_mistake_gives_one_message_that_helps() {
         ("live a = open ~> shutt;", "E0204", "did you mean `shut`"),
         ("live a = open -> shut;", "E0123", "is written `~>`"),
         ("live a = open;", "E0133", "the supported forms are"),
-        ("live a = eventually open;", "E0133", "eventually some t"),
+        ("live a = eventually open;", "E1116", "eventually some open"),
         ("live a = always eventually #open >= 1;", "E0133", "states, not counts"),
         ("live a = eventually always some open;", "E0133", "LTL property"),
         ("live a = open ~> shut | idle;", "E0133", "commas"),

@@ -13,7 +13,9 @@ use paramcheck_rewriting_syntax::ast::data::{
 };
 use paramcheck_rewriting_syntax::ast::live::{Form, States, Transitions};
 use paramcheck_rewriting_syntax::ast::structure::{Position, Relation};
-use paramcheck_rewriting_syntax::ast::{ComponentItem, ErrorExpression, Item, Region, StateSet, WsksFormula};
+use paramcheck_rewriting_syntax::ast::{
+    ComponentFormula, ComponentItem, Item, Region, StateSet, WsksFormula,
+};
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -42,11 +44,11 @@ macro_rules! kinds {
 }
 
 kinds! {
-    Item: Component Rule Link Error Critical Liveness Response Fairness System Shape Constant Definition Type
+    Item: Component Rule Link Critical Liveness Response Fairness System Shape Constant Definition Type
         Variables Action Initial Safety Final Parameters Assumption;
     ComponentItem: States Init Final Transition Guard Variables;
     StateSet: All Names;
-    ErrorExpression: Deadlock Name Count Wsks Arrangement Not And Or;
+    ComponentFormula: Wsks Arrangement;
     Form: Terminates Response ResponseBySome AlwaysEach AlwaysSome LeadsToSome EventuallySome PossibleEach
         PossibleSome;
     States: Named All;
@@ -152,12 +154,11 @@ impl Seen {
         expression.operands().into_iter().for_each(|operand| self.expression(operand));
     }
 
-    fn error(&mut self, error: &ErrorExpression) {
+    fn error(&mut self, error: &ComponentFormula) {
         self.note(error);
         match error {
-            ErrorExpression::Wsks(wsks) => self.formula(&wsks.formula),
-            ErrorExpression::Arrangement(arrangement) => self.note(&arrangement.rest[0].0),
-            _ => {}
+            ComponentFormula::Wsks(wsks) => self.formula(&wsks.formula),
+            ComponentFormula::Arrangement(arrangement) => self.note(&arrangement.rest[0].0),
         }
     }
 
@@ -200,17 +201,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
             parse(&text).model.items.iter().for_each(|item| seen.item(item));
         }
     }
-    // In a model with variables, the parser reads these as expressions.
-    let plain = ["Item::Error".to_owned()]
-        .into_iter()
-        .chain(
-            ["Deadlock", "Name", "Count", "Not", "And", "Or"].map(|kind| format!("ErrorExpression::{kind}")),
-        )
-        .collect_vec();
-    let missing = KINDS
-        .iter()
-        .filter(|kind| !seen.0.contains(*kind) && plain.iter().all(|plain| plain != *kind))
-        .collect_vec();
+    let missing = KINDS.iter().filter(|kind| !seen.0.contains(*kind)).collect_vec();
     assert!(missing.is_empty(), "never generated: {missing:?}");
     for limit in [
         "64 states",

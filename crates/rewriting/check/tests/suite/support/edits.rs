@@ -70,7 +70,6 @@ fn repeated(mut model: Model) -> Option<String> {
     let before = model.items.len();
     for mut item in model.items.clone() {
         match &mut item {
-            Item::Error(error) => error.name.text += "_again",
             Item::Safety(safety) => safety.name.text += "_again",
             _ => continue,
         }
@@ -112,7 +111,6 @@ fn renamed(text: &str, model: &Model) -> String {
                     }
                 }
             }
-            Item::Error(error) => kept.push(&error.name.text),
             Item::Safety(safety) => kept.push(&safety.name.text),
             Item::Liveness(live) => kept.push(&live.name.text),
             Item::Response(response) => kept.push(&response.name.text),

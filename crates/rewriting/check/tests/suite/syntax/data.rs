@@ -60,7 +60,7 @@ fn first_attempts_at_data_are_valid_or_get_a_fix() {
         ("Ring(n) <- for i in 1..n P(i);", "for", "system ring many Node by next;"),
         ("live l = eventually always some busy;", "eventually", "F G"),
         ("error e = 2 * #busy > N;", "N", "`const`"),
-        ("error e = #busy > N;", "N", "`const N = 3;`"),
+        ("error e = #busy > N;", "N", "`const`"),
     ] {
         assert_fix(items, caret, fix);
     }
@@ -105,23 +105,22 @@ fn statements_and_operators_of_other_languages_get_a_fix() {
         ("assert b, c", ",", "`assert n > 0;`"),
         ("b := b /\\ b", "/\\", "`&`"),
         ("b := n # 1", "#", "`!=`"),
-        ("b := n <> 1", ">", "`!=`"),
+        ("b := n <> 1", "<>", "`!=`"),
         ("b := b <-> b", "<-", "`<=>`"),
         ("b := forall i: P do b end", ":", "`forall i, j in Proc: …`"),
         ("b := n => 2", "=>", "`>=`"),
     ] {
         assert_fix(&std::format!("action a() {{ {statement}; }}"), caret, fix);
     }
-    assert_fix("invariant mutex = busy <= 1;", "1", "`#`");
+    assert_fix("invariant mutex = busy <= 1;", "busy", "`#busy`");
 }
 
 #[test]
-fn contextual_keywords_do_not_change_the_grammar_of_a_plain_model() {
-    let sum = vec!["#a"; 150].join(" + ");
+fn contextual_keywords_are_valid_names() {
     for word in ["type", "var", "const", "def", "action", "invariant"] {
         let text = std::format!(
             "component C {{ {word} -> {word}; {word}, a -> a; }} {word}() <- C(x); \
-             error e = wsks {{ {word} sub ordered }} & {sum} >= 2;"
+             error e = wsks {{ {word} sub ordered }} & #{word} >= 2;"
         );
         assert_eq!(parse(&text).diagnostics, [], "{word}");
     }

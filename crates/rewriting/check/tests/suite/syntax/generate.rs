@@ -4,15 +4,15 @@
 
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::quantified_interaction::{self, Side};
+use paramcheck_rewriting_syntax::ast::data::{Safety, SafetyKind};
 use paramcheck_rewriting_syntax::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, States, Transitions,
 };
 use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use paramcheck_rewriting_syntax::ast::{
-    Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
-    ErrorExpression, Forbid, Guard, Interaction, Item, Link, Model, PortAtom, Quantified, Quantifier, Region,
-    Rule, StateSet, SystemDeclaration, Transition, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified,
-    WsksRelation,
+    Atom, Body, Comparison, Component, ComponentItem, CountTerm, Critical, Forbid, Guard, Interaction, Item,
+    Link, Model, PortAtom, Quantified, Quantifier, Region, Rule, StateSet, SystemDeclaration, Transition,
+    WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
 };
 use paramcheck_rewriting_syntax::vocabulary::Keyword;
 use paramcheck_text::reading::{Ident, Spelled};
@@ -139,28 +139,6 @@ fn comparison() -> impl Strategy<Value = Comparison> {
     ])
 }
 
-fn expression() -> impl Strategy<Value = ErrorExpression> {
-    let count =
-        (vec(count_term(), 1..8), comparison(), any::<u64>()).prop_map(|(terms, comparison, bound)| {
-            ErrorExpression::Count(Count { terms, comparison, bound, span: NOWHERE })
-        });
-    let leaf = prop_oneof![
-        1 => Just(ErrorExpression::Deadlock(NOWHERE)),
-        1 => Just(ErrorExpression::Name(identifier("critical"))),
-        2 => name().prop_map(ErrorExpression::Name),
-        3 => count,
-        1 => arrangement().prop_map(ErrorExpression::Arrangement),
-        2 => wsks_formula().prop_map(|formula| ErrorExpression::Wsks(Wsks { formula, span: NOWHERE })),
-    ];
-    leaf.prop_recursive(5, 24, 4, |inner| {
-        prop_oneof![
-            inner.clone().prop_map(|e| ErrorExpression::Not(Box::new(e), NOWHERE)),
-            vec(inner.clone(), 2..4).prop_map(ErrorExpression::And),
-            vec(inner, 2..4).prop_map(ErrorExpression::Or),
-        ]
-    })
-}
-
 /// A name that is not a keyword of formulas over components.
 fn variable() -> impl Strategy<Value = Ident> {
     name().prop_filter("a word of formulas", |name| {
@@ -256,12 +234,18 @@ fn item() -> impl Strategy<Value = Item> {
             span: NOWHERE,
         },
     );
-    let error = (name(), expression()).prop_map(|(name, body)| ErrorDefinition { name, body, span: NOWHERE });
+    let error = (name(), data::expression()).prop_map(|(name, body)| Safety {
+        kind: SafetyKind::Error,
+        name,
+        body,
+        hints: Vec::new(),
+        span: NOWHERE,
+    });
     prop_oneof![
         2 => component().prop_map(Item::Component),
         4 => rule.prop_map(Item::Rule),
         2 => link.prop_map(Item::Link),
-        3 => error.prop_map(Item::Error),
+        3 => error.prop_map(Item::Safety),
         2 => live().prop_map(Item::Liveness),
         1 => fairness().prop_map(Item::Fairness),
         1 => vec(count_term(), 1..6)

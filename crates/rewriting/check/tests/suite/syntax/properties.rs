@@ -1,7 +1,10 @@
 //! Property-based tests on arbitrary texts and syntax trees.
 
+use paramcheck_rewriting_syntax::ast::Model;
+use paramcheck_rewriting_syntax::ast::data::SafetyKind;
+use paramcheck_rewriting_syntax::parser::{parse_property, parse_safety};
 use paramcheck_rewriting_syntax::vocabulary::{Keyword, Rewriting, Symbol};
-use paramcheck_rewriting_syntax::{format, parse, parse_error_definition, print};
+use paramcheck_rewriting_syntax::{format, parse, print};
 use paramcheck_test_support::scale::{count, every, first_seed};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;
@@ -61,7 +64,8 @@ fn assert_total(text: &str) {
         Ok(formatted) => assert_formatted(text, &formatted, "total"),
         Err(diagnostics) => assert_eq!(diagnostics, parsed.diagnostics),
     }
-    parse_error_definition(text);
+    parse_safety(text, SafetyKind::Error);
+    parse_property(&format!("p = {text}"));
 }
 
 /// A token of the language, or an invalid one.
@@ -158,6 +162,19 @@ proptest! {
     }
 
     #[test]
+    fn an_item_has_the_same_tree_alone_and_in_any_file(first in generate::model(), second in generate::model()) {
+        let items = first.items.into_iter().chain(second.items);
+        let mut texts: Vec<_> = items.map(|item| print(&Model { items: vec![item] })).collect();
+        // Random names rarely coincide.
+        texts.extend(["def a = true;", "live l = a ~> a;", "live m = eventually a;"].map(str::to_owned));
+
+        let alone = Model { items: texts.iter().flat_map(|text| parse(text).model.items).collect() };
+        let file = texts.join("\n");
+        prop_assert_eq!(alone.items.len(), texts.len(), "{}", file);
+        prop_assert!(same_tree(&alone, &parse(&file).model), "{file}");
+    }
+
+    #[test]
     fn comments_survive_formatting_of_any_tree(model in generate::model(), gaps in vec(any::<u8>(), 64)) {
         let printed = print(&model);
         let text = respelled(&printed, &gaps);
@@ -202,7 +219,7 @@ proptest! {
 fn a_condition_with_a_brace_is_not_mistaken_for_a_component() {
     for keyword in ["assume", "init", "final when"] {
         for condition in ["if {a: b} then 1 else 2", "if {a} == b then 1 else 2", "wsks { true }"] {
-            let text = format!("const N = 1; {keyword} {condition};");
+            let text = format!("{keyword} {condition};");
             assert!(parse(&text).diagnostics.is_empty(), "{text}");
         }
     }

@@ -7,7 +7,7 @@ use paramcheck_rewriting_syntax::ast::data::{
 };
 use paramcheck_rewriting_syntax::ast::structure::Relation;
 use paramcheck_rewriting_syntax::ast::{
-    Atom, Body, Component, ComponentItem, ErrorExpression, Guard, Item, Model, Rule, StateSet, Transition,
+    Atom, Body, Component, ComponentFormula, ComponentItem, Guard, Item, Model, Rule, StateSet, Transition,
     Wsks,
 };
 use paramcheck_text::reading::Ident;
@@ -156,10 +156,10 @@ fn binder_group() -> BoxedStrategy<Binder> {
     .boxed()
 }
 
-fn expression() -> BoxedStrategy<Expression> {
+pub(super) fn expression() -> BoxedStrategy<Expression> {
     let formula = prop_oneof![
-        arrangement().prop_map(ErrorExpression::Arrangement),
-        wsks_formula().prop_map(|formula| ErrorExpression::Wsks(Wsks { formula, span: NOWHERE })),
+        arrangement().prop_map(ComponentFormula::Arrangement),
+        wsks_formula().prop_map(|formula| ComponentFormula::Wsks(Wsks { formula, span: NOWHERE })),
     ];
     let leaf = prop_oneof![
         20 => simple(),
@@ -297,7 +297,7 @@ fn architecture(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Item> {
     prop_oneof![shape, rule].boxed()
 }
 
-/// A model that starts with a constant, so that its error conditions are parsed as expressions.
+/// A model with data.
 pub(super) fn model() -> BoxedStrategy<Model> {
     let expression = expression();
     let span = NOWHERE;
