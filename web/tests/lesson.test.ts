@@ -63,7 +63,7 @@ scenario(
       await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));
     }
     await visit(page, "ring.rs");
-    await see(page, "[data-verdict=proved] .claim", "#Node.busy >= 2");
+    await see(page, "[data-verdict=proved] .claim", "#busy >= 2");
     await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
     await property(page, "two_tokens", "violated").waitFor();
 

@@ -121,6 +121,9 @@ fn a_trace_is_replayed_from_a_document() {
 #[test]
 fn a_list_of_properties_has_no_results() {
     let listed = document(&run(&["examples/ring.rs", "--list", "--json"]), 0);
-    assert_eq!(column(&listed["files"][0]["properties"], "/property"), json!(["deadlock", "two_tokens"]));
+    assert_eq!(
+        column(&listed["files"][0]["properties"], "/property"),
+        json!(["deadlock", "fault", "two_tokens"])
+    );
     assert_eq!(listed["results"], json!([]));
 }

@@ -31,7 +31,6 @@ pub mod errors {
         TOO_LARGE = "E0229";
         QUALIFIED_PORT = "E0230";
         WRONG_ORDER = "E0231";
-        AMBIGUOUS_SET = "E0232";
         NO_SUCH_ATOM = "E0233";
         CREATED_ELSEWHERE = "E0234";
         NOT_WITHIN = "E0235";

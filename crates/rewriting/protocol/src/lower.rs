@@ -129,9 +129,13 @@ fn passes(
     let extension = passive::Extension::new(&written).map_err(|error| report.push(error)).ok()?;
     let model = extension.model();
     let architecture = extension.architecture(&model);
-    report.extend(lint::architecture(&model, architecture.diagnostics));
+    let about_rules = lint::architecture(&model, architecture.diagnostics);
+    let Some(system) = architecture.system else {
+        report.extend(about_rules);
+        return None;
+    };
 
-    let mut protocol = declarations::declare(&model, architecture.system?, &extension, constants, report);
+    let mut protocol = declarations::declare(&model, system, &extension, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     let mut histories = Vec::new();
     for definition in items!(model, Definition).filter(|definition| !unread.contains(&definition.name.text)) {
@@ -160,6 +164,7 @@ fn passes(
     protocol.hints = hints::lower(&model, &protocol, report);
     let warnings = is_valid(report).then(|| lint::declarations(&model, &protocol))?;
     encoding::protocol(&mut protocol).map_err(|error| report.push(error)).ok()?;
+    report.extend(about_rules);
     report.extend(warnings);
     Some(protocol)
 }

@@ -78,7 +78,7 @@ fn a_wrong_trivial_product_is_noticed() {
     ];
     for (old, new, problem) in changes {
         let mismatch = validate(&right.replace(old, new)).expect_err(new).to_string();
-        assert!(mismatch.contains(problem) && mismatch.contains("P#1 = "), "{new}: {mismatch}");
+        assert!(mismatch.contains(problem) && mismatch.contains("P#1.state = "), "{new}: {mismatch}");
     }
 }
 

@@ -76,7 +76,6 @@ fn wrong_terms_are_reported_with_what_was_expected() {
         "Sys(Tree.2, Chain.2[idle, off]",
         "Sys(Tree.2, Chain.2[idle, off]))",
         "Sys(Tree.2(Tree.2), Chain.2[idle, off])",
-        "Sys(Tree.2, Chain.2)",
         "Sys(Tree.2, Chain.2[idle])",
         "Sys(Tree.2, Chain.2[idle, off, idle])",
         "Sys(Tree.2, Chain.2[off, off])",
@@ -121,6 +120,14 @@ fn deep_and_large_terms_need_no_deep_stack() {
     // Never closed, never opened, nothing but brackets.
     for text in [&below, "(", ")", "[", "^", &"(".repeat(100_000), &"Sys(".repeat(100_000)] {
         assert!(parse_term(&system, text).is_err());
+    }
+}
+
+#[test]
+fn without_brackets_components_start_in_their_first_initial_states() {
+    let system = model();
+    for node in parse_term(&system, "Sys(Tree.2, Chain.2)").unwrap().nodes {
+        assert!(system.rules[node.rule].instance_atoms().map(|atom| atom.initial[0]).eq(node.initial));
     }
 }
 

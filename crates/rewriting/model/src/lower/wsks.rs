@@ -350,20 +350,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 let states: Vec<(TypeId, StateId)> = states.map(|state| (component, state)).collect();
                 Some(self.states(&states))
             }
-            (Some(_), Some(_)) => {
-                if self.report.is_first(&errors::AMBIGUOUS_SET, text) {
-                    self.report.add(
-                        Diagnostic::new(
-                            &errors::AMBIGUOUS_SET,
-                            format!("`{text}` is both a state and a component type"),
-                            name.name.span,
-                            "ambiguous name",
-                        )
-                        .help(format!("qualify the state with its type: `Type.{text}`")),
-                    );
-                }
-                None
-            }
+            (Some(_), Some(_)) => unreachable!("no state has the name of a type"),
             (None, None) => {
                 let Some(&predicate) = components.predicate_named.get(text) else {
                     self.unknown(&name.name, order);

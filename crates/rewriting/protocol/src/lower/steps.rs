@@ -32,6 +32,9 @@ use crate::model::{
     Safety, SafetyKind, Statement, States, Type, VariableId,
 };
 
+/// The maximum number of states that a hint lists.
+const MAX_LISTED: usize = 8;
+
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
 pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
     let mut scope = Scope::new(protocol);
@@ -451,6 +454,11 @@ impl<'a> Lowerer<'a> {
         let ty = &self.scope.protocol.architecture.types[owner];
         ty.state_named(&name.text).ok_or_else(|| {
             let help = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
+            let help = help.or_else(|| {
+                let mut names = ty.states.iter().map(|state| &state.name);
+                (ty.states.len() <= MAX_LISTED)
+                    .then(|| format!("the states of `{}` are `{}`", ty.name, names.join("`, `")))
+            });
             let message = format!("`{}` has no state `{}`", ty.name, name.text);
             Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "unknown state")
                 .help(help.unwrap_or_else(|| "add it to the `states` statement".to_owned()))

@@ -15,9 +15,10 @@ macro_rules! mistakes {
 mistakes! {
     two_component_types_of_one_name: "component Node { states a; init a; }\nSys() <- new x . <out(x) + in(x)> (Node(x));"
     two_states_of_one_name: "component Two { states a, b, a; init a; }\nSys() <- new x . (Two(x));"
-    init_and_final_twice: "component Two { states a, b; init a; init b; final a; final *; }\nSys() <- new x . (Two(x));"
+    init_twice: "component Two { states a, b; init a; init b; }\nSys() <- new x . (Two(x));"
+    final_twice: "component Two { states a, b; init a; final a; final *; }\nSys() <- new x . (Two(x));"
     a_predicate_named_as_a_component_type: "Sys() <- new x . (Node(x));\nNode(x) <- <out(x)> (Node(x));"
-    no_states_at_all: "component None { }\nSys() <- new x . (None(x));"
+    no_states_at_all: "component None { init idle; }\nSys() <- new x . (None(x));"
     transition_from_unknown_state: "component Two { states left, right; init left; left -go-> rigth; l -go-> right; }\nSys() <- new x . <go(x)> (Two(x));"
     init_of_unknown_state: "component Two { states left, right; init lefft, middle; left -go-> right; }\nSys() <- new x . <go(x)> (Two(x));"
     no_init_and_no_brackets: "component Two { states left, right; left -go-> right; }\nSys() <- new x, y . <go(x) + go(y)> (Two(x), Two[right](y));"

@@ -1,3 +1,5 @@
+//! The warnings about states that are never entered, and ports that never fire.
+
 use super::load;
 
 /// Returns the code and the primary source fragment of each W0215 and W0216 warning.

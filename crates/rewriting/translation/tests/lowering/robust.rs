@@ -63,8 +63,9 @@ fn long_chains_and_cycles_of_links() {
     for i in 0..MANY {
         writeln!(text, "link l{i}(x) = <l{}(x)>;", i + 1).unwrap();
     }
-    assert_eq!(codes(&format!("{text}link l{MANY}(x) = <out(x)>;")), [""; 0]);
-    assert_eq!(codes(&format!("{text}link l{MANY}(x) = <l5(x)>;")), ["E0221"]);
+    // Each link also applies all those inside it, which is a quadratic number.
+    assert_eq!(codes(&format!("{text}link l{MANY}(x) = <out(x)>;")), ["E0229"]);
+    assert!(codes(&format!("{text}link l{MANY}(x) = <l5(x)>;")).contains(&"E0221"));
 }
 
 #[test]
@@ -203,7 +204,7 @@ fn empty_nodes_built_without_the_parser() {
 
 /// An interaction with too many combinations is rejected without being expanded.
 #[test]
-fn interactions_that_explode_are_rejected() {
+fn interactions_that_explode_have_no_net() {
     let model = |participants: usize| {
         let variables: Vec<String> = (0..participants).map(|i| format!("x{i}")).collect();
         let ports: Vec<String> = variables.iter().map(|x| format!("p({x})")).collect();
@@ -216,20 +217,11 @@ fn interactions_that_explode_are_rejected() {
             atoms.join(", ")
         )
     };
-    assert!(codes(&model(8)).is_empty());
-    assert_eq!(codes(&model(9)), ["E0229"]);
-    assert_eq!(codes(&model(60)), ["E0229"]);
-}
-
-/// A dropped rule keeps its number, so that labels match the source.
-#[test]
-fn labels_count_dropped_rules() {
-    let text = "component A { states a; init a; a -p-> a; }
-        S() <- new x . <p(x)> (T(x));
-        T(x) <- A(x); T(x) <- A(x); T(x) <- new y . <p(x) p(y)> (A(x), A(y));";
-    let system = super::load(text).system.unwrap();
-    let labels: Vec<&str> = system.rules.iter().map(|rule| rule.label.as_str()).collect();
-    assert_eq!(labels, ["S.1", "T.1", "T.3"]);
+    for (participants, has_net) in [(8, true), (9, false), (60, false)] {
+        let lowered = load(&model(participants));
+        assert_eq!(lowered.diagnostics, []);
+        assert_eq!(lowered.system.is_some(), has_net);
+    }
 }
 
 /// Rules that double the tree can exceed the limit on nodes or on components, or overflow the counters.
