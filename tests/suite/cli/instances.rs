@@ -10,9 +10,9 @@ const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 const GENERIC: &str = "examples/rings/token-ring-generic.rws";
 
 /// A model with 2^n instances of size n.
-const CHOICES: &str = "component N { states a, b; init *; a -p-> b; b -p-> a; }
+const CHOICES: &str = "component N { states a, b; init a; a -p-> b; b -p-> a; }
      S() <- new x . C(x);
-     C(x) <- N(x) | new y . <p(x) p(y)> (N(x), C(y));";
+     C(x) <- N(x) | new y . <p(x) p(y)> (N(x), C(y)) | new y . <p(x) p(y)> (N[b](x), C(y));";
 
 fn document(arguments: &[&str]) -> Value {
     serde_json::from_str(&run(&[arguments, &["--json"]].concat()).output).unwrap()
