@@ -4,27 +4,8 @@ use paramcheck_test_support::tools::Scratch;
 
 use super::run;
 
-const CASES: &str = "tests/cases/rewriting/liveness";
-
 #[test]
-fn the_explanations_of_some_proofs_take_at_most_15_lines() {
-    let asked = [
-        ("token-ring.rws", "served"),
-        ("resource-allocator.rws", "served"),
-        ("binary-counter.rws", "ends"),
-        ("philosophers-asym.rws", "eats"),
-        ("../fairness/rwlock.rws", "writerServed"),
-        ("../fairness/dijkstra.rws", "deadlockFree"),
-    ];
-    for (model, live) in asked {
-        let output = run(&[&format!("{CASES}/{model}"), "-p", live, "--why"]).output_of(0);
-        let lines = output.lines().filter(|line| line.starts_with("      ")).count();
-        assert!(output.contains("infinite runs, for example with") && lines <= 15, "{output}");
-    }
-}
-
-#[test]
-fn a_proof_with_variables_is_explained_on_an_instance_that_needs_fairness() {
+fn a_proof_with_variables_names_the_instances_that_need_fairness() {
     let folder = Scratch::new();
     let path = folder.path().join("lock.rws");
     let model = "var owner: P? = none;
@@ -39,9 +20,7 @@ fn a_proof_with_variables_is_explained_on_an_instance_that_needs_fairness() {
     let output = run(&[path.to_str().unwrap(), "-p", "served", "--why"]).output_of(0);
     let expected = [
         "needs fairness: violated without fairness (2 P) and under weak fairness (2 P)",
-        "infinite runs, for example with 2 P",
-        "suppose that P#1 waits forever in `owner!=self,pc=wait`",
-        "Enter(P#1)",
+        "finite runs: no run ends in violation",
     ];
     let lines = output.lines().filter(|line| line.starts_with("      ")).count();
     assert!(expected.iter().all(|part| output.contains(part)) && lines <= 15, "{output}");

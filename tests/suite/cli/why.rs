@@ -119,7 +119,7 @@ fn the_clauses_for_a_system_without_variables_can_be_pasted() {
 #[test]
 fn the_lemmas_of_a_liveness_proof_are_abridged() {
     let (text, lines) = why(LOCK_TREE, &["served"]);
-    assert!(text.contains("lemmas in the certificate") && lines <= 17, "{lines}: {text}");
+    assert!(text.contains("lines omitted; --full shows all") && lines <= 30, "{lines}: {text}");
 }
 
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is

@@ -1,116 +1,47 @@
-//! Explanations of liveness proofs, in terms of the model.
-//!
-//! The input is a system, the runs that violate a liveness property, and its certificate. `general` states the safety properties that the
-//! proof relies on. `argument` gives a proof by contradiction for one instance: suppose that some component waits
-//! forever; then some steps stop, and so on, until fairness is violated. That argument covers only its instance. This
-//! module prints nothing.
+//! The safety properties that a liveness certificate relies on, in sentences.
 
-mod argument;
-mod general;
-mod names;
-mod suffix;
+use itertools::Itertools;
+use paramcheck_rewriting_certificate::data::live::{Exclusion, LivenessCertificate};
 
-pub use general::lemmas;
-pub use names::Translation;
-use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
-use paramcheck_rewriting_instance::unfold::unfold_within;
-use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_model::live::violation::Violation;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::{Budget, Stop};
-use suffix::Instance;
+use crate::sentence::{either, in_rule};
 
-/// The maximum number of components, and of transitions, of the example instance.
-const MAX_NET: usize = 400;
-/// The maximum number of choices of its quantified interactions.
-const MAX_CHOICES: usize = 2_000;
-/// The number of sizes, and of trees per size, that are searched for an instance in which a component can
-/// wait.
-const MAX_TRIED: usize = 6;
-
-/// The proof of a liveness property, in sentences.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LivenessExplanation {
-    /// The reason why no finite run violates the property. It is absent for `terminates`.
-    pub ending: Option<String>,
-    /// The lemmas: combinations of states that are unreachable.
-    pub lemmas: Vec<String>,
-    /// The example instance. It is absent if all instances are too large.
-    pub instance: Option<RewritingTree>,
-    /// Whether a violation has to be refuted in the example instance.
-    pub is_representative: bool,
-    /// The argument for the example instance.
-    pub argument: Vec<Sentence>,
-    /// Whether the argument covers all cases.
-    pub is_whole: bool,
+/// Returns the reason why no finite run violates the property. There is none for `terminates`.
+pub fn ending(certificate: &LivenessCertificate) -> Option<String> {
+    let sets = certificate.ending.as_ref()?.proofs().flat_map(|proof| &proof.sets);
+    let kinds = sets.map(|set| set.kind.as_str()).unique().join(" and ");
+    Some(match kinds.as_str() {
+        "" => "no run ends in violation of the property, because every such state has an enabled step"
+            .to_owned(),
+        kinds => format!("no run ends in violation of the property, by {kinds} invariants"),
+    })
 }
 
-/// A sentence of an argument.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sentence {
-    /// The number of enclosing assumptions.
-    pub depth: usize,
-    /// The text.
-    pub text: String,
-}
-
-/// A property that has been proved.
-#[derive(Clone, Copy, Debug)]
-pub struct Proved<'a> {
-    /// The system, which may be the product of a protocol.
-    pub system: &'a System,
-    /// The protocol's names, if the system is a product.
-    pub translation: Option<&'a Translation>,
-    /// The runs that would violate the property.
-    pub violation: &'a Violation,
-    /// The fairness that the proof assumes.
-    pub fairness: &'a Fairness,
-    /// The proof.
-    pub certificate: &'a LivenessCertificate,
-}
-
-/// Explains a proof. The example is the instance of `wanted`, or else the smallest instance in which a component can
-/// wait.
-///
-/// # Errors
-/// The budget is exhausted.
-pub fn explain(
-    proved: Proved<'_>,
-    wanted: Option<&RewritingTree>,
-    budget: &Budget,
-) -> Result<LivenessExplanation, Stop> {
-    let Proved { system, violation, certificate, .. } = proved;
-    let everything = Fairness::finest();
-    let proved = if violation.is_exhaustive { Proved { fairness: &everything, ..proved } } else { proved };
-    let mut explanation = LivenessExplanation {
-        ending: general::ending(violation, certificate),
-        lemmas: lemmas(certificate),
-        instance: None,
-        is_representative: false,
-        argument: Vec::new(),
-        is_whole: false,
+/// Returns a sentence for each lemma.
+pub fn lemmas(certificate: &LivenessCertificate) -> Vec<String> {
+    let sentence = |never: &Exclusion| match never {
+        Exclusion::Local { rule, conditions } => {
+            let parts =
+                conditions.iter().map(|(variable, states)| (format!("`{variable}`"), either(states.iter())));
+            in_rule(rule, &parts.collect_vec())
+        }
+        Exclusion::Pair { first, second, is_ordered } => {
+            let other = if *is_ordered { "one to its right" } else { "another" };
+            format!(
+                "no component is in {} while {other} is in {}",
+                either(first.iter()),
+                either(second.iter())
+            )
+        }
+        Exclusion::Alone { own: None, others } => {
+            format!("the components are never all in {}", either(others.iter()))
+        }
+        Exclusion::Alone { own: Some(own), others } => {
+            format!(
+                "no component is in {} while all others are in {}",
+                either(own.iter()),
+                either(others.iter())
+            )
+        }
     };
-    let mut trees = Vec::from_iter(wanted.cloned());
-    let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_NET);
-    for size in (smallest..MAX_NET).take(if wanted.is_some() { 0 } else { MAX_TRIED }) {
-        trees.extend(trees_within(system, size, budget)?.take(MAX_TRIED));
-    }
-    for tree in &trees {
-        let Some(net) = unfold_within(system, tree, MAX_NET) else { break };
-        let Ok(net) = net.expanded(MAX_CHOICES) else { break };
-        let Some(instance) = Instance::new(proved, &net, budget)? else { break };
-        let assumptions = instance.violations(violation);
-        if assumptions.is_empty() && explanation.instance.is_some() {
-            continue;
-        }
-        explanation.is_representative = !assumptions.is_empty();
-        (explanation.argument, explanation.is_whole) = argument::refute(&instance, assumptions, budget)?;
-        explanation.instance = Some(tree.clone());
-        if explanation.is_representative {
-            break;
-        }
-    }
-    Ok(explanation)
+    certificate.lemmas.iter().map(|lemma| sentence(&lemma.never)).collect()
 }

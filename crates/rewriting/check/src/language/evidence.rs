@@ -7,7 +7,6 @@ use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_model::live::NamedLiveness;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::Verdict;
 use paramcheck_rewriting_strategy::task::Proof;
 
@@ -19,8 +18,6 @@ pub(super) struct Evidence {
     pub(super) on_nets: Option<Arc<Verdict>>,
     /// The potential counterexample to a liveness property without variables.
     pub(super) limit: Option<(NamedLiveness, Limit)>,
-    /// For a liveness proof, an instance that violates the property under weaker fairness.
-    pub(super) telling: Option<RewritingTree>,
     /// Whether the engine is MONA.
     pub(super) is_by_mona: bool,
     /// For an unknown result, the advice to check further instances.

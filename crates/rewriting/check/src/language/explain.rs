@@ -4,37 +4,28 @@ mod invariants;
 
 pub(super) use invariants::{families, representative};
 
-use itertools::Itertools;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_picture::TooLarge;
+use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_direct::direct::live::Limit;
-use paramcheck_rewriting_explanation::live::LivenessExplanation;
 use paramcheck_rewriting_explanation::{Explained, Links, live};
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_strategy::plain::nearest::nearest;
-use paramcheck_rewriting_strategy::task::{LimitProof, Proof};
+use paramcheck_rewriting_strategy::task::Proof;
 use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
-use paramcheck_rewriting_translation::product::{LiveProduct, Product};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::evidence::Evidence;
 use super::instance::Instance;
 use super::model::RewritingModel;
 use super::pictures::Scene;
-use super::{pictures, sizes, words};
+use super::{pictures, words};
 
 use paramcheck_rewriting_explanation as explanation;
-
-/// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
-const MAX_LINES: usize = 13;
-const MAX_LEMMAS: usize = 2;
 
 /// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
 pub(super) fn explain(
@@ -54,15 +45,8 @@ pub(super) fn explain(
         return Ok(explainer.limit(live, limit));
     }
     if let Some(Proof::Limits(proof)) = &evidence.proof {
-        let goal = model.find(&result.property.name).map(|id| &model.goals[id.index()]);
-        return match (&proof.product, goal) {
-            (Some(product), _) => on_product(model, product, proof, evidence, chosen, budget),
-            (None, Some(Goal::Temporal(Temporal::Liveness(live)))) => {
-                let telling = evidence.telling.as_ref().map(|tree| Product::lift(system, tree));
-                explainer.liveness(live, proof, telling.as_ref(), chosen)
-            }
-            (None, _) => unreachable!("the trivial product has only properties about states"),
-        };
+        let remarks = [evidence.explanation.clone(), liveness_argument(&proof.certificate)].concat();
+        return Ok(Explanation { remarks, ..Explanation::default() });
     }
 
     let lines = Explanation { remarks: evidence.explanation.clone(), ..Explanation::default() };
@@ -75,40 +59,6 @@ pub(super) fn explain(
         },
         Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
     }
-}
-
-/// Explains a liveness proof on the product of the `chosen` instance, or else of one that shows why fairness is needed.
-fn on_product(
-    model: &RewritingModel,
-    product: &LiveProduct,
-    LimitProof { fairness, certificate, .. }: &LimitProof,
-    Evidence { telling, explanation: preface, .. }: &Evidence,
-    chosen: Option<Instance>,
-    budget: &Budget,
-) -> Result<Explanation, Failure> {
-    let architecture = &*model.core.system;
-    let system = &product.system;
-    let shared = system.rules[system.predicates[system.root].rules[0]].variables.as_slice()[0].types[0];
-    let translation = Some(&live::Translation { shared, actions: product.action_names(&model.protocol) });
-    let proved = live::Proved { system, translation, violation: &product.violation, fairness, certificate };
-
-    let wanted = chosen.as_ref().map(|instance| &instance.tree).or(telling.as_ref());
-    let mut explained =
-        live::explain(proved, wanted.map(|tree| Product::lift(system, tree)).as_ref(), budget)?;
-    // The lifted instance has only one of the initial states, from which no component may have to wait.
-    if !explained.is_representative && chosen.is_none() && telling.is_some() {
-        explained = live::explain(proved, None, budget)?;
-    }
-
-    let tree = explained.instance.as_ref().map(|tree| Product::project(&model.protocol, tree));
-    let size = tree.as_ref().map(|tree| sizes::of_tree(architecture, tree));
-    let argument = liveness_argument(&explained, size, preface.iter().map(|line| height(line)).sum());
-    Ok(Explanation {
-        instance: tree.as_ref().map(|tree| print_term(architecture, tree)),
-        size: tree.as_ref().map(RewritingTree::size),
-        remarks: [&preface[..], &argument].concat(),
-        ..Explanation::default()
-    })
 }
 
 struct Explainer<'a> {
@@ -183,40 +133,6 @@ impl Explainer<'_> {
         let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
         Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) }
     }
-
-    /// Explains a liveness proof in the `chosen` instance, or else in one that is `telling` about the need for fairness.
-    fn liveness(
-        &self,
-        live: &NamedLiveness,
-        LimitProof { fairness, certificate, .. }: &LimitProof,
-        telling: Option<&RewritingTree>,
-        chosen: Option<Instance>,
-    ) -> Result<Explanation, Failure> {
-        let Explainer { system, budget, .. } = *self;
-        let proved = live::Proved {
-            system,
-            translation: None,
-            violation: &live.form.violation(system),
-            fairness,
-            certificate,
-        };
-        let explained =
-            live::explain(proved, chosen.as_ref().map(|instance| &instance.tree).or(telling), budget)?;
-        let remarks = liveness_argument(
-            &explained,
-            explained.instance.as_ref().map(|tree| sizes::of_tree(system, tree)),
-            0,
-        );
-        let instance = match (chosen, &explained.instance) {
-            (Some(instance), _) => instance,
-            (None, Some(tree)) => {
-                Instance::select(system, &Selection::Tree(print_term(system, tree)), budget)?
-            }
-            (None, None) => return Ok(Explanation { remarks, ..Explanation::default() }),
-        };
-        let pictures = Vec::from_iter(self.initial_picture(&instance));
-        Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
-    }
 }
 
 /// The invariants of a safety proof. They do not depend on the instance in which they are shown.
@@ -247,49 +163,16 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
-/// The number of lines that a sentence takes in a report of the default width.
-pub(super) fn height(sentence: &str) -> usize {
-    sentence.chars().count().div_ceil(96)
-}
-
-/// The paragraphs of a liveness proof. `size` is the size of the example instance, unless it was too large to
-/// examine. `reserved` lines are left for other remarks.
-pub(super) fn liveness_argument(
-    explained: &LivenessExplanation,
-    size: Option<String>,
-    reserved: usize,
-) -> Vec<String> {
-    let LivenessExplanation { ending, lemmas, argument, is_whole, .. } = explained;
-    let mut remarks = Vec::from_iter(ending.as_ref().map(|ending| format!("finite runs: {ending}")));
-    let short = lemmas.iter().filter(|lemma| height(lemma) == 1).take(MAX_LEMMAS).cloned().collect_vec();
-    let more =
-        (short.len() < lemmas.len()).then(|| format!("{} in the certificate", plural(lemmas.len(), "lemma")));
-    remarks.extend((!lemmas.is_empty()).then(|| with_list("lemmas", short.iter().chain(&more))));
-    let Some(size) = size else {
-        remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
-        return remarks;
-    };
-    let room = MAX_LINES
-        - reserved
-        - remarks.iter().flat_map(|remark| remark.lines()).map(height).sum::<usize>()
-        - 2;
-    // The first assumption is typical of the others.
-    let first = 1 + argument.iter().skip(1).take_while(|sentence| sentence.depth > 0).count();
-    let line = |sentence: &live::Sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text;
-    let mut sentences = argument.iter().take(first).map(line).collect_vec();
-    let is_long = |sentences: &[String], room| {
-        sentences.len() > 2 && sentences.iter().map(|own| height(own)).sum::<usize>() > room
-    };
-    let is_cut = is_long(&sentences, room);
-    while is_cut && is_long(&sentences, room - 1) {
-        sentences.remove(sentences.len() - 2);
+/// The paragraphs of a liveness proof.
+fn liveness_argument(certificate: &LivenessCertificate) -> Vec<String> {
+    let mut remarks =
+        Vec::from_iter(live::ending(certificate).map(|ending| format!("finite runs: {ending}")));
+    if !certificate.lemmas.is_empty() {
+        remarks.push(with_list("lemmas", live::lemmas(certificate)));
     }
-    if is_cut {
-        sentences.insert(sentences.len() - 1, "…".to_owned());
-    }
-    remarks.push(with_list(&format!("infinite runs, for example with {size}"), &sentences));
-    if !is_whole || first < argument.len() || is_cut {
-        remarks.push("note: some cases are omitted here; the certificate covers them".to_owned());
-    }
+    remarks.push(
+        "infinite runs: the certificate shows that no set of steps can repeat forever in a violation"
+            .to_owned(),
+    );
     remarks
 }

@@ -100,18 +100,18 @@ pub(super) fn result(
     {
         result.scope.settings.fairness = Some(level(*strength));
         let weaker = remarks::weaker_levels(problem, task, *strength, budget);
-        evidence.telling = add_weaker_levels(model, weaker, &mut result);
+        add_weaker_levels(model, weaker, &mut result);
     }
     evidence.proof = Some(proof);
     result
 }
 
-/// Says what is known about less fairness than a proof assumes. Returns an instance that needs the most.
+/// Says what is known about less fairness than a proof assumes.
 fn add_weaker_levels(
     model: &RewritingModel,
     levels: BTreeMap<Strength, Option<RewritingTree>>,
     result: &mut CheckResult,
-) -> Option<RewritingTree> {
+) {
     if let Some((&strength, None)) = levels.last_key_value() {
         let under = fairness::under(strength);
         result
@@ -123,7 +123,6 @@ fn add_weaker_levels(
         levels.into_iter().filter_map(|(strength, tree)| Some((strength, tree?))).collect();
     result.details.extend(fairness::refuted_levels(&model.core.system, &refuted));
     result.details.extend(fairness::declared(model).map(|detail| Detail { is_verbose: true, ..detail }));
-    refuted.into_values().next_back()
 }
 
 /// Returns the result for a search that has visited all reachable states.

@@ -10,7 +10,6 @@ use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_direct::direct::live::{LivenessOutcome, Problem, decide};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_explanation::live::{Proved, explain};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
@@ -208,40 +207,4 @@ fn planted_mistakes_are_caught() {
         let seed = (1..20_000).find(|seed| false_proofs(*seed, Some(mistake)) > 0);
         assert!(seed.is_some(), "{mistake:?}");
     }
-}
-
-/// The explanation is complete for proved properties, and never for an instance with a fair cycle.
-#[test]
-fn arguments_and_fair_cycles_agree() {
-    let mut whole = 0;
-    let mut broken = 0;
-    let mut rejected = 0;
-    let budget = Budget::unlimited();
-    for seed in seeds(40, 40) {
-        let (text, system) = random::net(seed);
-        let (fairness, lives) = queries(&system, seed);
-        let net = small_nets(&system).remove(0);
-        let proofs = lives.iter().map(|live| prove(&system, live, &fairness, EFFORT, &text)).collect_vec();
-        let Some(any) = proofs.iter().flatten().next() else { continue };
-        for (live, proof) in lives.iter().zip(&proofs) {
-            let violation = &live.form.violation(&system);
-            let proved = Proved {
-                system: &system,
-                translation: None,
-                violation,
-                fairness: &fairness,
-                certificate: any,
-            };
-            let argument = explain(proved, None, &budget).unwrap();
-            if proof.is_some() {
-                *if argument.is_whole { &mut whole } else { &mut broken } += 1;
-            } else if let Some(lasso) = counterexample(&system, &net, &live.form, &fairness)
-                && lasso.loop_from.is_some()
-            {
-                assert!(!argument.is_whole, "seed {seed}, {}\n{text}\n{argument:#?}", live.text);
-                rejected += 1;
-            }
-        }
-    }
-    assert_enough!(whole > 20 * broken && rejected > 20, "{whole}, {broken}, {rejected}");
 }

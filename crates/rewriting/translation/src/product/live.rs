@@ -179,15 +179,6 @@ impl LiveProduct {
         })
     }
 
-    /// Returns the name of each action that the cases refer to.
-    pub fn action_names(&self, protocol: &Protocol) -> Vec<String> {
-        let name = |origin: &Origin| match &origin.actions[..] {
-            [] => "init".to_owned(),
-            actions => actions.iter().map(|&id| &protocol.actions[id].name).join("|"),
-        };
-        self.origins.iter().map(name).collect()
-    }
-
     /// Returns fairness assumptions for the product that follow from the assumptions `granted` for the protocol.
     pub fn fairness(&self, granted: &Fairness) -> Fairness {
         // Strong fairness to each part of an interaction implies strong fairness to the whole, but weak fairness does not.
