@@ -13,7 +13,7 @@ const RWLOCK: &str = "component Thread {
     Threads() <- new t . <thread(t)> (Thread(t), Threads()) | new t . <thread(t)> Thread(t);
     error clash = #writing >= 2 | #writing >= 1 & #reading >= 1;";
 
-/// A tree of locks. The proof of `served` has dozens of lemmas.
+/// A tree of locks. The proof of `served` has several lemmas.
 const LOCK_TREE: &str = "component Root {
         states free, asked, granted; init free;
         free -reqIn-> asked; asked -grantOut-> granted; granted -relIn-> free;
@@ -50,7 +50,7 @@ fn an_explanation_has_the_invariant_then_its_proof_then_the_conclusion() {
     let (text, _) = why(&ring, &["two_tokens"]);
     let expected = "invariant 1 (mutex): exactly one Node is in `busy` \
         proof of invariant 1: true initially, and no step changes the count \
-        conclusion: each of the 4 error states of an instance with 3 Node violates invariant 1; \
+        conclusion: each error state of an instance with 3 Node violates invariant 1; \
         the certificate excludes the error for all sizes";
     assert!(text.ends_with(expected) && !text.contains("Ring.1("), "{text}");
     let (full, _) = why(&ring, &["two_tokens", "--full"]);
@@ -91,7 +91,7 @@ fn the_verdict_and_the_explanation_name_the_same_kinds() {
 }
 
 #[test]
-fn an_invariant_that_depends_on_the_rule_at_the_root_names_that_rule() {
+fn an_invariant_that_fails_in_a_large_instance_is_not_stated_in_general() {
     // Rule S.1 builds rings with one token, and rule S.2 builds a long ring with two.
     let chain: Vec<String> =
         (1..13).map(|at| format!("D{at}(x, z) <- new y . <pass(x, y)> (N(x), D{}(y, z));", at + 1)).collect();
@@ -104,7 +104,7 @@ fn an_invariant_that_depends_on_the_rule_at_the_root_names_that_rule() {
         D13(x, z) <- <pass(x, z)> (N(x), N[busy](z));
         error three = #busy >= 3;";
     let (text, _) = why(&format!("{rules}\n{}", chain.join("\n")), &["three"]);
-    assert!(text.contains("- A: the child of the root (if the root has rule S.1); and"), "{text}");
+    assert!(!text.contains("exactly one N") && text.contains("conclusion: each"), "{text}");
 }
 
 #[test]
@@ -117,9 +117,9 @@ fn the_clauses_for_a_system_without_variables_can_be_pasted() {
 }
 
 #[test]
-fn the_lemmas_of_a_liveness_proof_are_abridged() {
+fn the_lemmas_of_a_liveness_proof_are_listed() {
     let (text, lines) = why(LOCK_TREE, &["served"]);
-    assert!(text.contains("lines omitted; --full shows all") && lines <= 30, "{lines}: {text}");
+    assert!(text.contains("lemmas: - in rule Tree.1, while") && lines <= 30, "{lines}: {text}");
 }
 
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
@@ -151,7 +151,7 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     for call in [&["crowd"][..], &["here"], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
         assert!(output.contains("Node is in `busy`"), "{output}");
-        assert!(output.contains("a SAT search shows that each error state"), "{output}");
+        assert!(output.contains("conclusion: each error state"), "{output}");
     }
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());

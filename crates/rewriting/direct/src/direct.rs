@@ -63,6 +63,7 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 use readiness::Readiness;
 use refute::Uniform;
+pub use refute::refuting_set;
 use sets::{Interned, SetState, Sets};
 use structure::Structure;
 use summaries::Summaries;

@@ -1,121 +1,70 @@
-//! The small instances on which the invariants of a proof are selected and checked.
-//!
-//! The first instance serves as the example, unless `representative` finds a better one. The others are the
-//! smallest instances of the system, up to some limits. Families are selected on some of them (`choose`). The
-//! rest are checked afterwards, and may cause further families to be added (`writer`).
+//! The instances on which invariants are selected.
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_translation::validation;
 use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
-use crate::goal::{MAX_MARKINGS, marking_count};
-use crate::profiles::Profile;
+use crate::search::Search;
 
-/// The maximum number of components of an instance.
-const MAX_SIZE: usize = 24;
-/// The maximum number of trees that are enumerated in search of a representative one.
-pub(crate) const MAX_TREES: usize = 2_000;
-/// The maximum number of further instances on which families are selected initially.
-const MAX_CASES: usize = 12;
-/// The maximum number of transitions of an instance.
-pub(crate) const MAX_TRANSITIONS: usize = 20_000;
-/// The maximum total number of markings of the instances for the selection, not counting the first.
-const MAX_FURTHER: usize = 1 << 17;
-/// The maximum number of instances that are checked after the selection.
-const MAX_CHECKED: usize = 200;
-/// The maximum total number of markings of the instances that are checked after the selection.
-const MAX_CHECKED_MARKINGS: usize = 1 << 16;
-/// The maximum number of instances that are checked by a SAT search, and their maximum size.
-const MAX_LARGER: usize = 4;
-const MAX_LARGER_SIZE: usize = 16;
+/// The maximum numbers of components and of transitions of an instance.
+const MAX_SIZE: usize = 64;
+const MAX_TRANSITIONS: usize = 20_000;
+/// The number of sizes that are examined. In the smallest instances, a link or rule may span all components.
+const SIZES: usize = 5;
+/// The size from which no larger instance is needed, and a tree without an error marking is not replaced.
+const LARGE: usize = 12;
+/// The number of trees of one size that are examined, and the number among which they are chosen.
+const EXAMINED: usize = 4;
+const LISTED: usize = 256;
 
-/// A rewriting tree and its net.
-pub(crate) type Instance = (RewritingTree, Net);
-
-/// The small instances of a system, by purpose.
-pub(crate) struct Instances {
-    /// The instances on which families are selected.
-    pub(crate) chosen_for: Vec<Instance>,
-    /// The instances that are checked afterwards, in ascending order of size.
-    pub(crate) checked: Vec<Instance>,
-}
-
-/// Enumerates the small instances of `system`. The first is the smallest representative one, or else the
-/// largest one for the selection. The others follow in ascending order of size.
+/// Returns some small instances that have an error marking, in ascending order of size.
 ///
 /// # Errors
-/// The budget is exhausted.
-pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, NotExplained> {
-    let build = |tree: &RewritingTree| {
-        unfold_within(system, tree, MAX_TRANSITIONS).filter(|net| marking_count(net) <= MAX_MARKINGS)
+/// They are too large, or the budget is exhausted.
+pub(crate) fn with_errors(
+    system: &System,
+    error: &ErrorFormula,
+    budget: &Budget,
+) -> Result<Vec<Net>, NotExplained> {
+    let with_error = |tree: &RewritingTree| -> Result<Option<Net>, NotExplained> {
+        let Some(net) = unfold_within(system, tree, MAX_TRANSITIONS) else { return Ok(None) };
+        let Some(mut search) = Search::new(system, &net, error, budget) else { return Ok(None) };
+        let has_error = search.next(&[])?.is_some();
+        Ok(has_error.then(|| net.clone()))
     };
-    let mut first = None;
-    let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
-    let mut others: Vec<Instance> = Vec::new();
-    let mut checked: Vec<Instance> = Vec::new();
-    let mut examined = 0;
-    let mut room = MAX_FURTHER;
-    let mut room_to_check = MAX_CHECKED_MARKINGS;
-    'sizes: for size in smallest..=MAX_SIZE {
-        let mut trees = trees_within(system, size, budget)?;
-        while let Some(tree) = trees.next_within(budget)? {
-            examined += 1;
-            let is_full = others.len() >= MAX_CASES && (checked.len() >= MAX_CHECKED || room_to_check == 0);
-            if examined > MAX_TREES || first.is_some() && is_full {
-                break 'sizes;
-            }
-            let Some(net) = build(&tree) else {
-                // Later instances are only larger.
-                room_to_check = 0;
-                continue;
-            };
-            let count = marking_count(&net);
-            if first.is_none() && Profile::of(system, &tree).is_representative() {
-                first = Some((tree, net));
-            } else if others.len() < MAX_CASES && count <= room {
-                room -= count;
-                others.push((tree, net));
-            } else if checked.len() < MAX_CHECKED && count <= room_to_check {
-                room_to_check -= count;
-                checked.push((tree, net));
-            } else {
-                room_to_check = 0;
-            }
-        }
-    }
-    let first = first.or_else(|| others.pop());
-    Ok(Instances { chosen_for: first.into_iter().chain(others).collect(), checked })
-}
 
-/// Returns a few instances with about twice `size` components, or none if `size` is large already.
-///
-/// # Errors
-/// The budget is exhausted.
-pub(crate) fn larger(system: &System, size: usize, budget: &Budget) -> Result<Vec<Instance>, NotExplained> {
-    let mut found = Vec::new();
-    for size in (size + 1..=MAX_LARGER_SIZE.min(2 * size + 1)).rev() {
-        let mut trees = trees_within(system, size, budget)?;
-        while found.len() < MAX_CHECKED
-            && let Some(tree) = trees.next_within(budget)?
-        {
-            found.push(tree);
+    let mut nets = Vec::new();
+    for size in usize::try_from(smallest_size(system)).unwrap_or(usize::MAX)..=MAX_SIZE {
+        let trees = trees_within(system, size, budget)?.take(LISTED).collect_vec();
+        for similar in trees.chunks(trees.len().div_ceil(EXAMINED).max(1)) {
+            let mut tried = similar.iter().take(if size < LARGE { LISTED } else { 1 });
+            nets.extend(tried.find_map(|tree| with_error(tree).transpose()).transpose()?);
         }
-        if !found.is_empty() {
+
+        let sizes = nets.iter().map(|net| net.tree().size()).dedup().count();
+        if sizes == SIZES || sizes > 1 && size >= LARGE {
             break;
         }
     }
 
-    let spread = found.iter().step_by(found.len() / MAX_LARGER + 1);
-    Ok(spread
-        .filter_map(|tree| Some((tree.clone(), unfold_within(system, tree, MAX_TRANSITIONS)?)))
-        .collect())
+    // These instances cover all rules.
+    for tree in validation::trees(system, budget)? {
+        if nets.iter().all(|net| *net.tree() != tree) {
+            nets.extend(with_error(&tree)?);
+        }
+    }
+    nets.sort_by_key(|net| net.tree().size());
+    Ok(nets)
 }
 
 /// The rules that are reachable from the root.
@@ -124,14 +73,11 @@ pub(crate) fn used_rules(system: &System) -> BTreeSet<RuleId> {
     reachable.map(|(id, _)| id).collect()
 }
 
-/// The reachable rules that none of `trees` uses.
-pub(crate) fn missing_rules<'a>(
-    system: &System,
-    trees: impl Iterator<Item = &'a RewritingTree>,
-) -> BTreeSet<RuleId> {
+/// Returns the labels of the reachable rules that none of `nets` uses.
+pub(crate) fn missing_rules(system: &System, nets: &[Net]) -> Vec<String> {
     let mut missing = used_rules(system);
-    for node in trees.flat_map(|tree| &tree.nodes) {
+    for node in nets.iter().flat_map(|net| &net.tree().nodes) {
         missing.remove(&node.rule);
     }
-    missing
+    missing.into_iter().map(|rule| system.rules[rule].label.clone()).collect()
 }

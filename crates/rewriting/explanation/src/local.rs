@@ -10,59 +10,117 @@ mod neighborhood;
 mod scope;
 mod solver;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-pub(crate) use neighborhood::{Neighborhood, Sum};
+use neighborhood::{Neighborhood, Sum};
 use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 pub use scope::Links;
-pub(crate) use scope::{Scope, ScopeKind, Site};
-pub(crate) use solver::Solver;
+use scope::Site;
+pub(crate) use scope::{Scope, ScopeKind};
+use solver::Solver;
 
-use crate::family::Family;
-use crate::grammar::Grammar;
-use crate::starts::starts;
+use crate::invariant::{Form, Invariant};
+use crate::set::Set;
 
-/// An invariant that holds at every site of its scope, in every instance.
-#[derive(Debug)]
+/// The weights of an invariant at every site of its scope.
+#[derive(Clone, Debug)]
 pub(crate) struct LocalInvariant {
     pub neighborhood: Rc<Neighborhood>,
     /// The weight of each place of the neighborhood.
     pub weights: Vec<i64>,
-    /// A grammar that derives the invariant's set at each site, and nothing else.
-    pub grammar: Rc<Grammar>,
-    /// The whole of `grammar`.
-    pub family: Family,
 }
 
 impl LocalInvariant {
-    /// Returns the invariant with these weights, unless it is initially false in some instance. The steps of
-    /// the neighborhood must preserve it.
-    pub(crate) fn new(
-        system: &System,
-        neighborhood: &Rc<Neighborhood>,
-        kind: InvariantKind,
-        weights: Vec<i64>,
-    ) -> Option<LocalInvariant> {
-        for step in &neighborhood.steps {
-            let is_preserved =
-                kind.admits_transition(step.pre().value(&weights), step.post().value(&weights));
-            assert!(is_preserved, "a step violates a local {kind} invariant");
-        }
-
-        let grammar = Rc::new(neighborhood.grammar(system, kind, &weights));
-        let family = Family { root: 0, productions: (0..grammar.productions.len()).collect() };
-        let holds_initially = kind.is_weighted()
-            || starts(&grammar, &family)?.into_iter().all(|start| kind.admits_initial(start));
-        holds_initially.then(|| LocalInvariant {
-            neighborhood: Rc::clone(neighborhood),
-            weights,
-            grammar,
-            family,
-        })
-    }
-
     pub(crate) fn scope(&self) -> &Scope {
         &self.neighborhood.scope
     }
+
+    /// Returns its set at each site of an instance.
+    pub(crate) fn sets(&self, system: &System, net: &Net) -> Vec<Set> {
+        let mut sets = Vec::new();
+        for site in self.scope().sites(system, net) {
+            let mut set: Set =
+                net.components().iter().map(|component| vec![0; component.state_count]).collect();
+            for (parameter, id) in site {
+                let places = self.neighborhood.places(parameter, net.components()[id].component_type);
+                set[id.index()] = self.weights[places].to_vec();
+            }
+            sets.push(set);
+        }
+        sets
+    }
+}
+
+/// The search for the invariants of one scope.
+pub(crate) struct LocalSearch {
+    pub neighborhood: Rc<Neighborhood>,
+    /// The initial markings of the sites in the examined instances.
+    starts: BTreeSet<Sum>,
+    solvers: BTreeMap<InvariantKind, Solver>,
+    found: BTreeSet<(InvariantKind, Vec<i64>)>,
+}
+
+impl LocalSearch {
+    /// Prepares the search, unless the scope has no site in `nets` or is too large.
+    pub(crate) fn new(system: &System, scope: &Scope, nets: &[Net]) -> Option<LocalSearch> {
+        let mut sites = Vec::new();
+        for net in nets {
+            sites.extend(scope.sites(system, net).into_iter().map(|site| (net, site)));
+        }
+        if sites.is_empty() {
+            return None;
+        }
+
+        let neighborhood = Rc::new(Neighborhood::new(system, scope)?);
+        let starts = sites.iter().map(|(net, site)| neighborhood.marked(net, site, &net.initial())).collect();
+        Some(LocalSearch { neighborhood, starts, solvers: BTreeMap::new(), found: BTreeSet::new() })
+    }
+
+    /// Returns new invariants that exclude `marking`, from the first site that has any.
+    pub(crate) fn excluding(
+        &mut self,
+        system: &System,
+        kind: InvariantKind,
+        net: &Net,
+        marking: &Marking,
+    ) -> Vec<Invariant> {
+        let LocalSearch { neighborhood, starts, solvers, found } = self;
+        let mut invariants = Vec::new();
+        for site in neighborhood.scope.sites(system, net) {
+            let solver = solvers.entry(kind).or_insert_with(|| Solver::new(neighborhood, kind, starts));
+            let start = neighborhood.marked(net, &site, &net.initial());
+            let marked = neighborhood.marked(net, &site, marking);
+            for weights in solver.excluding(system, &start, &marked) {
+                if found.insert((kind, weights.clone())) {
+                    invariants.extend(invariant(system, neighborhood, kind, weights));
+                }
+            }
+            if !invariants.is_empty() {
+                break;
+            }
+        }
+        invariants
+    }
+}
+
+/// Returns the invariant with these weights, unless it is initially false in some instance. The steps of
+/// the neighborhood must preserve it.
+fn invariant(
+    system: &System,
+    neighborhood: &Rc<Neighborhood>,
+    kind: InvariantKind,
+    weights: Vec<i64>,
+) -> Option<Invariant> {
+    for step in &neighborhood.steps {
+        let is_preserved = kind.admits_transition(step.pre().value(&weights), step.post().value(&weights));
+        assert!(is_preserved, "a step violates a local {kind} invariant");
+    }
+
+    let grammar = neighborhood.grammar(system, &weights);
+    let form = Form::Local(LocalInvariant { neighborhood: Rc::clone(neighborhood), weights });
+    Invariant::general(system, kind, form, &grammar)
 }

@@ -1,14 +1,12 @@
-//! A SAT search for markings of an instance that is too large to enumerate.
+//! A SAT search for the error markings of an instance that satisfy some invariants.
 //!
-//! Given an instance and a goal, the search yields markings that satisfy the goal and all constraints added
-//! so far, until none remains. Each place has a variable that is true if the place is marked. Weighted sums
+//! Each place has a variable that is true if the place is marked. Weighted sums
 //! are encoded as partial sums, component by component ([`Search::keep`]).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
+use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
@@ -16,17 +14,13 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use crate::NotExplained;
-use crate::family::{Set, breaks, saturate};
-use crate::goal::{Goal, is_dropped};
+use crate::set::{Set, saturate, weight};
+use crate::{Claim, NotExplained};
 
 /// The maximum number of distinct values of one sum.
 const MAX_VALUES: usize = 2_000;
 /// The maximum number of clauses.
 const MAX_CLAUSES: usize = 4_000_000;
-
-/// A conjunction of marked places.
-pub(crate) type Conjunction = Vec<(ComponentId, StateId)>;
 
 /// Interrupts the solver when the budget is exhausted.
 struct Watch<'a>(&'a Budget);
@@ -37,7 +31,7 @@ impl Callbacks for Watch<'_> {
     }
 }
 
-/// An incremental search for markings that satisfy a goal.
+/// An incremental search for error markings.
 pub(crate) struct Search<'a> {
     system: &'a System,
     net: &'a Net,
@@ -51,12 +45,12 @@ pub(crate) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Starts a search for markings of `net` that satisfy the goal. Returns `None` if the goal is too large
+    /// Starts a search for markings of `net` that satisfy the error. Returns `None` if the error is too large
     /// to encode.
     pub(crate) fn new(
         system: &'a System,
         net: &'a Net,
-        goal: Goal<'_>,
+        error: &ErrorFormula,
         budget: &'a Budget,
     ) -> Option<Search<'a>> {
         let mut solver = Solver::new(SolverOpts::default(), Watch(budget));
@@ -73,45 +67,33 @@ impl<'a> Search<'a> {
                 own[..at].iter().for_each(|other| search.clause([!*place, !*other]));
             }
         }
-        let found = match goal {
-            Goal::Error(formula) => search.formula(formula)?,
-            Goal::Fires(dropped) if dropped.quantified_interaction.is_some() => return None,
-            Goal::Fires(dropped) => search.some_enabled(|transition| is_dropped(net, transition, dropped)),
-            Goal::Anything => search.always,
-        };
+        let found = search.formula(error)?;
         search.clause([found]);
         (search.clauses <= MAX_CLAUSES).then_some(search)
     }
 
-    /// Restricts the search to markings that satisfy the invariant `set`, whose initial weight is `start`. If
-    /// `is_exact`, the weight must equal `start`. Returns `false` if the encoding is too large.
-    pub(crate) fn keep(&mut self, set: &Set, kind: InvariantKind, start: i64, is_exact: bool) -> bool {
-        let clamp = |sum| saturate(kind, sum);
-        let Some(sums) = self.sums(|id, state| set[id.index()][state.index()], clamp) else { return false };
-        for (sum, literal) in sums {
-            if breaks(kind, is_exact, start, sum) {
-                self.clause([!literal]);
+    /// Requires that `claim` holds for `set` whenever `guard` is assumed.
+    pub(crate) fn keep(&mut self, guard: Lit, claim: Claim, set: &Set) -> Result<(), NotExplained> {
+        let start = weight(set, &self.net.initial());
+        let sums = self.sums(|id, state| set[id.index()][state.index()], |sum| saturate(claim.kind, sum));
+        for (sum, literal) in sums.ok_or(NotExplained::TooLarge)? {
+            if claim.is_violated(start, sum) {
+                self.clause([!guard, !literal]);
             }
         }
-        true
+        Ok(())
     }
 
-    /// Restricts the search to markings in which these places are not all marked.
-    pub(crate) fn forbid(&mut self, together: &Conjunction) {
-        let literals: Vec<Lit> = together.iter().map(|place| !self.place(*place)).collect();
-        self.clause(literals);
-    }
-
-    /// Returns a marking that satisfies all constraints, if there is one.
+    /// Returns a marking that satisfies the constraints of these guards, if there is one.
     ///
     /// # Errors
     /// The budget is exhausted, or there are too many clauses.
-    pub(crate) fn next(&mut self) -> Result<Option<Marking>, NotExplained> {
+    pub(crate) fn next(&mut self, guards: &[Lit]) -> Result<Option<Marking>, NotExplained> {
         self.budget.check()?;
         if self.clauses > MAX_CLAUSES {
             return Err(NotExplained::TooLarge);
         }
-        match self.solver.solve_limited(&[]) {
+        match self.solver.solve_limited(guards) {
             result if result == lbool::FALSE => return Ok(None),
             result if result == lbool::TRUE => {}
             _ => {
@@ -140,7 +122,7 @@ impl<'a> Search<'a> {
         self.solver.add_clause_reuse(&mut self.scratch);
     }
 
-    fn fresh(&mut self) -> Lit {
+    pub(crate) fn fresh(&mut self) -> Lit {
         Lit::new(self.solver.new_var_default(), true)
     }
 
@@ -208,20 +190,28 @@ impl<'a> Search<'a> {
         Some(sums)
     }
 
-    /// Returns a literal that is true iff some transition that satisfies `counts` is enabled.
-    fn some_enabled(&mut self, counts: impl Fn(&NetTransition) -> bool) -> Lit {
+    /// Returns a literal that is true iff some step is enabled, or `None` if the encoding is too large.
+    fn some_enabled(&mut self) -> Option<Lit> {
         let net = self.net;
-        let needed: BTreeSet<Vec<(ComponentId, StateId)>> = (net.transitions().iter())
-            .filter(|transition| counts(transition))
-            .map(|transition| transition.moves.iter().map(|step| (step.component, step.from)).collect())
-            .collect();
-        let enabled: Vec<Lit> = (needed.into_iter())
-            .map(|needed| {
-                let needed: Vec<Lit> = needed.into_iter().map(|place| self.place(place)).collect();
-                self.all(&needed)
-            })
-            .collect();
-        self.any(&enabled)
+        let mut presets: BTreeSet<Vec<Lit>> = BTreeSet::new();
+        for transition in net.transitions() {
+            presets.insert(
+                transition.moves.iter().map(|step| self.place((step.component, step.from))).collect(),
+            );
+        }
+        let mut enabled: Vec<Lit> = presets.iter().map(|preset| self.all(preset)).collect();
+
+        for party in net.quantified_interactions().iter().flat_map(|quantified| quantified.parties()) {
+            let mut ready = Vec::new();
+            for menu in party {
+                ready.push(self.is_in(menu.component, menu.moves.iter().map(|step| &step.from)));
+            }
+            enabled.push(self.all(&ready));
+            if self.clauses > MAX_CLAUSES {
+                return None;
+            }
+        }
+        Some(self.any(&enabled))
     }
 
     /// Returns a literal that is true iff the marking satisfies `formula`.
@@ -242,8 +232,6 @@ impl<'a> Search<'a> {
             parts.iter().map(|part| search.formula(part)).collect()
         };
         Some(match formula {
-            // Quantified interactions have no encoding.
-            ErrorFormula::Deadlock if !net.quantified_interactions().is_empty() => return None,
             ErrorFormula::Deadlock => {
                 let mut open = Vec::new();
                 for (id, component) in net.components().enumerate() {
@@ -253,7 +241,7 @@ impl<'a> Search<'a> {
                     );
                 }
                 let is_open = self.any(&open);
-                let can_move = self.some_enabled(|_| true);
+                let can_move = self.some_enabled()?;
                 self.all(&[is_open, !can_move])
             }
             ErrorFormula::Count(count) => {

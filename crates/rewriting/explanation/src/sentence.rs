@@ -2,11 +2,9 @@
 //!
 //! An invariant is stated as a sentence if it has a simple form, and otherwise as a formula. In a formula,
 //! `#(Node in {a, b})` is the number of `Node` components that are in state `a` or `b`. A statement must
-//! never claim more than its family proves.
+//! never claim more than has been checked.
 
 pub(crate) mod local;
-mod nodes;
-mod places;
 mod sums;
 mod symmetric_group;
 
@@ -15,20 +13,19 @@ use std::fmt::Display;
 
 use itertools::Itertools;
 use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::system::System;
-pub(crate) use places::{length, words};
 pub(crate) use sums::{Sides, Steps};
 pub(crate) use symmetric_group::of_symmetric_group;
 
-use crate::grammar::{Dropped, movers};
-use crate::pattern::Weighted;
+use crate::set::{Set, Weighted, weighted_states};
 
 /// A term of a sum: its factor, and the quantity that it counts.
-pub type Term = (i64, String);
+pub(crate) type Term = (i64, String);
 
 /// The claim of an invariant about the sum of its terms.
 #[derive(Clone, Copy, Debug)]
-pub struct Claim {
+pub(crate) struct Claim {
     /// The kind of invariant.
     pub kind: InvariantKind,
     /// For a linear invariant, whether the sum is constant and not merely non-increasing.
@@ -37,17 +34,34 @@ pub struct Claim {
     pub start: Option<i64>,
 }
 
-/// The description of a family. The fields are those of [`ShownSet`](crate::ShownSet).
+/// The statement of an invariant, and the terms of its sum.
 pub(crate) struct Words {
     pub statement: String,
     pub terms: Vec<Term>,
-    pub nodes: Vec<String>,
+}
+
+/// Describes a set of one instance by a formula in which `[c s]` is 1 if the component `c` is in the state `s`.
+pub(crate) fn of_set(system: &System, net: &Net, set: &Set, claim: Claim) -> Words {
+    let mut terms = Vec::new();
+    for (component, weights) in net.components().iter().zip(set) {
+        let states = weighted_states(system, component.component_type, weights);
+        for weight in states.iter().map(|own| own.weight).unique() {
+            let names = states.iter().filter(|own| own.weight == weight).map(|own| &own.state).join(" or ");
+            terms.push((weight, format!("[{} {names}]", component.name)));
+        }
+    }
+    Words { statement: claim.formula(&terms), terms }
 }
 
 impl Claim {
+    /// Whether the weight `now` contradicts the claim for a set with the initial weight `start`.
+    pub(crate) fn is_violated(self, start: i64, now: i64) -> bool {
+        self.kind.refutes(start, now) || self.is_exact && now != start
+    }
+
     /// Returns the claim as an equation, inequality or congruence. Terms with a negative factor move to the
     /// right-hand side.
-    pub fn formula(self, terms: &[Term]) -> String {
+    pub(crate) fn formula(self, terms: &[Term]) -> String {
         let modulus = match self.kind {
             InvariantKind::Parity => Some(2),
             InvariantKind::Modulo(modulus) => Some(i64::from(modulus)),
@@ -71,7 +85,7 @@ impl Claim {
         }
     }
 
-    /// Describes an invariant that needs no named nodes. Each group has a noun for some components, and their
+    /// Describes an invariant by counts. Each group has a noun for some components, and their
     /// states.
     fn about(self, groups: &[(String, Vec<Weighted>)]) -> Words {
         let quantifier = match self.kind {
@@ -88,7 +102,7 @@ impl Claim {
             }
             _ => self.formula(&terms),
         };
-        Words { statement, terms, nodes: Vec::new() }
+        Words { statement, terms }
     }
 }
 
@@ -136,9 +150,8 @@ fn exclusion(parts: &[(String, String)], is_ordered: bool) -> String {
     }
 }
 
-/// The reason why an invariant is inductive. `is_constant` is whether no step changes its sum, and `needs` is
-/// the number of dead transitions that it relies on.
-pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides, needs: usize) -> String {
+/// The reason why an invariant is inductive. `is_constant` is whether no step changes its sum.
+pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides) -> String {
     let step = match kind {
         InvariantKind::AtLeast(_) | InvariantKind::AtMost(0) => "preserved by every step".to_owned(),
         InvariantKind::Exactly(_) if is_constant => "no step changes the count".to_owned(),
@@ -148,25 +161,12 @@ pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides, need
         InvariantKind::Linear(_) => sides.because(is_constant).to_owned(),
         InvariantKind::Modulo(modulus) => format!("every step changes the sum by a multiple of {modulus}"),
     };
-    let exception = if needs > 0 { " (except for dead steps, which are never enabled)" } else { "" };
-    format!("true initially, and {step}{exception}")
+    format!("true initially, and {step}")
 }
 
 /// Lists alternative states, as in `` `a`, `b` or `c` ``.
 pub(crate) fn either(states: impl Iterator<Item = impl Display>) -> String {
     enumeration(states.map(|state| format!("`{state}`")), "or")
-}
-
-/// The moves of a dead transition, as in `out(x) Node busy -> idle, in(y) Node idle -> busy`.
-pub(crate) fn interaction(system: &System, dropped: &Dropped) -> String {
-    let all = dropped.quantified_interaction.as_ref().and_then(|firing| Some(firing.choice?.quantified));
-    let movers = movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
-    let mut moves = movers.iter().zip(&dropped.moves).map(|((port, variable), (component, from, to))| {
-        let component = &system.types[*component];
-        let [from, to] = [from, to].map(|state| &component.states[*state].name);
-        format!("{}({variable}) {} {from} -> {to}", system.ports[*port], component.name)
-    });
-    moves.join(", ")
 }
 
 /// Joins `items` with commas, and with `word` before the last, as in `a, b or c`.

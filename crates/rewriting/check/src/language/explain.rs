@@ -2,15 +2,15 @@
 
 mod invariants;
 
-pub(super) use invariants::{families, representative};
-
+use itertools::Itertools;
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_explanation::{Explained, Links, live};
-use paramcheck_rewriting_instance::net::Marking;
+use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -53,8 +53,19 @@ pub(super) fn explain(
     let Some(verdict) = &evidence.on_nets else { return Ok(lines) };
     match &verdict.status {
         Status::Proved(Proved { clauses: Some(_), .. }) | Status::Violated(_) => Ok(lines),
+        Status::Proved(proved) if proved.invariants.is_empty() => {
+            let lemmas = proved.lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).join(" or ");
+            let reason = match lemmas.is_empty() {
+                true => "no instance has an error state, reachable or not".to_owned(),
+                false => format!("each error state contradicts the proof of {lemmas}"),
+            };
+            Ok(Explanation {
+                remarks: vec![format!("conclusion: {reason}, so no invariant is needed")],
+                ..lines
+            })
+        }
         Status::Proved(proved) => match explained(model, verdict, budget) {
-            Ok(explained) => explainer.invariants(&explained, &proved.invariants, chosen),
+            Ok(explained) => explainer.invariants(&explained, proved, chosen),
             Err(reason) => Ok(Explanation { remarks: vec![format!("no explanation: {reason}")], ..lines }),
         },
         Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
@@ -85,18 +96,9 @@ impl Explainer<'_> {
     }
 
     /// The instance with the states of an invariant highlighted.
-    fn invariant_picture(&self, instance: &Instance, title: &str, weights: &[Vec<i64>]) -> Option<Picture> {
+    fn invariant_picture(&self, net: &Net, title: &str, weights: &[Vec<i64>]) -> Option<Picture> {
         self.picture("proof", title, || {
-            let net = &instance.net;
             pictures::invariant(Scene::new(self.system, net, &net.initial()), weights)
-        })
-    }
-
-    /// The initial state of an instance, for an explanation that has only remarks.
-    fn initial_picture(&self, instance: &Instance) -> Option<Picture> {
-        self.picture("architecture", "The instance", || {
-            let net = &instance.net;
-            pictures::framed(Scene::new(self.system, net, &net.initial()), &[])
         })
     }
 
@@ -144,15 +146,23 @@ pub(super) fn explained(
     if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
         return Err("the proof consists of clauses, which `--why` prints".to_owned());
     }
-    let Status::Proved(Proved { certificate: Some(certificate), lemmas, .. }) = &verdict.status else {
+    let Status::Proved(Proved { certificate: Some(_), invariants, lemmas, .. }) = &verdict.status else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
-    if !lemmas.is_empty() {
-        return Err("the invariants exclude the error only together with other properties".to_owned());
+    if invariants.is_empty() {
+        return Err("the proof needs no invariant of its own".to_owned());
     }
+
     let system = model.shown_system();
+    let mut conjuncts = vec![verdict.error.formula.clone()];
+    for lemma in lemmas {
+        let assumed =
+            system.error_named(&lemma.property).ok_or("the proof assumes a property that has no formula")?;
+        conjuncts.push(ErrorFormula::Not(Box::new(assumed.formula)));
+    }
+
     let links = Links::new(system, &model.syntax);
-    explanation::explain(system, &links, &verdict.error, certificate, budget)
+    explanation::explain(system, &links, &ErrorFormula::And(conjuncts), invariants, budget)
         .map_err(|reason| reason.to_string())
 }
 

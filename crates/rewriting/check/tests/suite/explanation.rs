@@ -1,21 +1,17 @@
 //! Explanations of proofs, checked against the exploration of instances.
 //!
-//! Each invariant is evaluated from its pattern, and must hold in all reachable markings. In the example
-//! instance, every error marking must violate an invariant or a lemma, or enable a dead transition.
+//! Each invariant must hold in all reachable markings. In the example
+//! instance, every error marking must violate an invariant.
 
-mod first_set;
-mod instances;
 mod local;
 mod quantified_interactions;
-mod words;
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_explanation::{Explained, Links, Set, ShownSet, explain};
+use paramcheck_rewriting_explanation::{Explained, Links, NotExplained, Set, ShownSet, explain};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{Marking, Net};
@@ -23,9 +19,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{InvariantChoice, Proved, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, NetModel, Proved, Status, Tuning, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
 use paramcheck_text::index::Idx;
@@ -43,46 +37,57 @@ const MAX_TREES: usize = 4;
 /// The maximum number of states per instance.
 const MAX_STATES: usize = 2_000;
 
-/// Explains a proof after removing its invariants from the certificate.
-fn without_sets(system: &NetModel, error: &NamedError) -> Explained {
-    let Status::Proved(proved) = decide(system, error, &Tuning::default()).expect("no bug").status else {
-        panic!("it is proved")
-    };
-    let mut certificate = proved.certificate.expect("the direct engine gives one");
-    certificate.proof.sets.clear();
-    explain(system, &Links::default(), error, &certificate, &Budget::unlimited()).expect("words")
+/// A lock with `writers` types of clients that write, and `others` types that are irrelevant. The error is
+/// that `many` clients write at once.
+fn lock(writers: usize, others: usize, many: usize) -> String {
+    let mut text =
+        "component Permit { states free, held; init free; free -get-> held; held -put-> free; }\n".to_owned();
+    let mut clients = Vec::new();
+    for kind in 0..others {
+        text.push_str(&format!(
+            "component Other{kind} {{ states calm, busy; init calm; calm -> busy; busy -> calm; }}\n"
+        ));
+        clients.push(format!("(Other{kind}(c))"));
+    }
+    for kind in 0..writers {
+        text.push_str(&format!(
+            "component Writer{kind} {{ states idle, writing; init idle; idle -start-> writing; writing -stop-> idle; }}\n"
+        ));
+        clients.push(format!("<start(c) get(p) + stop(c) put(p)> (Writer{kind}(c))"));
+    }
+    let rules: Vec<String> = clients.iter().map(|client| format!("Client(c, p) <- {client};\n")).collect();
+    format!(
+        "{text}Main() <- new p . (Permit(p), Clients(p));
+         Clients(p) <- new c . (Client(c, p), Clients(p));
+         Clients(p) <- new c . (Client(c, p));
+         {}error many = #writing >= {many};",
+        rules.concat(),
+    )
 }
 
-/// Checks the solver's claim about a large instance against all its markings.
 #[test]
-fn invariants_reported_as_sufficient_exclude_every_error_of_a_large_instance() {
-    let system = support::system(&instances::lock(1, 0, 19));
-    let error = system.error_named("many").expect("it is defined");
-    let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-    assert_eq!(found.explanation.reason.is_sufficient, Some(true));
-    let sets = members(&system, (&found.tree, &found.net), &found.explanation.reason.sets);
-    let check = ErrorCheck::new(&system, &found.net, &error.formula);
-    let mut errors = 0;
-    for_each_marking(&found.net, |marking| {
-        if check.holds(&found.net, marking) == Some(true) {
-            errors += 1;
-            assert!(contradicts(&system, &found, &sets, marking), "nothing excludes {marking:?}");
-        }
-    });
-    assert!(errors > 0);
+fn the_example_instance_has_an_error_marking() {
+    for (writers, others, many) in [(1, 1, 2), (2, 0, 2), (1, 4, 2), (3, 3, 2), (2, 2, 4), (1, 0, 14)] {
+        let system = support::system(&lock(writers, others, many));
+        let error = system.error_named("many").expect("it is defined");
+        let what = format!("{writers} writers, {others} others, {many} at once");
+        let found = explained(&system, &error, &InvariantChoice::default()).expect(&what);
+        assert!(assert_excludes(&system, &error, &found, &what) > 0, "{what}");
+        assert_true(&system, &found, &what);
+    }
 }
 
-/// In a large instance, a solver finds the unexcluded error markings. In a small one, they are counted.
 #[test]
-fn insufficient_invariants_are_reported() {
-    let reason = |many| {
-        let system = support::system(&instances::lock(1, 0, many));
-        without_sets(&system, &system.error_named("many").expect("it is defined")).explanation.reason
+fn insufficient_invariants_and_errors_without_markings_are_reported() {
+    let is_sufficient = |many, kind| {
+        let system = support::system(&lock(1, 0, many));
+        let error = system.error_named("many").expect("it is defined");
+        explain(&system, &Links::default(), &error.formula, &[kind], &Budget::unlimited())
+            .map(|found| found.is_sufficient)
     };
-    let large = reason(20);
-    let small = reason(2);
-    assert_eq!(large.is_sufficient, Some(false), "{large:?}");
-    assert!(small.is_sufficient.is_none() && small.open > 0, "{small:?}");
+    assert_eq!(is_sufficient(2, InvariantKind::MUTEX), Ok(true));
+    assert_eq!(is_sufficient(2, InvariantKind::SIPHON), Ok(false));
+    assert_eq!(is_sufficient(200, InvariantKind::MUTEX), Err(NotExplained::NoErrorState));
 }
 
 /// Sums of trees are stated as inequalities, with the steps that change them.
@@ -91,10 +96,11 @@ fn sums_over_trees_are_stated_as_inequalities() {
     let path = root().join("tests/cases/rewriting/invariants/vote-tree.rws");
     let system = support::system(&std::fs::read_to_string(path).expect("a model"));
     let error = support::errors(&system).into_iter().find(|error| error.name == "deadlock").expect("always");
-    let found = explained_if_small(&system, &error).expect("it is proved");
-    let sets = &found.explanation.reason.sets;
+    let found =
+        explained(&system, &error, &InvariantChoice::only([InvariantKind::LINEAR])).expect("it is proved");
+    let sets = &found.sets;
     let summaries: Vec<&str> = sets.iter().map(|set| set.statement.as_str()).collect();
-    let is_local_bound = |summary: &&str| summary.contains(" ≤ ") && !summary.contains("nodes");
+    let is_local_bound = |summary: &&str| summary.contains(" ≤ ") && !summary.contains("one instance");
     assert!(summaries.len() <= 4 && summaries.iter().all(is_local_bound), "{summaries:#?}");
     let votes = |step: &String| step.contains("up") && step.contains("vote");
     assert!(sets.iter().all(|set| set.steps.iter().any(votes)), "{sets:#?}");
@@ -105,22 +111,11 @@ fn sums_over_trees_are_stated_as_inequalities() {
 #[test]
 fn explanations_of_structural_errors_are_true_and_sufficient() {
     for (model, name) in [("cluster-leaders", "rivals"), ("two-servers", "same")] {
-        let text =
-            std::fs::read_to_string(root().join(format!("tests/cases/rewriting/structure/{model}.rws")))
-                .expect("a model");
-        // With these states, every instance is so large that a solver searches its markings.
-        let unused: String = (0..90).map(|number| format!("unused{number}, ")).collect();
-        for (text, is_large) in [(text.replace("states ", &format!("states {unused}")), true), (text, false)]
-        {
-            let system = support::system(&text);
-            let error = system.error_named(name).expect("it is defined");
-            let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-            assert!(assert_true(&system, &found, name) > 0);
-            assert_excludes(&system, &error, &found, name);
-            assert_eq!(found.explanation.reason.is_sufficient, is_large.then_some(true), "{name}");
-            let is_sufficient = without_sets(&system, &error).explanation.reason.is_sufficient;
-            assert_eq!(is_sufficient, is_large.then_some(false), "{name}");
-        }
+        let system = support::case(&format!("structure/{model}.rws"));
+        let error = system.error_named(name).expect("it is defined");
+        let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
+        assert!(assert_true(&system, &found, name) > 0);
+        assert_excludes(&system, &error, &found, name);
     }
 }
 
@@ -130,7 +125,7 @@ fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
     let error = system.error_named("overloaded").expect("it is defined");
     let sets = InvariantChoice { clauses: false, ..InvariantChoice::default() };
     let found = explained(&system, &error, &sets).expect("it is proved");
-    assert_eq!(found.explanation.reason.sets.len(), 4);
+    assert_eq!(found.sets.len(), 4);
     assert!(assert_true(&system, &found, "depots") > 0);
     assert_excludes(&system, &error, &found, "depots");
 }
@@ -139,8 +134,7 @@ fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
 fn explained(system: &NetModel, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
-    let certificate = proved.certificate.expect("the direct engine gives one");
-    Some(explain(system, &Links::default(), error, &certificate, &Budget::unlimited()).expect("small enough"))
+    of_proof(system, error, &proved)
 }
 
 /// Like [`explained`], for a random system: `None` also if the proof takes long.
@@ -154,25 +148,22 @@ fn explained_briefly(
         return None;
     };
     assert!(proved.certificate.is_some() || proved.clauses.is_some(), "{what}");
-    Some(
-        explain(system, &Links::default(), error, &without_lemmas(proved)?, &Budget::unlimited())
-            .expect(what),
-    )
+    of_proof(system, error, &proved)
 }
 
-/// The certificate of a proof by sets alone. The explanation of any other proof relies on its clauses.
-fn without_lemmas(proved: Proved) -> Option<Certificate> {
-    proved.certificate.filter(|_| proved.lemmas.is_empty())
+/// Explains a proof by sets alone, unless no small instance has an error marking.
+fn of_proof(system: &System, error: &NamedError, proved: &Proved) -> Option<Explained> {
+    if proved.uses_clauses() || proved.invariants.is_empty() {
+        return None;
+    }
+    match explain(system, &Links::default(), &error.formula, &proved.invariants, &Budget::unlimited()) {
+        Err(NotExplained::NoErrorState) => None,
+        result => Some(result.expect("small enough")),
+    }
 }
 
 fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
-}
-
-/// The families of all reasons.
-fn all_sets(explained: &Explained) -> impl Iterator<Item = &ShownSet> {
-    let never = explained.explanation.never_fires.iter().map(|never| &never.reason);
-    [&explained.explanation.reason].into_iter().chain(never).flat_map(|reason| &reason.sets)
 }
 
 /// An invariant of one instance.
@@ -190,88 +181,40 @@ impl Member {
     }
 }
 
-/// The members of `sets` in an instance, evaluated from their patterns. They must be exactly those that the
-/// certificate derives.
-fn members<'a>(
-    system: &System,
-    (tree, net): (&RewritingTree, &Net),
-    sets: impl IntoIterator<Item = &'a ShownSet>,
-) -> Vec<Member> {
+/// The members of `sets` in an instance.
+fn members(system: &System, net: &Net, sets: &[ShownSet]) -> Vec<Member> {
     let mut all = Vec::new();
-    for group in sets {
-        let mut stated = BTreeSet::new();
-        for &ShownSet { kind, is_exact, ref pattern, .. } in group.with_alike() {
-            for weights in pattern.sets_in(system, tree, net) {
-                let start = weight(&weights, &net.initial());
-                if kind.admits_initial(start) && weights.iter().flatten().any(|weight| *weight != 0) {
-                    stated.insert(weights.clone());
-                    all.push(Member { kind, is_exact, start, weights });
-                }
-            }
+    for set in sets {
+        for weights in set.members(system, net) {
+            let start = weight(&weights, &net.initial());
+            assert!(set.kind.admits_initial(start), "{}", set.statement);
+            all.push(Member { kind: set.kind, is_exact: set.is_exact, start, weights });
         }
-        let derived = group.members(system, tree, net).expect("few members");
-        assert_eq!(stated, BTreeSet::from_iter(derived), "{:?}", group.pattern);
     }
     all
 }
 
-/// Asserts that, in every reachable marking of small instances, all invariants hold and no dead
-/// transition is enabled. Returns the number of invariants that were evaluated.
+/// Asserts that, in every reachable marking of small instances, all invariants hold.
+/// Returns the number of invariants that were evaluated.
 fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
     let smallest = usize::try_from(smallest_size(system)).expect("small");
     let mut evaluated = 0;
-    for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(system, size).take(MAX_TREES)) {
+    let small = (smallest..=smallest + BEYOND).flat_map(|size| trees(system, size).take(MAX_TREES));
+    for tree in small.chain([explained.net.tree().clone()]) {
         let net = unfold(system, &tree);
-        let sets = members(system, (&tree, &net), all_sets(explained));
+        let sets = members(system, &net, &explained.sets);
         evaluated += sets.len();
         local::assert_statements_hold(system, &net, explained);
         reachable(&net, MAX_STATES, &Budget::unlimited(), |marking| {
             for set in &sets {
                 assert!(!set.excludes(marking), "{what}: {} {:?} in {marking:?}", set.kind, set.weights);
             }
-            for never in &explained.explanation.never_fires {
-                let fires = net.enabled(marking).any(|id| is_never(system, &net, id.index(), never));
-                assert!(!fires, "{what}: {} {} fires", never.rule, never.text);
-            }
         });
     }
     evaluated
 }
 
-fn is_never(
-    system: &System,
-    net: &Net,
-    transition: usize,
-    never: &paramcheck_rewriting_explanation::NeverFires,
-) -> bool {
-    let fired = &net.transitions().as_slice()[transition];
-    let rule = &system.rules[fired.rule];
-    let Some(interaction) = fired.interaction else { return false };
-    let text = fired.moves.iter().zip(&rule.interactions[interaction].participants).map(
-        |(step, (port, variable))| {
-            let component = &system.types[net.components()[step.component].component_type];
-            let [from, to] = [step.from, step.to].map(|state| component.states[state].name.as_str());
-            format!(
-                "{}({}) {} {from} -> {to}",
-                system.ports[*port], rule.variables[*variable].name, component.name
-            )
-        },
-    );
-    rule.label == never.rule && text.collect::<Vec<_>>().join(", ") == never.text
-}
-
-/// Whether `marking` of the instance contradicts one of `sets` or a dead interaction of the main reason.
-fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking: &Marking) -> bool {
-    let net = &explained.net;
-    let reason = &explained.explanation.reason;
-    let by_set = sets.iter().any(|set| set.excludes(marking));
-    let by_never = !reason.enabled.is_empty()
-        && (explained.explanation.never_fires.iter())
-            .any(|never| net.enabled(marking).any(|id| is_never(system, net, id.index(), never)));
-    by_set || by_never
-}
-
-/// The maximum number of markings that are enumerated. Larger instances are searched by a solver.
+/// The maximum number of markings that are enumerated.
 const MAX_LISTED: usize = 1 << 19;
 /// The number of random markings that are checked in a larger instance.
 const SOME_MARKINGS: usize = 2_000;
@@ -293,27 +236,26 @@ fn for_each_marking(net: &Net, mut visit: impl FnMut(&Marking)) {
     }
 }
 
-/// Asserts that the explanation excludes every error marking of the example, and states their number
-/// correctly. Returns that number.
+/// Asserts that the explanation excludes every error marking of the example. Returns their number.
 fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
-    let Explained { tree, net, explanation } = explained;
-    let reason = &explanation.reason;
+    let net = &explained.net;
+    let tree = net.tree();
+    assert!(explained.is_sufficient, "{what}: {tree:?}");
     let check = ErrorCheck::new(system, net, &error.formula);
-    let sets = members(system, (tree, net), &reason.sets);
+    let sets = members(system, net, &explained.sets);
     let mut errors = 0;
     let mut visit = |marking: &Marking| {
         if check.holds(net, marking) == Some(true) {
             errors += 1;
             assert!(
-                contradicts(system, explained, &sets, marking),
+                sets.iter().any(|set| set.excludes(marking)),
                 "{what}: nothing excludes {marking:?} of {tree:?}"
             );
         }
     };
     if marking_count(net) > MAX_LISTED {
-        assert_ne!(reason.is_sufficient, Some(false), "{what}: {tree:?}");
         let mut random = StdRng::seed_from_u64(17);
-        for _ in (0..SOME_MARKINGS).filter(|_| reason.is_sufficient.is_some()) {
+        for _ in 0..SOME_MARKINGS {
             visit(
                 &net.components()
                     .iter()
@@ -324,10 +266,6 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
         return errors;
     }
     for_each_marking(net, visit);
-    assert_eq!(reason.open, 0, "{what}");
-    if explanation.no_error_up_to.is_none() && !explanation.is_trivial {
-        assert_eq!(reason.error_count, Some(errors), "{what}");
-    }
     errors
 }
 
@@ -335,8 +273,6 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
 fn explanations_of_the_examples_are_true() {
     let mut explained_proofs = 0;
     let mut evaluated = 0;
-    let mut claimed = 0;
-    let mut lines = Vec::new();
     // The many test cases are left to the long run. Those that exist for their size (`limits`) are
     // left to the tests of limits.
     let folders: &[&str] =
@@ -356,18 +292,16 @@ fn explanations_of_the_examples_are_true() {
             }
             for error in support::errors(&system) {
                 let what = format!("{}: {}", path.display(), error.name);
-                let Some(explained) = explained_if_small(&system, &error) else { continue };
+                let Some(explained) = explained(&system, &error, &InvariantChoice::default()) else {
+                    continue;
+                };
                 evaluated += assert_true(&system, &explained, &what);
                 assert_excludes(&system, &error, &explained, &what);
-                claimed += instances::assert_claim(&system, &error, &explained, &what);
-                words::assert_readable(&system, &explained, &what, &mut lines);
                 explained_proofs += 1;
             }
         }
     }
     assert_enough!(explained_proofs > 5 && evaluated > 20, "{explained_proofs}, {evaluated}");
-    assert_enough!(claimed > 10, "{claimed}");
-    words::assert_short(lines);
 }
 
 /// The maximum number of states of a component type. Larger models take too long for this test.
@@ -375,13 +309,6 @@ const MAX_LOCAL_STATES: usize = 12;
 
 fn is_wide(system: &System) -> bool {
     system.types.iter().any(|component| component.states.len() > MAX_LOCAL_STATES)
-}
-
-/// Like [`explained`], but returns `None` if all instances are too large, or if the proof has clauses.
-fn explained_if_small(system: &NetModel, error: &NamedError) -> Option<Explained> {
-    let options = Tuning { max_states: 2_000, ..Tuning::default() };
-    let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
-    explain(system, &Links::default(), error, &without_lemmas(proved)?, &Budget::unlimited()).ok()
 }
 
 #[test]
@@ -402,72 +329,10 @@ fn explanations_of_random_systems_are_true() {
             let Some(explained) = explained_briefly(&system, &error, choice, &what) else { continue };
             evaluated += assert_true(&system, &explained, &what);
             assert_excludes(&system, &error, &explained, &what);
-            instances::assert_claim(&system, &error, &explained, &what);
             proofs += 1;
         }
     }
     assert_enough!(proofs > 8 && evaluated > 20, "{proofs} proofs, {evaluated} sets");
-}
-
-/// A ring whose nodes would duplicate the token in a state that no node enters.
-const GHOST: &str = "component Node { states idle, busy, ghost; init idle; busy -out-> idle; idle -in-> busy; ghost -double-> busy; }
-Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));
-Chain(x, y) <- <out(x) in(y) + double(x) in(y)> (Node(x), Node[busy](y));
-Chain(x, z) <- new y . <out(x) in(y) + double(x) in(y)> (Node(x), Chain(y, z));
-error exclusion = #busy >= 2;";
-
-#[test]
-fn dead_transitions_have_their_own_reasons() {
-    let ghost = support::system(GHOST);
-    let error = ghost.error_named("exclusion").expect("it is defined");
-    let kinds = [InvariantKind::SIPHON, InvariantKind::MUTEX];
-    let choice = InvariantChoice { dead_interactions: true, ..InvariantChoice::only(kinds) };
-    let found = explained(&ghost, &error, &choice).expect("it is proved");
-    assert!(assert_true(&ghost, &found, "ghost") > 0);
-    assert_excludes(&ghost, &error, &found, "ghost");
-    // There is one token because it is never duplicated, and it is never duplicated because no node becomes a
-    // ghost.
-    assert!(!found.explanation.never_fires.is_empty(), "{found:?}");
-    assert!(
-        found.explanation.reason.sets.iter().all(|set| set.because.contains("never enabled")),
-        "{found:?}"
-    );
-}
-
-/// A ring with a rule that creates `nodes` nodes at once.
-fn with_a_long_rule(nodes: usize) -> NetModel {
-    let names: Vec<String> = (0..nodes).map(|number| format!("y{number}")).collect();
-    let pairs = std::iter::once("x".to_owned()).chain(names.iter().cloned()).collect::<Vec<_>>();
-    let links: Vec<String> =
-        pairs.windows(2).map(|pair| format!("out({}) in({})", pair[0], pair[1])).collect();
-    let own = pairs[..nodes].iter().map(|name| format!("Node({name}), ")).collect::<String>();
-    support::system(&format!(
-        "component Node {{ states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }}
-         Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));
-         Chain(x, y) <- <out(x) in(y)> (Node(x), Node[busy](y));
-         Chain(x, z) <- new y . <out(x) in(y)> (Node(x), Chain(y, z));
-         Chain(x, z) <- new {} . <{}> ({own}Chain({}, z));
-         error exclusion = #busy >= 2;",
-        names.join(", "),
-        links.join(" + "),
-        names[nodes - 1],
-    ))
-}
-
-/// The example uses all rules, as long as it is small enough to read.
-#[test]
-fn the_example_instance_uses_all_rules() {
-    let mut sizes = Vec::new();
-    for nodes in [2, 9, 10] {
-        let system = with_a_long_rule(nodes);
-        let error = system.error_named("exclusion").expect("it is defined");
-        let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-        assert_excludes(&system, &error, &found, "long rule");
-        let rules: BTreeSet<_> = found.tree.nodes.iter().map(|node| node.rule).collect();
-        sizes.push((found.tree.size(), rules.len()));
-    }
-    // The last example omits the long rule, which would need 13 components.
-    assert_eq!(sizes, [(5, 4), (12, 4), (3, 3)]);
 }
 
 fn models(folder: &Path) -> Vec<std::path::PathBuf> {

@@ -67,6 +67,32 @@ pub(crate) fn find(
     Encoder::of_transitions(net, dead, kind, budget)?.refuting(net, kind, marking)
 }
 
+/// Finds a minimal invariant of `kind` that refutes `marking`. Returns its weights by component and state.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn refuting_set(
+    net: &Net,
+    kind: InvariantKind,
+    marking: &Marking,
+    budget: &Budget,
+) -> Result<Option<Vec<Vec<i64>>>, Stop> {
+    // Each part joins one component with all later ones.
+    let children: Vec<_> = (0..net.components().len()).map(|at| [2 * at + 1, 2 * at + 2]).collect();
+    let mut joins = Joins::new();
+    for (id, parts) in net.components().indices().zip(&children) {
+        joins.push((None, parts));
+        joins.push((Some(id), &[]));
+    }
+    joins.push((None, &[]));
+
+    let Some(weights) = find(net, &joins, &DeadInteractions::default(), kind, marking, budget)? else {
+        return Ok(None);
+    };
+    let mut weights = weights.into_iter().map(i64::from);
+    Ok(Some(net.components().iter().map(|own| weights.by_ref().take(own.state_count).collect()).collect()))
+}
+
 /// The groups of components on which a *uniform* set contains the same states.
 #[derive(Clone, Copy)]
 pub(super) enum Uniform {

@@ -1,16 +1,14 @@
-//! Converts summaries to and from certificates, which list keys by name and values as numbers
+//! Converts summaries for certificates, which list keys by name and values as numbers
 //! (`docs/internals/certificates.md`).
 
-use paramcheck_rewriting_certificate::data::{Choices, PredicateSet, Values};
+use paramcheck_rewriting_certificate::data::{Choices, Values};
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Side};
 use paramcheck_rewriting_model::rule::PredicateId;
 
-use super::Summary;
 use super::plan::{Key, Plan};
 use super::selection::{Purpose, Term};
 use super::values::{Algebra, Measure, Value, ValuesId};
 use crate::firing::menu;
-use crate::kind::InvariantKind;
 
 impl Plan<'_> {
     /// The interior and the pending values of a summary of `predicate`. Keys without a value are left out.
@@ -30,34 +28,6 @@ impl Plan<'_> {
             }
         }
         lists
-    }
-
-    /// The summary of a set of `predicate` in a certificate that the checker has accepted.
-    pub fn read(
-        &self,
-        algebra: &mut Algebra,
-        kind: InvariantKind,
-        predicate: PredicateId,
-        set: &PredicateSet,
-    ) -> Summary {
-        let summary = self.keys[predicate].values().iter().map(|(purpose, key)| {
-            let (list, heading) = self.heading(*purpose, key);
-            let listed = [&set.interior, &set.pending][list].iter();
-            let listed =
-                listed.filter(|entry| (&entry.terms, &entry.named) == (&heading.terms, &heading.named));
-            let values = listed.flat_map(|entry| &entry.values).filter_map(|numbers| match numbers[..] {
-                [picked, post] => Some((picked, 0, post)),
-                [picked, pre, post] => Some((picked, pre, post)),
-                _ => None,
-            });
-            let values = values.map(|(picked, pre, post)| Value {
-                picked: picked as u16,
-                pre: pre as i16,
-                post: post as i16,
-            });
-            algebra.intern(Measure::Set(kind), values.collect())
-        });
-        summary.collect()
     }
 
     /// Returns the index of the list that a key belongs to, and its entry without values.

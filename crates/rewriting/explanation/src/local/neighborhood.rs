@@ -8,15 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
-use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
-use paramcheck_rewriting_model::rule::{InteractionId, PredicateId, RuleId, VariableId};
+use paramcheck_rewriting_model::component::{PortId, TypeId};
+use paramcheck_rewriting_model::rule::{PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::{Scope, ScopeKind, Site};
-use crate::grammar::{Dropped, Grammar, Production, Shape};
+use crate::grammar::Production;
 use crate::instances::used_rules;
 
 /// The limits on the size of a neighborhood.
@@ -119,8 +118,6 @@ pub(crate) struct Neighborhood {
     /// The slots, ordered by parameter. Their places are consecutive.
     pub slots: Vec<Slot>,
     pub steps: BTreeSet<Step>,
-    /// The steps that only dead transitions would take, with the indices of these in the certificate's list.
-    dead_steps: BTreeMap<Step, BTreeSet<usize>>,
     /// The moves that `all` or `some` can add to a step. They must not change the weight.
     pub(super) quantified: BTreeSet<Move>,
     /// The subtrees. The first is the whole tree.
@@ -129,15 +126,13 @@ pub(crate) struct Neighborhood {
 }
 
 impl Neighborhood {
-    /// Computes the neighborhood of `scope`, unless it is too large or a partner has two parameters. The
-    /// transitions in `dropped` are assumed never to fire.
-    pub(crate) fn new(system: &System, scope: &Scope, dropped: &[Dropped]) -> Option<Neighborhood> {
+    /// Computes the neighborhood of `scope`, unless it is too large or a partner has two parameters.
+    pub(crate) fn new(system: &System, scope: &Scope) -> Option<Neighborhood> {
         let has_site = scope.kind != ScopeKind::System;
         let mut neighborhood = Neighborhood {
             scope: scope.clone(),
             slots: Vec::new(),
             steps: BTreeSet::new(),
-            dead_steps: BTreeMap::new(),
             quantified: BTreeSet::new(),
             subtrees: vec![Subtree { predicate: system.root, followed: Vec::new(), has_site }],
             contexts: Vec::new(),
@@ -148,7 +143,7 @@ impl Neighborhood {
         }
         neighborhood.follow(system)?;
         neighborhood.add_slots(system)?;
-        neighborhood.add_steps(system, dropped)?;
+        neighborhood.add_steps(system)?;
         Some(neighborhood)
     }
 
@@ -238,14 +233,14 @@ impl Neighborhood {
         (self.place_count() <= MAX_PLACES).then_some(())
     }
 
-    fn add_steps(&mut self, system: &System, dropped: &[Dropped]) -> Option<()> {
+    fn add_steps(&mut self, system: &System) -> Option<()> {
         for slot in &self.slots {
             self.steps.extend(slot.moves(system, None).into_iter().map(|own| Step(vec![own])));
         }
 
         for context in &self.contexts {
             let rule = &system.rules[context.rule];
-            for (id, interaction) in rule.interactions.enumerate() {
+            for interaction in &rule.interactions {
                 for (quantified, slot) in interaction.quantified.iter().cartesian_product(&self.slots) {
                     self.quantified.extend(slot.moves(system, Some(quantified.port)));
                 }
@@ -259,10 +254,6 @@ impl Neighborhood {
                     choices.push(slots.flat_map(|slot| slot.moves(system, Some(port))).collect_vec());
                 }
                 for moves in choices.into_iter().multi_cartesian_product() {
-                    if let Some(needs) = self.dead_transitions(system, context, id, &moves, dropped) {
-                        self.dead_steps.entry(Step(moves)).or_default().extend(needs);
-                        continue;
-                    }
                     self.steps.insert(Step(moves));
                     if self.steps.len() > MAX_STEPS {
                         return None;
@@ -273,54 +264,11 @@ impl Neighborhood {
         Some(())
     }
 
-    /// Returns the indices in `dropped` of the transitions of an interaction in which the followed participants
-    /// make `moves`, or `None` if one of these transitions may fire.
-    fn dead_transitions(
-        &self,
-        system: &System,
-        context: &Context,
-        id: InteractionId,
-        moves: &[Move],
-        dropped: &[Dropped],
-    ) -> Option<Vec<usize>> {
-        let rule = &system.rules[context.rule];
-        let interaction = &rule.interactions[id];
-        if dropped.is_empty() || interaction.is_quantified() {
-            return None;
-        }
-
-        let mut moves = moves.iter();
-        let mut choices = Vec::new();
-        for &(port, variable) in &interaction.participants {
-            let mut transitions = Vec::new();
-            for &component in &rule.variables[variable].types {
-                let on_port = system.types[component].transitions_on(port);
-                transitions.extend(on_port.map(|(_, own)| (component, own.from, own.to)));
-            }
-            if context.followed[variable].is_some() {
-                let own = moves.next()?;
-                let slot = self.slots.iter().find(|slot| slot.places.contains(&own.from))?;
-                let state = |place: usize| StateId::new(place - slot.places.start);
-                transitions = vec![(slot.component, state(own.from), state(own.to))];
-            }
-            choices.push(transitions);
-        }
-
-        let mut indices = Vec::new();
-        for combination in choices.into_iter().multi_cartesian_product() {
-            let is_same = |dead: &Dropped| {
-                (dead.rule, dead.interaction) == (context.rule, id) && dead.moves == combination
-            };
-            indices.push(dropped.iter().position(is_same)?);
-        }
-        Some(indices)
-    }
-
     pub(super) fn place_count(&self) -> usize {
         self.slots.last().map_or(0, |slot| slot.places.end)
     }
 
-    fn places(&self, parameter: usize, component: TypeId) -> Range<usize> {
+    pub(super) fn places(&self, parameter: usize, component: TypeId) -> Range<usize> {
         let slot = self.slots.iter().find(|slot| slot.parameter == parameter && slot.component == component);
         slot.unwrap_or_else(|| unreachable!("some context creates each component of a site")).places.clone()
     }
@@ -333,39 +281,24 @@ impl Neighborhood {
     }
 
     /// Whether no step changes the total weight.
-    pub(super) fn is_constant(&self, weights: &[i64]) -> bool {
+    pub(crate) fn is_constant(&self, weights: &[i64]) -> bool {
         self.steps.iter().all(|step| step.pre().value(weights) == step.post().value(weights))
     }
 
     /// Builds the grammar that derives, from its first shape, the set with these weights at each site.
-    pub(super) fn grammar(&self, system: &System, kind: InvariantKind, weights: &[i64]) -> Grammar {
-        let is_constant = self.is_constant(weights);
-        let mut needs = BTreeSet::new();
-        for (step, transitions) in &self.dead_steps {
-            let before = step.pre().value(weights);
-            let after = step.post().value(weights);
-            if !kind.admits_transition(before, after) || is_constant && before != after {
-                needs.extend(transitions);
-            }
-        }
-
-        let mut grammar = Grammar::empty(system);
-        grammar.shapes.extend(self.subtrees.iter().map(|subtree| Shape::unlisted(kind, subtree.predicate)));
+    pub(super) fn grammar(&self, system: &System, weights: &[i64]) -> Vec<Production> {
+        let mut grammar = Vec::new();
         for context in &self.contexts {
             let rule = &system.rules[context.rule];
             let places = rule.instance_atoms().map(|atom| match context.followed[atom.variable] {
                 Some(parameter) => weights[self.places(parameter, atom.component)].to_vec(),
                 None => vec![0; system.types[atom.component].states.len()],
             });
-            grammar.of_rule[context.rule].push(grammar.productions.len());
-            grammar.productions.push(Production {
+            grammar.push(Production {
                 shape: context.subtree,
                 rule: context.rule,
                 places: places.collect(),
-                starts: rule.instance_atoms().map(|atom| atom.initial.clone()).collect(),
                 children: context.children.clone(),
-                needs: needs.clone(),
-                is_constant,
             });
         }
         grammar

@@ -13,8 +13,7 @@ use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 
 use super::{Neighborhood, ScopeKind, Sum};
-use crate::family::saturate;
-use crate::grammar::{is_relative, normalized};
+use crate::set::{is_relative, normalized, saturate};
 
 /// The maximum number of decisions of one solver. After that, it finds no more invariants.
 const MAX_DECISIONS: u64 = 500_000;

@@ -8,7 +8,7 @@ use paramcheck_rewriting_model::system::System;
 
 use super::{Claim, Words, by_weight, enumeration, terms};
 use crate::local::{LocalInvariant, ScopeKind};
-use crate::pattern::Weighted;
+use crate::set::{Weighted, weighted_states};
 
 /// A parameter that an invariant mentions.
 struct Mentioned<'a> {
@@ -21,8 +21,18 @@ struct Mentioned<'a> {
     outside: Vec<Weighted>,
 }
 
-/// Describes an invariant of a link, rule or component.
+/// Describes a local invariant.
 pub(crate) fn words(system: &System, local: &LocalInvariant, claim: Claim) -> Words {
+    if local.scope().kind == ScopeKind::System {
+        let mut groups = Vec::new();
+        for slot in local.neighborhood.slots.iter().filter(|slot| slot.counts(&local.weights)) {
+            let states = weighted_states(system, slot.component, &local.weights[slot.places.clone()]);
+            groups.push((system.types[slot.component].name.clone(), states));
+        }
+        groups.sort();
+        return claim.about(&groups);
+    }
+
     let mentioned = mentioned(system, local);
     let terms = mentioned.iter().flat_map(|own| terms(own.name, &own.inside)).collect_vec();
     let fact = match (claim.kind, &mentioned[..]) {
@@ -40,7 +50,7 @@ pub(crate) fn words(system: &System, local: &LocalInvariant, claim: Claim) -> Wo
         ScopeKind::Component => format!("for each {} {}, {fact}", scope.name, scope.parameters[0]),
         ScopeKind::System => unreachable!("the system has no parameters"),
     };
-    Words { statement, terms, nodes: Vec::new() }
+    Words { statement, terms }
 }
 
 /// Lists the parameters that have weights. A state is qualified by its type if its name is ambiguous.

@@ -10,8 +10,8 @@ use paramcheck_rewriting_instance::net::{Net, NetTransition};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 
-use crate::family::Set;
-use crate::pattern::Pattern;
+use super::Term;
+use crate::set::Set;
 
 /// The maximum number of kinds of steps that are listed.
 const MAX_STEPS: usize = 12;
@@ -28,9 +28,8 @@ pub(crate) struct Sides {
 }
 
 impl Sides {
-    pub(crate) fn of(pattern: &Pattern) -> Sides {
-        let places = pattern.variants().flat_map(|variant| &variant.places);
-        let mut weights = places.flat_map(|places| &places.states).map(|state| state.weight);
+    pub(crate) fn of(terms: &[Term]) -> Sides {
+        let mut weights = terms.iter().map(|(weight, _)| *weight);
         Sides { left: weights.clone().any(|weight| weight > 0), right: weights.any(|weight| weight < 0) }
     }
 
@@ -63,14 +62,8 @@ pub(crate) struct Steps(BTreeMap<Vec<Change>, Vec<BTreeSet<String>>>);
 const MAX_CHOICES: usize = 256;
 
 impl Steps {
-    /// Records the effects on `set` of the transitions of `net` that satisfy `happens`.
-    pub(crate) fn add(
-        &mut self,
-        system: &System,
-        net: &Net,
-        set: &Set,
-        happens: impl Fn(&NetTransition) -> bool,
-    ) {
+    /// Records the effects on `set` of the transitions of `net`.
+    pub(crate) fn add(&mut self, system: &System, net: &Net, set: &Set) {
         let choices = net.quantified_interactions().iter().flat_map(|quantified| {
             let node = quantified.node;
             let rule = quantified.rule;
@@ -82,7 +75,7 @@ impl Steps {
                 moves,
             })
         });
-        for transition in net.transitions().iter().cloned().chain(choices).filter(happens) {
+        for transition in net.transitions().iter().cloned().chain(choices) {
             let mut changes: Vec<(Change, String)> = Vec::new();
             for step in &transition.moves {
                 let weights = &set[step.component.index()];

@@ -6,10 +6,10 @@ use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::system::System;
 
 use super::{Claim, Words, either, enumeration, exclusion};
-use crate::grammar::{SymmetricGroup, Weights, is_nothing};
-use crate::pattern::weighted_states;
+use crate::group::SymmetricGroup;
+use crate::set::{Weights, is_nothing, weighted_states};
 
-/// Describes the family of a symmetric group.
+/// Describes a symmetric group.
 pub(crate) fn of_symmetric_group(system: &System, group: &SymmetricGroup, claim: Claim) -> Words {
     let SymmetricGroup { chosen, is_ordered, others, .. } = group;
     let names = ["x", "y", "z"];

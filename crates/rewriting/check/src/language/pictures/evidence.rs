@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{About, CheckResult, Failure, Selection, Verdict};
+use paramcheck_interface::{About, CheckResult, Failure, Verdict};
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
 use paramcheck_rewriting_direct::direct::live::Limit;
@@ -23,8 +23,7 @@ use paramcheck_text::limits::Budget;
 
 use super::{Chip, Scene, View, architecture};
 use crate::language::evidence::Evidence;
-use crate::language::explain::{explained, families, representative};
-use crate::language::instance::Instance;
+use crate::language::explain::explained;
 use crate::language::model::RewritingModel;
 use crate::language::sizes;
 
@@ -186,50 +185,41 @@ pub(super) fn draw_proof(
     };
     let system = model.shown_system();
     let explained = explained(model, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
-    let families = families(&explained.explanation);
-    let mut instance = match scene {
-        Some(scene) => Instance { tree: scene.tree.clone(), net: scene.net.clone(), marking: None },
-        None => representative(system, &explained, budget),
-    };
-    let members = |number: usize, instance: &Instance| {
-        let family = families[number - 1];
-        let all = family.members(system, &instance.tree, &instance.net).into_iter().flatten();
+    let families = &explained.sets;
+    let net = scene.map_or(&explained.net, |scene| scene.net);
+    let members = |number: usize| {
+        let family = &families[number - 1];
+        let all = family.members(system, net).into_iter();
         all.map(|weights| Member { number, family, weights }).collect_vec()
     };
     let mut numbers = (1, 1);
     match about.set {
         Some("all") => {
-            let first =
-                (1..=families.len()).filter_map(|number| members(number, &instance).into_iter().next());
+            let first = (1..=families.len()).filter_map(|number| members(number).into_iter().next());
             let first = first.take(FRAMES.len()).collect_vec();
             if !first.is_empty() {
-                return draw_members(system, &instance, &first, families.len());
+                return draw_members(system, net, &first, families.len());
             }
         }
         Some(text) => numbers = parse_numbers(text)?,
         None => {}
     }
     let (number, nth) = numbers;
-    let Some(family) = families.get(number - 1) else {
+    if number > families.len() {
         let count = plural(families.len(), "invariant");
         return Err(undrawable(
             format!("there is no invariant {number}: the proof of `{name}` has {count}"),
             HELP,
         ));
-    };
-    if let (None, Some(term)) = (scene, &family.elsewhere)
-        && members(number, &instance).is_empty()
-    {
-        instance = Instance::select(system, &Selection::Tree(term.clone()), budget)?;
     }
-    let members = members(number, &instance);
+    let members = members(number);
     let Some(member) = members.get(nth - 1..nth) else {
         let count = plural(members.len(), "member");
-        let size = sizes::of_tree(system, &instance.tree);
+        let size = sizes::of_tree(system, net.tree());
         let message = format!("invariant {number} has {count} in the instance with {size}");
         return Err(undrawable(message, "`--size N` or `--tree TREE` selects another instance"));
     };
-    draw_members(system, &instance, member, families.len())
+    draw_members(system, net, member, families.len())
 }
 
 /// Parses `2` or `2.3`: the number of a family, optionally followed by the number of a member.
@@ -244,19 +234,14 @@ fn parse_numbers(text: &str) -> Result<(usize, usize), Failure> {
     }
 }
 
-fn draw_members(
-    system: &System,
-    Instance { net, .. }: &Instance,
-    members: &[Member<'_>],
-    total: usize,
-) -> Result<String, Failure> {
+fn draw_members(system: &System, net: &Net, members: &[Member<'_>], total: usize) -> Result<String, Failure> {
     let initial = net.initial();
     let scene = Scene::new(system, net, &initial);
     let mut view = View::default();
     for (color, Member { number, family, weights }) in members.iter().enumerate() {
         let mut entry = format!("invariant {number} of {total} ({})", family.kind);
         if members.len() > 1 {
-            entry += &format!(": {}", family.summary());
+            entry += &format!(": {}", family.statement);
         }
         for (component, state, weight) in weighted_places(scene, weights) {
             view.chips.insert(Chip { component, state, color });
@@ -270,9 +255,8 @@ fn draw_members(
     }
     view.caption = match members {
         [only] => {
-            let similar = if only.family.alike.is_empty() { "" } else { " (or a similar invariant)" };
             let legend = "the invariant counts the framed states; initial states are bold";
-            vec![only.family.summary() + similar, legend.to_owned()]
+            vec![only.family.statement.clone(), legend.to_owned()]
         }
         _ => vec!["each frame color marks one invariant; initial states are bold".to_owned()],
     };

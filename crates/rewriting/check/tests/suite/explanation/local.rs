@@ -132,7 +132,7 @@ fn applications<'a>(system: &System, net: &Net, statement: &'a str) -> Option<(&
 /// applications. If a statement is about a link, `system` must record its applications.
 pub(super) fn assert_statements_hold(system: &System, net: &Net, explained: &Explained) -> usize {
     let mut count = 0;
-    for set in all_sets(explained) {
+    for set in &explained.sets {
         let Some((fact, all)) = applications(system, net, &set.statement) else { continue };
         count += all.len();
         reachable(net, MAX_STATES, &Budget::unlimited(), |marking| {
@@ -154,10 +154,10 @@ fn statements(text: &str, property: &str, kinds: &[InvariantKind]) -> Vec<String
     let Status::Proved(proved) = decide(&system, &error, &options).expect("no bug").status else {
         panic!("{property} is proved")
     };
-    let certificate = proved.certificate.expect("the direct engine gives one");
     let links = Links::new(&system, &syntax);
-    let found = explain(&system, &links, &error, &certificate, &Budget::unlimited()).expect("small enough");
-    assert!(all_sets(&found).all(|set| proved.invariants.contains(&set.kind)));
+    let found = explain(&system, &links, &error.formula, &proved.invariants, &Budget::unlimited())
+        .expect("small enough");
+    assert!(found.sets.iter().all(|set| proved.invariants.contains(&set.kind)));
     assert_excludes(&system, &error, &found, property);
 
     // As an architecture, the system records the applications of its links.
@@ -168,7 +168,7 @@ fn statements(text: &str, property: &str, kinds: &[InvariantKind]) -> Vec<String
         applications += assert_statements_hold(&linked, &unfold(&system, &tree), &found);
     }
     assert!(applications > 0, "{property}");
-    all_sets(&found).map(ShownSet::summary).collect()
+    found.sets.iter().map(|set| set.statement.clone()).collect()
 }
 
 fn example(name: &str) -> String {
@@ -184,7 +184,7 @@ fn a_conserved_sum_of_a_link_is_one_equation() {
 }
 
 #[test]
-fn trees_and_pipelines_need_no_named_nodes() {
+fn trees_and_pipelines_have_general_invariants() {
     for (model, property, kind, most) in [
         ("trees/combining-tree.rws", "two_inside", InvariantKind::TRAP, 2),
         ("trees/combining-tree.rws", "deadlock", InvariantKind::TRAP, 6),
@@ -192,7 +192,7 @@ fn trees_and_pipelines_need_no_named_nodes() {
         ("chains/systolic.rws", "deadlock", InvariantKind::TRAP, 6),
     ] {
         let found = statements(&example(model), property, &[kind]);
-        assert!(found.len() <= most && found.iter().all(|own| !own.contains("nodes")), "{found:#?}");
+        assert!(found.len() <= most && found.iter().all(|own| !own.contains("one instance")), "{found:#?}");
     }
 }
 

@@ -3,13 +3,12 @@
 
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_explanation::{Links, explain};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::limits::Budget;
 
-use super::assert_true;
+use super::{Proved, assert_excludes, assert_true, of_proof};
 use crate::suite::support;
 use crate::suite::support::{NoExplorer, random};
 
@@ -19,14 +18,13 @@ fn evaluated(system: &System, what: &str) -> usize {
     let choice = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::Parity]);
     let proofs = support::errors(system).into_iter().filter_map(|error| {
         let budget = Budget::unlimited().with_work(3_000);
-        let Outcome::Proved { evidence, .. } =
+        let Outcome::Proved { invariants, .. } =
             Direct::new(system).decide(&error, &choice, &mut NoExplorer, &budget)
         else {
             return None;
         };
-        let explained =
-            explain(system, &Links::default(), &error, &evidence, &Budget::unlimited()).expect(what);
-        assert_eq!(explained.explanation.reason.open, 0, "{}: {what}", error.name);
+        let explained = of_proof(system, &error, &Proved { invariants, ..Proved::default() })?;
+        assert_excludes(system, &error, &explained, what);
         Some(assert_true(system, &explained, what))
     });
     proofs.sum()

@@ -7,17 +7,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::Summary;
-use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_model::rule::{Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::SymmetricGroup;
+use super::quantified_interaction::QuantifiedInteractions;
 use crate::NotExplained;
-use crate::grammar::join::Steps;
-use crate::grammar::quantified_interaction::QuantifiedInteractions;
-use crate::grammar::{Content, Dropped, Production};
+use crate::grammar::Production;
+use crate::set::Content;
 
 /// The maximum number of combinations of a production and its children. Beyond it, the group is rejected.
 const MAX_NODES: usize = 20_000;
@@ -30,20 +31,17 @@ struct Interface {
     is_kept: bool,
 }
 
-/// Returns the dead transitions that the group may rely on, or `None` unless all its sets are shown to be
-/// preserved.
+/// Returns whether all sets of the group are shown to be preserved.
 ///
 /// # Errors
 /// The budget is exhausted.
 pub(super) fn holds(
     system: &System,
-    dropped: &[Dropped],
     quantified_interactions: &mut QuantifiedInteractions<'_>,
     symmetric_group: &SymmetricGroup,
-    (root, productions): (usize, &[Production]),
+    productions: &[Production],
     budget: &Budget,
-) -> Result<Option<BTreeSet<usize>>, NotExplained> {
-    let mut needs = quantified_interactions.needs.clone();
+) -> Result<bool, NotExplained> {
     let mut interfaces: BTreeMap<usize, Vec<Interface>> = BTreeMap::new();
     let mut done = BTreeSet::new();
     loop {
@@ -51,11 +49,10 @@ pub(super) fn holds(
         let before = done.len();
         for (number, production) in productions.iter().enumerate() {
             let rule = &system.rules[production.rule];
-            let steps = Steps { system, rule: (production.rule, rule), kind: symmetric_group.kind, dropped };
             let counts = production.children.iter().map(|child| 0..interfaces.get(child).map_or(0, Vec::len));
             for positions in counts.collect_vec().into_iter().multi_cartesian_product() {
                 if done.len() > MAX_NODES {
-                    return Ok(None);
+                    return Ok(false);
                 } else if !done.insert((number, positions.clone())) {
                     continue;
                 }
@@ -66,14 +63,21 @@ pub(super) fn holds(
                     .map(|(child, at)| interfaces[child][at].clone())
                     .collect_vec();
                 let Some(bindings) = bindings(symmetric_group, rule, production, &below) else {
-                    return Ok(None);
+                    return Ok(false);
                 };
                 for bound in bindings {
-                    let new = at_node(&steps, quantified_interactions, bound, &below, &mut needs);
-                    if production.shape == root
+                    let new = at_node(
+                        system,
+                        symmetric_group.kind,
+                        production.rule,
+                        quantified_interactions,
+                        bound,
+                        &below,
+                    );
+                    if production.shape == 0
                         && !(new.is_kept && quantified_interactions.is_whole(&new.summary))
                     {
-                        return Ok(None);
+                        return Ok(false);
                     }
                     let known = interfaces.entry(production.shape).or_default();
                     known.extend((!known.contains(&new)).then_some(new));
@@ -81,33 +85,47 @@ pub(super) fn holds(
             }
         }
         if done.len() == before {
-            return Ok(interfaces.contains_key(&root).then_some(needs));
+            return Ok(interfaces.contains_key(&0));
         }
     }
 }
 
 fn at_node(
-    steps: &Steps<'_>,
+    system: &System,
+    kind: InvariantKind,
+    id: RuleId,
     quantified_interactions: &mut QuantifiedInteractions<'_>,
     mut bound: Vec<Content>,
     below: &[Interface],
-    needs: &mut BTreeSet<usize>,
 ) -> Interface {
-    let (id, rule) = steps.rule;
+    let rule = &system.rules[id];
     let summaries = below.iter().map(|child| &child.summary).collect_vec();
-    let (summary, by_quantified_interactions) =
-        quantified_interactions.at_node(steps.kind, id, &bound, &summaries);
-    let by_interactions = steps.all_keep(&bound).map(|(needed, _)| needs.extend(needed)).is_some();
-    let alone = rule.instance_atoms().all(|atom| steps.keeps_internal(&bound[atom.variable.index()]));
+    let (summary, is_kept) = quantified_interactions.at_node(kind, id, &bound, &summaries);
+    let is_kept = is_kept && below.iter().all(|child| child.is_kept) && keeps(system, kind, rule, &bound);
     bound.truncate(rule.parameter_count);
-    Interface {
-        parameters: bound,
-        summary,
-        is_kept: by_quantified_interactions
-            && by_interactions
-            && alone
-            && below.iter().all(|child| child.is_kept),
+    Interface { parameters: bound, summary, is_kept }
+}
+
+/// Whether the internal steps and the unquantified interactions of a rule preserve a set with these contents.
+fn keeps(system: &System, kind: InvariantKind, rule: &Rule, bound: &[Content]) -> bool {
+    let effects = |port, (component, weights): &Content| {
+        let transitions = system.types[*component].transitions.iter().filter(|own| own.port == port);
+        transitions.map(|own| (weights[own.from.index()], weights[own.to.index()])).collect_vec()
+    };
+
+    let mut all = Vec::new();
+    for atom in rule.instance_atoms() {
+        all.extend(effects(None, &bound[atom.variable.index()]));
     }
+    for interaction in rule.interactions.iter().filter(|interaction| !interaction.is_quantified()) {
+        let mut sums = BTreeSet::from([(0, 0)]);
+        for (port, variable) in &interaction.participants {
+            let pairs = sums.into_iter().cartesian_product(effects(Some(*port), &bound[variable.index()]));
+            sums = pairs.map(|((pre, post), (from, to))| (pre + from, post + to)).collect();
+        }
+        all.extend(sums);
+    }
+    all.into_iter().all(|(pre, post)| kind.admits_transition(pre, post))
 }
 
 /// The contents of a rule's variables that are consistent with all atoms, or `None` if there are too many.

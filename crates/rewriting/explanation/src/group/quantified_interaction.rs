@@ -4,58 +4,33 @@
 //! summary of the head, and whether some choice of participants violates the invariant. It uses the engine's
 //! algebra ([`paramcheck_rewriting_direct::summary`]).
 
-use std::collections::BTreeSet;
-
-use paramcheck_rewriting_certificate::data::PredicateSet;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::{Algebra, Measure, Member, Plan, Site, Summary};
-use paramcheck_rewriting_model::rule::{Atom, PredicateId, RuleId};
+use paramcheck_rewriting_model::rule::{Atom, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::{Content, Dropped};
 use crate::NotExplained;
+use crate::set::Content;
 
-/// The quantified interactions of a system, without their dead transitions.
+/// The quantified interactions of a system.
 pub(super) struct QuantifiedInteractions<'a> {
     system: &'a System,
-    plan: Option<Plan<'a>>,
-    pub algebra: Algebra,
-    /// The indices of these dead transitions. Summaries do not record which of them a set relies on.
-    pub needs: BTreeSet<usize>,
+    plan: Plan<'a>,
+    algebra: Algebra,
 }
 
 impl<'a> QuantifiedInteractions<'a> {
-    pub(super) fn new(
-        system: &'a System,
-        dropped: &[Dropped],
-        budget: &Budget,
-    ) -> Result<Self, NotExplained> {
-        let firings: Vec<_> = dropped.iter().filter_map(|dead| dead.quantified_interaction.clone()).collect();
-        let plan = Plan::of_steps(system, &firings, budget)?;
-        let needs = (0..dropped.len()).filter(|at| dropped[*at].quantified_interaction.is_some()).collect();
-        Ok(QuantifiedInteractions { system, plan, algebra: Algebra::default(), needs })
-    }
-
-    /// Whether the system has no quantified interactions.
-    pub(super) fn is_empty(&self) -> bool {
-        self.plan.is_none()
-    }
-
-    /// The summary that a certificate lists.
-    pub(super) fn listed(
-        &mut self,
-        kind: InvariantKind,
-        predicate: PredicateId,
-        set: &PredicateSet,
-    ) -> Summary {
-        self.plan.as_ref().map(|plan| plan.read(&mut self.algebra, kind, predicate, set)).unwrap_or_default()
+    /// Returns `None` if the system has none.
+    pub(super) fn new(system: &'a System, budget: &Budget) -> Result<Option<Self>, NotExplained> {
+        let plan = Plan::of_steps(system, &[], budget)?;
+        Ok(plan.map(|plan| QuantifiedInteractions { system, plan, algebra: Algebra::default() }))
     }
 
     /// Whether the interactions that are still pending at the root preserve a set with this summary.
     pub(super) fn is_whole(&self, summary: &Summary) -> bool {
-        self.plan.as_ref().is_none_or(|plan| plan.at_root(&self.algebra, summary).next().is_none())
+        self.plan.at_root(&self.algebra, summary).next().is_none()
     }
 
     /// Returns the summary of a node, and whether the interactions whose region ends there preserve the set.
@@ -66,7 +41,7 @@ impl<'a> QuantifiedInteractions<'a> {
         bound: &[Content],
         below: &[&Summary],
     ) -> (Summary, bool) {
-        let Some(plan) = &self.plan else { return (Summary::default(), true) };
+        let plan = &self.plan;
         let rule = &self.system.rules[id];
         let measure = Measure::Set(kind);
         let algebra = &mut self.algebra;
