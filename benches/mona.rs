@@ -24,7 +24,7 @@ use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_rewriting_wsks::emit;
-use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::query::query;
 
 const LIMITS: Limits = Limits { time: Duration::from_secs(60), memory_kib: 4 << 20 };
 /// The number of runs, and the time above which `mona` runs only once.
@@ -157,8 +157,8 @@ fn compare(folder: &Path, text: &str, error: &str) -> Measured {
     let files: Vec<Result<PathBuf, String>> = [("pair", &pair), ("kinds", &kinds)]
         .into_iter()
         .map(|(name, kinds)| {
-            let query = query(&system, Goal::Error(&named.formula), kinds, &[])
-                .map_err(|reason| format!("no formula: {reason}"))?;
+            let query =
+                query(&system, &named.formula, kinds).map_err(|reason| format!("no formula: {reason}"))?;
             let path = folder.join(format!("{name}.mona"));
             let program = emit::mona(&query, error).map_err(|reason| reason.to_string())?;
             fs::write(&path, program).expect("the file can be written");

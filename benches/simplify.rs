@@ -23,7 +23,7 @@ use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
 use paramcheck_rewriting_wsks::mona::{Means, Query, Worker, decide};
 use paramcheck_rewriting_wsks::normalize::normalize;
-use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
 use paramcheck_rewriting_wsks::simplify::{Effort, pays, simplify};
 use paramcheck_text::limits::Budget;
@@ -69,7 +69,7 @@ fn system(text: &str) -> System {
 
 fn task(name: String, system: &System, error: &str, kinds: &[InvariantKind]) -> Task {
     let error = system.error_named(error).expect("the model has the error");
-    let query = query(system, Goal::Error(&error.formula), kinds, &[]).expect("a formula");
+    let query = query(system, &error.formula, kinds).expect("a formula");
     Task { name, store: query.store, formula: query.formula, kappa: query.kappa }
 }
 
@@ -108,7 +108,7 @@ fn paper() -> Vec<Task> {
         let system = system(&text.expect("a model"));
         let normalized = normalize(&system);
         for what in ["trap", "mutex", "deadlock"] {
-            let mut encoder = Encoder::new(&normalized, &[]).expect("a formula");
+            let mut encoder = Encoder::new(&normalized).expect("a formula");
             let theta = encoder.theta.clone();
             let formula = match what {
                 "trap" => Flow::new(&mut encoder).trap(&theta),

@@ -93,7 +93,7 @@ mod tests {
     #[test]
     fn every_kind_of_invariant_has_an_example() {
         let kinds = "Trap mutex siphon at-least:2 exactly at-most at-most-one parity linear:4 modulo:3 lemma \
-                     clause dead κ";
+                     clause κ";
         for kind in kinds.split(' ') {
             assert!(define(kind).is_some_and(|text| text.contains("\n\n")), "{kind}");
         }

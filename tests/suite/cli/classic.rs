@@ -21,9 +21,7 @@ fn row(model: &str) -> String {
                 let kinds = result["proof"]["invariants"].as_array().unwrap();
                 let by = kinds.iter().map(|kind| kind.as_str().unwrap()).join(" + ");
                 let by = if by.is_empty() { "no invariant".to_owned() } else { by };
-                let has_dropped =
-                    result["details"].as_array().unwrap().iter().any(|detail| detail["key"] == "dropped");
-                proved.push((if has_dropped { by + " + dead" } else { by }, name));
+                proved.push((by, name));
             }
             "violated" => open.push(format!("{name} ({})", result["scope"]["size"])),
             verdict => open.push(format!("{name} {verdict}")),

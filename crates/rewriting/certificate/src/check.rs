@@ -12,7 +12,7 @@
 //!
 //! Each module uses only those before it. The paper's method, traps and mutexes without quantified interactions:
 //!
-//! 1. [`base`]: places, parts of sets, net transitions, names.
+//! 1. [`base`]: places, parts of sets, names.
 //! 2. [`rejection`]: the reasons for rejecting a certificate.
 //! 3. [`kind`]: when a set of places is an invariant, and which markings it refutes.
 //! 4. [`formula`]: errors and their states.
@@ -53,20 +53,17 @@ mod unobserved;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::quantified_interaction::Quantifier;
-use paramcheck_rewriting_model::rule::InteractionId;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashSet;
 
-use self::base::{Combination, Move, Names};
+use self::base::Names;
 use self::extension::{Extensions, Stack};
 use self::formula::Formula;
 use self::query::Query;
 pub use self::rejection::Rejection;
 use self::rejection::Section;
-use crate::data::{self, Certificate, Proof};
+use crate::data::{Certificate, Proof};
 
 /// Checks that `certificate` proves that no instance of `system` reaches `error`.
 ///
@@ -83,29 +80,21 @@ pub fn check(
     let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
-    let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
     let checker = Checker { system, names, offers: query::offers(system), budget };
-    for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
-        // Each proof may assume only the interactions that were dropped before it.
-        let (before, _) = dropped.split_at(index);
-        let section = Section::Dropped(index);
-        checker.check(section, Formula::single_pattern(), Some(combination), before, &claim.proof)?;
-    }
     match whole {
-        Some(formula) => checker.check(Section::Main, formula, None, &dropped, &certificate.proof),
-        None => checker.check_cases(error, certificate, &dropped),
+        Some(formula) => checker.check(Section::Main, formula, &certificate.proof),
+        None => checker.check_cases(error, certificate),
     }
 }
 
 impl Certificate {
     /// Returns a certificate for `error` that has only its header.
     pub fn empty(system: &System, error: &NamedError) -> Self {
-        let (dropped, proof, cases) = Default::default();
+        let (proof, cases) = Default::default();
         Certificate {
             system: system.name().to_owned(),
             error: error.name.clone(),
             formula: print_formula(system, &error.formula),
-            dropped,
             proof,
             cases,
         }
@@ -130,86 +119,6 @@ pub(crate) fn compare<const N: usize>(fields: [(&'static str, String, String); N
     Ok(())
 }
 
-/// Reads the dropped interactions: each must be a net transition of the model, and none given twice.
-fn resolve_dropped(
-    system: &System,
-    names: &Names<'_>,
-    dropped: &[data::DroppedInteraction],
-) -> Result<Vec<Combination>, Rejection> {
-    let mut combinations: Vec<Combination> = Vec::with_capacity(dropped.len());
-    for (index, interaction) in dropped.iter().enumerate() {
-        let reject = |problem| Rejection::Dropped { index, problem };
-        let combination = resolve_combination(system, names, interaction).map_err(reject)?;
-        if combinations.contains(&combination) {
-            return Err(reject("it is given twice".to_owned()));
-        }
-        combinations.push(combination);
-    }
-    Ok(combinations)
-}
-
-fn resolve_combination(
-    system: &System,
-    names: &Names<'_>,
-    dropped: &data::DroppedInteraction,
-) -> Result<Combination, String> {
-    let rule_id = names.rule(&dropped.rule)?;
-    let rule = &system.rules[rule_id];
-    if dropped.interaction >= rule.interactions.len() {
-        return Err(format!("rule {} has no interaction {}", dropped.rule, dropped.interaction));
-    }
-    let id = InteractionId::new(dropped.interaction);
-    let interaction = &rule.interactions[id];
-
-    // An entry has either one choice of an `all`, or one transition for each participant.
-    let expected = match dropped.choice {
-        Some(_) => [0, 0],
-        None => [interaction.participants.len(), interaction.picked().count()],
-    };
-    for (found, expected) in [dropped.combination.len(), dropped.picked.len()].into_iter().zip(expected) {
-        if found != expected {
-            return Err(format!("{found} transitions for {expected} participants"));
-        }
-    }
-
-    // The named participants come first, and then the picked ones.
-    let mut combination = Combination { rule: rule_id, interaction: id, moves: Vec::new(), choice: None };
-    for ((port, variable), given) in interaction.participants.iter().zip(&dropped.combination) {
-        if !rule.variables[*variable].types.contains(&names.component(&given.component)?) {
-            let name = &rule.variables[*variable].name;
-            return Err(format!("`{name}` cannot be a `{}`", given.component));
-        }
-        combination.moves.push(resolve_move(system, names, *port, given)?);
-    }
-    for (picked, given) in interaction.picked().zip(&dropped.picked) {
-        combination.moves.push(resolve_move(system, names, picked.port, given)?);
-    }
-
-    if let Some(data::DroppedChoice { quantified, transition }) = &dropped.choice {
-        let all = interaction.quantified.get(*quantified).filter(|term| term.quantifier == Quantifier::All);
-        let all = all.ok_or_else(|| format!("quantified participant {quantified} is not an `all`"))?;
-        let transition = resolve_move(system, names, all.port, transition)?;
-        combination.choice = Some(base::Choice { quantified: *quantified, transition });
-    }
-    Ok(combination)
-}
-
-fn resolve_move(
-    system: &System,
-    names: &Names<'_>,
-    port: PortId,
-    given: &data::Move,
-) -> Result<Move, String> {
-    let component = names.component(&given.component)?;
-    let from = base::state(system, component, &given.from)?;
-    let to = base::state(system, component, &given.to)?;
-    if !system.types[component].transitions_on(port).any(|(_, t)| (t.from, t.to) == (from, to)) {
-        let port = &system.ports[port];
-        return Err(format!("`{}` has no transition {} -{port}-> {}", given.component, given.from, given.to));
-    }
-    Ok((component, from, to))
-}
-
 /// The data shared by all proofs of one certificate.
 struct Checker<'a> {
     system: &'a System,
@@ -219,13 +128,8 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
-    /// Checks a proof by cases. The interactions in `dropped` are known never to fire.
-    fn check_cases(
-        &self,
-        error: &NamedError,
-        certificate: &Certificate,
-        dropped: &[Combination],
-    ) -> Result<(), Rejection> {
+    /// Checks a proof by cases.
+    fn check_cases(&self, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
         let Certificate { proof, cases, .. } = certificate;
         if *proof != Proof::default() {
             let problem = "`proof` must be empty in a proof by cases".to_owned();
@@ -233,33 +137,19 @@ impl Checker<'_> {
         }
         let formulas = cases::formulas(self.system, &error.formula, cases, self.budget)?;
         for (index, (case, formula)) in cases.iter().zip(&formulas).enumerate() {
-            let reject = |problem| Rejection::Case { index, problem };
-            let gone = dropped.get(..case.dropped);
-            let gone =
-                gone.ok_or_else(|| reject(format!("fewer than {} interactions are dropped", case.dropped)))?;
-            self.check(Section::Case(index), Formula::new(formula)?, None, gone, &case.proof)?;
+            self.check(Section::Case(index), Formula::new(formula)?, &case.proof)?;
         }
         Ok(())
     }
 
-    /// Checks one proof: that the error `formula` is unreachable or, given a `suspect`, that its pre-places
-    /// are never all marked. The proof may ignore the `dropped` transitions.
-    fn check(
-        &self,
-        section: Section,
-        formula: Formula,
-        suspect: Option<&Combination>,
-        dropped: &[Combination],
-        proof: &Proof,
-    ) -> Result<(), Rejection> {
+    /// Checks one proof: that the error `formula` is unreachable.
+    fn check(&self, section: Section, formula: Formula, proof: &Proof) -> Result<(), Rejection> {
         self.budget.check()?;
         let query = Query {
             system: self.system,
             section,
             allows_nearer: self.system.has_quantified_interactions(),
             formula,
-            suspect,
-            dropped,
             offers: &self.offers,
         };
         let resolved = resolve::resolve(&query, &self.names, proof)?;

@@ -6,7 +6,7 @@
 //! places of the parameters, the [`ErrorState`], and the number of marked places of some sets.
 //!
 //! Only configurations make claims. Take any rewriting tree of a predicate, and any marking of it in which
-//! the error can still become true and no dropped transition is enabled. The certificate claims that some
+//! the error can still become true. The certificate claims that some
 //! configuration of the predicate has the same places and error state, and that each of its `refuting`
 //! entries is a set of that tree with that count.
 //!
@@ -40,9 +40,7 @@ pub struct Certificate {
     /// The error's printed definition, with references to other errors expanded (`deadlock`,
     /// `#Node.busy >= 2`, `pattern forbidden`).
     pub formula: String,
-    /// Interactions that never fire. Each proof may assume that the earlier ones are dropped.
-    pub dropped: Vec<DroppedInteraction>,
-    /// The proof of the error itself. It may ignore the dropped interactions. Empty in a proof by cases.
+    /// The proof of the error. Empty in a proof by cases.
     pub proof: Proof,
     /// The cases of the error, if it is proved by cases. Then `proof` is empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -50,15 +48,10 @@ pub struct Certificate {
 }
 
 impl Certificate {
-    /// All its proofs: those of the dropped interactions, then that of the error or those of its cases.
+    /// The proof of the error, or those of its cases.
     pub fn proofs(&self) -> impl Iterator<Item = &Proof> {
-        self.dropped.iter().map(|dropped| &dropped.proof).chain(self.error_proofs().map(|(proof, _)| proof))
-    }
-
-    /// The proof of the error, or those of its cases, each with the number of dropped interactions that it assumes.
-    pub fn error_proofs(&self) -> impl Iterator<Item = (&Proof, usize)> {
-        let whole = self.cases.is_empty().then_some((&self.proof, self.dropped.len()));
-        whole.into_iter().chain(self.cases.iter().map(|case| (&case.proof, case.dropped)))
+        let whole = self.cases.is_empty().then_some(&self.proof);
+        whole.into_iter().chain(self.cases.iter().map(|case| &case.proof))
     }
 }
 
@@ -68,43 +61,8 @@ impl Certificate {
 pub struct Case {
     /// The disjunct, printed like [`Certificate::formula`].
     pub formula: String,
-    /// The number of dropped interactions that `proof` assumes, counted from the first.
-    pub dropped: usize,
     /// The proof. Its error states are those of the disjunct.
     pub proof: Proof,
-}
-
-/// One interaction of a rule, in one combination of component types and transitions: in no instance
-/// are all its pre-places ever marked.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct DroppedInteraction {
-    /// The rule's label, as in `Chain.2`.
-    pub rule: String,
-    /// The interaction's position in the rule, from 0.
-    pub interaction: usize,
-    /// The transition of each named participant, in the order of the interaction.
-    pub combination: Vec<Move>,
-    /// The transition of each `some`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub picked: Vec<Move>,
-    /// An alternative to `combination` and `picked`: some component covered by an `all` takes this
-    /// transition, whatever the others do.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub choice: Option<DroppedChoice>,
-    /// The proof that its pre-places are never all marked: one pattern, `patterns == [true]` where it
-    /// occurred.
-    pub proof: Proof,
-}
-
-/// One of the transitions that an `all` allows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct DroppedChoice {
-    /// The position of the `all` among the quantified participants, from 0.
-    pub quantified: usize,
-    /// The transition.
-    pub transition: Move,
 }
 
 /// The possible contributions of a subtree's components to the choices of quantified interactions. Unlisted
@@ -112,9 +70,6 @@ pub struct DroppedChoice {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Values {
-    /// The category of the choices, or `None` for the steps of the system.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub of: Option<Choices>,
     /// The quantified participants, as in `some(1) answer` (with its bit) or `all rest left within Cluster`.
     pub terms: Vec<String>,
     /// The borrowed parameters that a pending quantified interaction names, by position.
@@ -124,28 +79,6 @@ pub struct Values {
     /// places consumed and produced follow, or the change for kinds that compare with the initial marking.
     /// For a marking, 1 follows if any component takes part, and 0 otherwise.
     pub values: Vec<Vec<i64>>,
-}
-
-/// Choices that a proof tracks separately.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Choices {
-    /// The choices that this proof shows never to fire.
-    Suspect,
-    /// The choices that earlier proofs have dropped.
-    Dropped,
-}
-
-/// A transition of a component type.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Move {
-    /// The component type.
-    pub component: String,
-    /// The source state.
-    pub from: String,
-    /// The target state.
-    pub to: String,
 }
 
 /// A closed set of configurations with the sets that refute their errors.

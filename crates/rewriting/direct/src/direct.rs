@@ -23,7 +23,6 @@
 
 mod cases;
 mod certify;
-mod dead;
 mod derivation;
 mod engine;
 mod error;
@@ -47,7 +46,6 @@ mod summaries;
 mod unobserved;
 
 use cases::Case;
-use dead::DeadInteractions;
 use derivation::Derivation;
 pub use engine::Direct;
 use error::ErrorAutomaton;
@@ -68,10 +66,9 @@ use sets::{Interned, SetState, Sets};
 use structure::Structure;
 use summaries::Summaries;
 
-use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::outcome::{self, BoundedExplorer, Halt};
-use crate::strategy::{Attempt, Findings, InvariantChoice, Prover, QueryResult, Subject, run};
+use crate::strategy::{Attempt, Findings, InvariantChoice, Prover, QueryResult, run};
 use crate::summary::Plan;
 
 /// The number of joins after which an inconclusive attempt triggers [`Learner::restart`].
@@ -104,34 +101,10 @@ impl Direct<'_> {
         budget: &Budget,
     ) -> Option<Box<Certificate>> {
         let mut session = Session::new(self, &error.formula, budget).ok()?;
-        let Ok(QueryResult::Proved(proof)) = session.check_subject(&Subject::Error, kinds, effort) else {
+        let Ok(QueryResult::Proved(proof)) = session.prove(kinds, effort) else {
             return None;
         };
         Some(session.certificate(error, proof))
-    }
-
-    /// Proves that none of `firings` can occur, using these kinds of invariants. Returns an unsatisfiable
-    /// error condition and a certificate for it that drops the firings, or `None` if the proof fails.
-    pub fn never_fire(
-        &self,
-        firings: Vec<InteractionFiring>,
-        kinds: &[InvariantKind],
-        budget: &Budget,
-    ) -> Option<(NamedError, Box<Certificate>)> {
-        let error = NamedError { name: "nothing".to_owned(), formula: ErrorFormula::Or(Vec::new()) };
-        let mut session = Session::new(self, &error.formula, budget).ok()?;
-        for firing in firings {
-            let subject = Subject::Enabled(firing.clone());
-            let Ok(QueryResult::Proved(proof)) = session.check_subject(&subject, kinds, u64::MAX) else {
-                return None;
-            };
-            session.drop_dead(firing, proof);
-        }
-        let Ok(QueryResult::Proved(proof)) = session.check_subject(&Subject::Error, kinds, u64::MAX) else {
-            return None;
-        };
-        let certificate = session.certificate(&error, proof);
-        Some((error, certificate))
     }
 }
 
@@ -164,24 +137,22 @@ impl<'e, 'a> Search<'e, 'a> {
         }
 
         budget.progress.enter(Phase::Proving);
-        let system = session.learner.engine.system;
-        let proved = run(session, system, &self.attempts, &mut self.findings, bounded_exploration);
+        let proved = run(session, &self.attempts, &mut self.findings, bounded_exploration);
         let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
             return Outcome::Unsupported(limit.to_string());
         }
 
-        let dropped = session.dropped.iter().map(|(firing, _)| firing.clone()).collect();
         match proved {
             Ok(Some((_, proof))) => {
                 let evidence = session.certificate(self.error, proof);
                 let kinds =
                     evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
                 let invariants = InvariantKind::sorted(kinds);
-                Outcome::Proved { invariants, dropped: evidence.dropped.len(), evidence }
+                Outcome::Proved { invariants, evidence }
             }
-            Ok(None) => self.findings.clone().without_proof(dropped),
-            Err(stop) => self.findings.clone().unfinished(stop.into(), dropped),
+            Ok(None) => self.findings.clone().without_proof(),
+            Err(stop) => self.findings.clone().unfinished(stop.into()),
         }
     }
 }
@@ -193,7 +164,6 @@ struct Session<'e, 'a> {
     open: Vec<Case<'e>>,
     /// The proved cases, each with its position.
     proved: Vec<(usize, data::Case)>,
-    dropped: Vec<(InteractionFiring, Proof)>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
@@ -207,24 +177,22 @@ impl<'e, 'a> Session<'e, 'a> {
             budget: budget.clone(),
             interned: Interned::default(),
             learned: vec![],
-            dead: DeadInteractions::default(),
             spent: 0,
             prefers_uniform: false,
         };
         let mut open = Vec::new();
         for (position, formula) in cases::split(error).into_iter().enumerate() {
-            let query = learner.query(None, ErrorAutomaton::new(&formula)?);
+            let query = learner.query(ErrorAutomaton::new(&formula)?);
             open.push(Case::new(position, formula, query));
         }
-        Ok(Session { learner, open, proved: vec![], dropped: vec![] })
+        Ok(Session { learner, open, proved: vec![] })
     }
 
-    /// Builds the certificate from the `proof` that [`Prover::check_subject`] returned for the error.
+    /// Builds the certificate from the `proof` that [`Prover::prove`] returned for the error.
     fn certificate(&mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
-        let mut certificate = certify::certificate(self.learner.engine.system, error, &self.dropped, proof);
-        certificate.cases =
+        let cases =
             self.proved.drain(..).sorted_by_key(|(position, _)| *position).map(|(_, case)| case).collect();
-        Box::new(certificate)
+        Box::new(Certificate { proof, cases, ..Certificate::empty(self.learner.engine.system, error) })
     }
 }
 
@@ -232,21 +200,12 @@ impl Prover for Session<'_, '_> {
     type Proof = Proof;
     type Failure = Stop;
 
-    fn check_subject(
-        &mut self,
-        subject: &Subject,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Result<QueryResult<Proof>, Stop> {
+    fn prove(&mut self, kinds: &[InvariantKind], effort: u64) -> Result<QueryResult<Proof>, Stop> {
         let learner = &mut self.learner;
         let effort = effort.saturating_mul(learner.engine.scale.effort).min(learner.engine.max_effort);
-        if let Subject::Enabled(firing) = subject {
-            let mut query = learner.query(Some(firing), ErrorAutomaton::suspect());
-            return learner.settle(&mut query, kinds, effort);
-        }
         self.for_each_case(|learner, Case { query, is_stale, .. }| {
             if std::mem::take(is_stale) {
-                *query = learner.query(None, query.frame.take_error());
+                *query = learner.query(query.frame.take_error());
             }
             Ok(match learner.settle(query, kinds, effort)? {
                 QueryResult::Proved(proof) => {
@@ -261,22 +220,6 @@ impl Prover for Session<'_, '_> {
                 open => open,
             })
         })
-    }
-
-    fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
-        self.learner.dead.insert(&firing);
-        if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_quantified() {
-            // Dropping a choice invalidates the summaries computed so far.
-            self.learner.learned.clear();
-            for case in &mut self.open {
-                case.learned.clear();
-            }
-            self.learner.interned = Interned::default();
-        }
-        self.dropped.push((firing, proof));
-        for case in &mut self.open {
-            case.is_stale = true;
-        }
     }
 }
 
@@ -297,13 +240,12 @@ enum WithoutSets {
 /// A learned automaton state, independent of the fixpoint in which it was learned.
 type Learned = (SymbolId, SetState);
 
-/// The invariants learned so far, and the interactions that later queries may ignore.
+/// The invariants learned so far.
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
     budget: Budget,
     interned: Interned<'e>,
     learned: Vec<Learned>,
-    dead: DeadInteractions,
     /// The total number of joins in all queries so far.
     spent: u64,
     /// Whether to learn uniform sets when possible; see [`Learner::restart`].
@@ -311,15 +253,11 @@ struct Learner<'e, 'a> {
 }
 
 impl<'e> Learner<'e, '_> {
-    /// Creates a query about a firing or about the error, without the dead interactions.
-    fn query<'q>(&self, firing: Option<&'q InteractionFiring>, error: ErrorAutomaton) -> Query<'q>
-    where
-        'e: 'q,
-    {
+    fn query(&self, error: ErrorAutomaton) -> Query<'e> {
         let structure = Structure::new(self.engine, error.structures(), &self.budget);
         // Planning quantified interactions may exhaust the budget, so it is left to `settle`.
         let extensions = Extensions { readiness: None, structure };
-        let frame = Frame::new(self.engine, self.dead.clone(), firing, error, extensions);
+        let frame = Frame::new(self.engine, error, extensions);
         Query { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
@@ -336,9 +274,9 @@ impl<'e> Learner<'e, '_> {
     {
         // Many small queries could otherwise run without ever checking the budget.
         self.budget.check()?;
-        let Frame { extension, error, suspect, dead, .. } = &mut query.frame;
+        let Frame { extension, error, .. } = &mut query.frame;
         if extension.readiness.is_none() {
-            extension.readiness = Readiness::new(self.engine, error, *suspect, dead, &self.budget)?;
+            extension.readiness = Readiness::new(self.engine, error, &self.budget)?;
         }
         let mut sets = self.sets(kinds)?;
         let mut left = effort;
@@ -441,13 +379,12 @@ impl<'e> Learner<'e, '_> {
             let uniform =
                 [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
             for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
-                let dead = &self.dead;
                 let budget = &self.budget;
                 let found = match uniform {
                     Some(uniform) => {
-                        refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?
+                        refute::find_uniform(&derivation.tree, net, uniform, kind, &marked, budget)?
                     }
-                    None => instance.refute(&joins, dead, kind, &marked, budget)?,
+                    None => instance.refute(&joins, kind, &marked, budget)?,
                 };
                 let Some(set) = found else { continue };
                 refuted = derivation.states(system, sets, kind, net, &set, &self.budget)?;
@@ -534,10 +471,10 @@ impl<'e> Learner<'e, '_> {
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
         if self.interned.summaries.is_none() {
-            let plan = Plan::of_steps(system, self.dead.all(), &self.budget)?;
+            let plan = Plan::new(system, &self.budget)?;
             self.interned.summaries = plan.map(|plan| Summaries::new(grammar, plan));
         }
-        let mut sets = Sets::new(system, grammar, self.dead.clone(), std::mem::take(&mut self.interned));
+        let mut sets = Sets::new(system, grammar, std::mem::take(&mut self.interned));
         for (symbol, state) in &self.learned {
             if let Err(stop) = self.budget.check() {
                 self.interned = sets.into_interned();

@@ -37,7 +37,6 @@
 //! ```
 
 pub mod direct;
-pub mod firing;
 mod intern;
 pub mod kind;
 pub mod outcome;

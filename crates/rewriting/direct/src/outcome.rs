@@ -10,7 +10,6 @@
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-use crate::firing::{Alive, InteractionFiring};
 use crate::kind::InvariantKind;
 
 /// The result of an engine. `P` is its evidence for a proof.
@@ -20,8 +19,6 @@ pub enum Outcome<P> {
     Proved {
         /// The kinds of invariants that the proof uses, cheapest first.
         invariants: Vec<InvariantKind>,
-        /// The number of dropped interactions.
-        dropped: usize,
         /// The evidence.
         evidence: P,
     },
@@ -34,8 +31,6 @@ pub enum Outcome<P> {
         marking: TreeMarking,
         /// The kinds of invariants that the marking satisfies, cheapest first.
         kinds: Vec<InvariantKind>,
-        /// The dropped interactions.
-        dropped: Vec<InteractionFiring>,
     },
     /// The engine was stopped. The best potential counterexample so far, if any, satisfies every invariant of
     /// the completed stages.
@@ -46,14 +41,9 @@ pub enum Outcome<P> {
         potential_counterexample: Option<(RewritingTree, TreeMarking)>,
         /// The kinds of the stages that were finished without a proof, cheapest first.
         tried: Vec<InvariantKind>,
-        /// The dropped interactions.
-        dropped: Vec<InteractionFiring>,
     },
     /// No result: bounded exploration reached the error first, or no invariants were allowed.
-    Unsettled {
-        /// The dropped interactions.
-        dropped: Vec<InteractionFiring>,
-    },
+    Unsettled,
     /// The engine does not support this error condition, for the given reason.
     Unsupported(String),
 }
@@ -147,11 +137,6 @@ pub trait BoundedExplorer {
     /// no proof exists. `marking` is the potential counterexample.
     fn confirms(&mut self, _tree: &RewritingTree, _marking: &TreeMarking, _states: usize) -> bool {
         false
-    }
-
-    /// Returns the interactions that were observed to fire.
-    fn alive(&mut self) -> Alive {
-        Alive::default()
     }
 }
 

@@ -7,17 +7,12 @@ use std::time::Duration;
 
 use crate::kind::InvariantKind;
 use crate::outcome::MonaFailure;
-use crate::strategy::Subject;
 
 /// An attempt to decide one formula.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueryRecord {
-    /// The markings that the formula describes.
-    pub subject: Subject,
     /// The kinds of invariants that the marking must satisfy.
     pub kinds: Vec<InvariantKind>,
-    /// The number of interactions dropped so far.
-    pub dropped: usize,
     /// The number of distinct subformulas.
     pub subformulas: usize,
     /// The result.

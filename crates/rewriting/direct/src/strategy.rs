@@ -4,11 +4,11 @@
 //! engine only has to decide single queries ([`Prover`]). The tests of this module print the tables.
 //!
 //! A problem that is hard for one set of kinds is often easy for another, so all sets get a little effort before any gets
-//! much. Dead interactions and weighted kinds are the most expensive and the least often needed, so they come last.
+//! much. Weighted kinds are the most expensive and the least often needed, so they come last.
 
 mod run;
 
-pub use run::{Findings, Prover, QueryResult, Subject, run};
+pub use run::{Findings, Prover, QueryResult, run};
 
 use crate::kind::InvariantKind;
 
@@ -28,8 +28,6 @@ pub struct InvariantChoice {
     /// Sets of kinds, tried in order until one yields a proof. Later stages reuse the invariants found by
     /// earlier ones.
     pub stages: Vec<Vec<InvariantKind>>,
-    /// Whether to drop provably dead interactions after the last stage and repeat the query.
-    pub dead_interactions: bool,
     /// Kinds that are added to the last stage when everything else has failed. Only the direct engine
     /// supports them.
     pub last_resort: Vec<InvariantKind>,
@@ -39,8 +37,7 @@ pub struct InvariantChoice {
 
 impl Default for InvariantChoice {
     /// Tries the cheapest invariants first: traps; mutexes; traps and mutexes; these with siphons
-    /// and at-most-one sets; all kinds up to bound 2 with parity. Then come dead interactions, and finally
-    /// weighted sets and clauses.
+    /// and at-most-one sets; all kinds up to bound 2 with parity. Then come weighted sets and clauses.
     fn default() -> Self {
         Self::up_to(2)
     }
@@ -59,17 +56,15 @@ impl InvariantChoice {
                 simple,
                 Kind::all_up_to(k.max(1)),
             ],
-            dead_interactions: true,
             last_resort: vec![Kind::LINEAR, Kind::Modulo(3)],
             clauses: true,
         }
     }
 
-    /// Uses exactly these kinds in one stage, without dead-interaction analysis or clauses.
+    /// Uses exactly these kinds in one stage, without clauses.
     pub fn only(kinds: impl IntoIterator<Item = InvariantKind>) -> Self {
         InvariantChoice {
             stages: vec![InvariantKind::sorted(kinds)],
-            dead_interactions: false,
             last_resort: Vec::new(),
             clauses: false,
         }
@@ -95,13 +90,9 @@ impl InvariantChoice {
             table.extend(self.stages.iter().cloned().map(|kinds| Attempt::Prove { kinds, effort }));
         }
 
-        if self.dead_interactions {
-            table
-                .extend([MAX_FIRST, u64::MAX].map(|effort| Attempt::DropDead { kinds: all.clone(), effort }));
-        }
         let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
         if !self.last_resort.is_empty() {
-            table.push(Attempt::LastResort { kinds: with_weights, effort: MAX_LAST });
+            table.push(Attempt::Prove { kinds: with_weights, effort: MAX_LAST });
         }
         table
     }
@@ -109,11 +100,12 @@ impl InvariantChoice {
     /// Returns the table for an engine that decides formulas. Such an engine has no effort limits, and no
     /// formulas for weighted kinds or clauses.
     pub fn attempts_by_formulas(&self) -> Vec<Attempt> {
-        let Some(all) = self.stages.last().cloned() else { return Vec::new() };
+        if self.stages.is_empty() {
+            return Vec::new();
+        }
         let effort = u64::MAX;
         let stages = self.stages.iter().cloned().map(|kinds| Attempt::Prove { kinds, effort });
-        let dead = self.dead_interactions.then_some(Attempt::DropDead { kinds: all, effort });
-        std::iter::once(Attempt::NoInvariant).chain(stages).chain(dead).collect()
+        std::iter::once(Attempt::NoInvariant).chain(stages).collect()
     }
 }
 
@@ -129,22 +121,6 @@ pub enum Attempt {
     /// Tries a proof with these kinds. The instance of a potential counterexample is explored up to
     /// [`SHALLOW_STATES`]. Skipped if these kinds, or a superset, have left a potential counterexample.
     Prove {
-        /// The kinds.
-        kinds: Vec<InvariantKind>,
-        /// The effort.
-        effort: u64,
-    },
-    /// Drops provably dead interactions and retries the proof, until nothing changes. The effort limit
-    /// applies to each query. Skipped if an earlier such attempt stayed within its limit.
-    DropDead {
-        /// The kinds.
-        kinds: Vec<InvariantKind>,
-        /// The effort.
-        effort: u64,
-    },
-    /// Tries a proof with more expensive kinds. Then, if dead-interaction analysis is enabled, drops any
-    /// further interactions that these kinds prove dead. Skipped if the kinds have failed.
-    LastResort {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.

@@ -19,17 +19,14 @@
 
 mod document;
 mod plan;
-mod selection;
 pub(crate) mod values;
 
-use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 pub use plan::Plan;
 use plan::{Key, Role};
-pub use selection::Purpose;
-pub(crate) use selection::Selection;
 use values::Value;
 pub use values::{Algebra, Measure, ValuesId};
 
@@ -61,10 +58,8 @@ impl Member<'_> {
         let (Member::Weighted(component, _) | Member::At(component, _)) = self;
         let definition = &system.types[component];
         let mut values = Vec::new();
-        let mut choose = |picked, menu: &[(TypeId, TransitionId)]| {
-            let own =
-                menu.iter().filter(|(of, _)| *of == component).map(|&(_, id)| &definition.transitions[id]);
-            values.extend(own.filter_map(|transition| match self {
+        let mut choose = |picked, port| {
+            values.extend(definition.transitions_on(port).filter_map(|(_, transition)| match self {
                 Member::Weighted(_, weights) => {
                     measure.of_move(picked, weights[transition.from.index()], weights[transition.to.index()])
                 }
@@ -72,10 +67,10 @@ impl Member<'_> {
             }));
         };
         match role {
-            Role::Named(menu) => choose(0, menu),
+            Role::Named(port) => choose(0, *port),
             Role::Covered(terms) => {
                 for term in terms {
-                    choose(term.pick, &term.menu);
+                    choose(term.pick, term.port);
                 }
                 let mut all = terms.iter().filter(|term| term.pick == 0);
                 if all.all(|term| definition.transitions_on(term.port).next().is_none()) {
@@ -124,27 +119,26 @@ impl Plan<'_> {
         measure: Measure,
         rule: RuleId,
         joined: &[ValuesId],
-        mut found: impl FnMut(Purpose),
+        mut found: impl FnMut(),
     ) -> Summary {
         let none = algebra.intern(measure, Vec::new());
         let mut summary = vec![none; self.keys[self.system.rules[rule].head].values().len()];
         for (product, &values) in self.products[rule].iter().zip(joined) {
             match product.key {
                 Some(key) => summary[key] = algebra.unite(summary[key], values, product.ends),
-                None if algebra.has_witness(values, product.ends) => found(product.purpose),
+                None if algebra.has_witness(values, product.ends) => found(),
                 None => {}
             }
         }
         summary.into()
     }
 
-    /// Returns the purposes that [`Plan::close`] would report for the quantified interactions still pending
-    /// in a complete instance.
-    pub fn at_root(&self, algebra: &Algebra, summary: &[ValuesId]) -> impl Iterator<Item = Purpose> {
-        self.keys[self.system.root].values().iter().zip(summary).filter_map(|((purpose, key), &values)| {
-            let Key::Pending { terms, .. } = key else { return None };
+    /// Whether [`Plan::close`] would report one of the quantified interactions still pending in a complete instance.
+    pub fn is_found_at_root(&self, algebra: &Algebra, summary: &[ValuesId]) -> bool {
+        self.keys[self.system.root].values().iter().zip(summary).any(|(key, &values)| {
+            let Key::Pending { terms, .. } = key else { return false };
             let picks = terms.iter().fold(0, |picks, (term, _)| picks | term.pick);
-            algebra.has_witness(values, picks).then_some(*purpose)
+            algebra.has_witness(values, picks)
         })
     }
 }

@@ -12,7 +12,7 @@
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 
-use crate::component::{PortId, StateId, TransitionId, TypeId};
+use crate::component::{PortId, StateId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier};
 
 define_index! {
@@ -186,10 +186,6 @@ impl Interaction {
         self.quantified.iter().filter(|quantified| quantified.quantifier == Quantifier::Some)
     }
 }
-
-/// A choice of component type and transition for each named participant of an interaction, followed by one
-/// for each `some` participant.
-pub type Combination = Vec<(TypeId, TransitionId)>;
 
 /// A local pattern. It matches when the component of each variable is in one of the given states.
 #[derive(Clone, Debug, PartialEq, Eq)]

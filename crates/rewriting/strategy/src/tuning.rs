@@ -27,7 +27,6 @@ pub const INVARIANTS: &[Choice] = &[
     Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
     Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
     Choice { name: "clauses", help: "A few components are never in certain states together" },
-    Choice { name: "dead", help: "Drop interactions that provably never fire" },
 ];
 
 /// The process in which MONA runs.
@@ -156,12 +155,10 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
     let invalid =
         |reason: String| Failure::invalid(format!("invalid value `{text}` for --invariants"), reason);
     let mut kinds = Vec::new();
-    let mut dead_interactions = false;
     let mut clauses = false;
     for name in text.split(',').map(str::trim) {
         match name.split_once(':') {
             None if name.is_empty() => return Err(invalid("a name is missing in the list".to_owned())),
-            None if name == "dead" => dead_interactions = true,
             None if name == "clauses" => clauses = true,
             None if name == "all" => kinds.extend(InvariantKind::all_up_to(2)),
             Some(("all", bound)) => match bound.parse() {
@@ -176,10 +173,7 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
             _ => kinds.push(name.parse().map_err(|reason| invalid(with_suggestion(name, reason)))?),
         }
     }
-    if kinds.is_empty() && !clauses {
-        return Err(invalid("`dead` needs another kind, as in trap,mutex,dead".to_owned()));
-    }
-    Ok(InvariantChoice { dead_interactions, clauses, ..InvariantChoice::only(kinds) })
+    Ok(InvariantChoice { clauses, ..InvariantChoice::only(kinds) })
 }
 
 fn with_suggestion(text: &str, reason: String) -> String {

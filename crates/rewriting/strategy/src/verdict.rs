@@ -4,7 +4,6 @@ use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma};
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::record::QueryRecord;
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
@@ -41,8 +40,6 @@ pub struct Proved {
     /// The kinds of invariants that were needed, cheapest first. Empty if no marking satisfies the error
     /// condition.
     pub invariants: Vec<InvariantKind>,
-    /// The number of interactions that were dropped because they provably never fire.
-    pub dropped: usize,
     /// The proof, if it consists of clauses alone.
     pub clauses: Option<Box<ClauseProof>>,
     /// The certificate, accepted by `certificate::check`. `None` for a proof by clauses alone, and for one by MONA,
@@ -60,8 +57,7 @@ impl Proved {
         let kinds =
             certificate.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
         let invariants = InvariantChoice::only(kinds).kinds();
-        let dropped = certificate.dropped.len();
-        Proved { invariants, dropped, certificate: Some(certificate), ..Proved::default() }
+        Proved { invariants, certificate: Some(certificate), ..Proved::default() }
     }
 
     /// Whether the proof needs clauses or lemmas.
@@ -85,8 +81,6 @@ pub struct Unresolved {
     pub tried: Vec<InvariantKind>,
     /// Whether the clause engine was tried too.
     pub clauses: bool,
-    /// The interactions that were dropped because they provably never fire.
-    pub dropped: Vec<InteractionFiring>,
     /// The instances that were explored without reaching the error.
     pub explored: Explored,
 }
@@ -101,7 +95,6 @@ impl Unresolved {
             others: Vec::new(),
             tried: Vec::new(),
             clauses: false,
-            dropped: Vec::new(),
             explored: Explored::default(),
         }
     }

@@ -14,7 +14,6 @@
 //! Quantified interactions are not in the paper. `cast` encodes their participants, and `quantified_interaction`
 //! their moves.
 
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, InteractionId, PredicateId, Rule, RuleId, VariableId};
@@ -105,11 +104,11 @@ pub struct Encoder<'a> {
 }
 
 impl<'a> Encoder<'a> {
-    /// An encoder for a system, without the firings in `dropped`.
+    /// An encoder for a system.
     ///
     /// # Errors
     /// The system is too large for formulas.
-    pub fn new(normalized: &'a Normalized, dropped: &[InteractionFiring]) -> Result<Self, EncodeError> {
+    pub fn new(normalized: &'a Normalized) -> Result<Self, EncodeError> {
         let system = &normalized.system;
         let mut store = Store::new();
         let reachable: Vec<RuleId> = system
@@ -126,7 +125,7 @@ impl<'a> Encoder<'a> {
         let (tracks, theta) = Tracks::new(system, &reachable, &mut store);
         let x = store.new_node("x");
         let node = store.node(x);
-        let firings = firings(system, dropped, MAX_FIRINGS).ok_or(EncodeError::Firings)?;
+        let firings = firings(system, MAX_FIRINGS).ok_or(EncodeError::Firings)?;
         Ok(Encoder {
             system,
             normalized,

@@ -10,11 +10,10 @@
 
 use std::time::Duration;
 
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_direct::record::{Automaton, Finding, QueryRecord};
-use paramcheck_rewriting_direct::strategy::{Findings, InvariantChoice, Prover, QueryResult, Subject, run};
+use paramcheck_rewriting_direct::strategy::{Findings, InvariantChoice, Prover, QueryResult, run};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Instant, Phase};
@@ -22,7 +21,7 @@ use paramcheck_text::limits::{Budget, Instant, Phase};
 use crate::encoding::EncodeError;
 use crate::mona::{self, Means, Undecided};
 use crate::print::Summaries;
-use crate::query::{Goal, Query, query};
+use crate::query::{Query, query};
 use crate::tracks::{DecodeError, Witness};
 
 /// The maximum length of a subformula's text in a record, in characters.
@@ -107,24 +106,20 @@ impl<'a> Wsks<'a> {
         bounded_exploration: &mut dyn BoundedExplorer,
     ) -> Result<Outcome<()>, DecodeError> {
         self.solver.budget().progress.enter(Phase::Proving);
-        let system = self.system;
-        let mut session = Session { engine: self, error, dropped: Vec::new() };
+        let mut session = Session { engine: self, error };
         let mut findings = Findings::default();
         let proved =
-            run(&mut session, system, &invariants.attempts_by_formulas(), &mut findings, bounded_exploration);
-        let dropped = session.dropped;
+            run(&mut session, &invariants.attempts_by_formulas(), &mut findings, bounded_exploration);
         Ok(match proved {
-            Ok(Some((invariants, ()))) => {
-                Outcome::Proved { invariants, dropped: dropped.len(), evidence: () }
-            }
-            Ok(None) => findings.without_proof(dropped),
+            Ok(Some((invariants, ()))) => Outcome::Proved { invariants, evidence: () },
+            Ok(None) => findings.without_proof(),
             Err(Obstacle::NoFormula(error)) => Outcome::Unsupported(error.to_string()),
             Err(Obstacle::Failed(what, at)) => {
                 let reason = match what.stop() {
                     Some(stop) if at.is_none() => Unfinished::Stopped(stop),
                     _ => Unfinished::Mona { what, at },
                 };
-                findings.unfinished(reason, dropped)
+                findings.unfinished(reason)
             }
             Err(Obstacle::Model(error)) => return Err(error),
         })
@@ -135,26 +130,16 @@ impl<'a> Wsks<'a> {
 struct Session<'s, 'a> {
     engine: &'s mut Wsks<'a>,
     error: &'s NamedError,
-    dropped: Vec<InteractionFiring>,
 }
 
 impl Prover for Session<'_, '_> {
     type Proof = ();
     type Failure = Obstacle;
 
-    fn check_subject(
-        &mut self,
-        subject: &Subject,
-        kinds: &[InvariantKind],
-        _: u64,
-    ) -> Result<QueryResult<()>, Obstacle> {
+    fn prove(&mut self, kinds: &[InvariantKind], _: u64) -> Result<QueryResult<()>, Obstacle> {
         let begin = Instant::now();
-        let goal = match subject {
-            Subject::Error => Goal::Error(&self.error.formula),
-            Subject::Enabled(firing) => Goal::Enabled(firing),
-        };
         let Wsks { system, solver, .. } = *self.engine;
-        let query = query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
+        let query = query(system, &self.error.formula, kinds).map_err(Obstacle::NoFormula)?.simplified();
         let decision = solver.solve(&query);
         let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
         let (result, finding, built) = match decision {
@@ -172,19 +157,13 @@ impl Prover for Session<'_, '_> {
             }
         };
         self.engine.queries.push(QueryRecord {
-            subject: subject.clone(),
             kinds: kinds.to_vec(),
-            dropped: self.dropped.len(),
             subformulas: query.store.parts_of(query.formula).len(),
             finding,
             automata: automata(&query, &mut summaries, &built),
             time: begin.elapsed(),
         });
         result
-    }
-
-    fn drop_dead(&mut self, firing: InteractionFiring, (): ()) {
-        self.dropped.push(firing);
     }
 }
 

@@ -8,7 +8,6 @@
 //! with `all` or `some` are in `quantified_interaction`.
 
 use itertools::Itertools;
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_rewriting_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
@@ -63,38 +62,20 @@ impl Firing {
             .map(|moves| Firing { moves, ..*self })
             .collect()
     }
-
-    /// The name of an interaction's firing that has one case per move.
-    pub fn name(&self) -> Option<InteractionFiring> {
-        let cases = self.moves.iter().map(|m| match m.cases.as_slice() {
-            [case] => Some((case.component, case.transition)),
-            _ => None,
-        });
-        Some(InteractionFiring {
-            choice: None,
-            rule: self.rule,
-            interaction: self.interaction?,
-            combination: cases.collect::<Option<_>>()?,
-        })
-    }
 }
 
 /// The firings of a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Firings {
-    /// The firings that may occur.
-    pub alive: Vec<Firing>,
-    /// The firings that are proved never to occur.
-    pub(crate) dropped: Vec<Firing>,
-    /// The firings of quantified interactions that may occur.
+    /// The firings of internal transitions and of unquantified interactions.
+    pub plain: Vec<Firing>,
+    /// The firings of quantified interactions.
     pub(crate) quantified_interactions: Vec<QuantifiedFiring>,
-    /// The firings of quantified interactions that are proved never to occur.
-    pub(crate) dropped_quantified_interactions: Vec<InteractionFiring>,
 }
 
-/// All firings of the reachable rules of `system`, with the combinations in `dropped` listed separately.
+/// All firings of the reachable rules of `system`.
 /// Returns `None` if there are more than `limit`.
-pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usize) -> Option<Firings> {
+pub(crate) fn firings(system: &System, limit: usize) -> Option<Firings> {
     let mut result = Firings::default();
     for (rule_id, rule) in system.rules.enumerate() {
         if !system.predicates[rule.head].is_reachable {
@@ -102,34 +83,11 @@ pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usi
         }
         for (id, interaction) in rule.interactions.enumerate() {
             if interaction.is_quantified() {
-                let own = dropped.iter().filter(|name| (name.rule, name.interaction) == (rule_id, id));
-                let own: Vec<InteractionFiring> = own.cloned().collect();
-                result
-                    .quantified_interactions
-                    .extend(QuantifiedFiring::new(system, rule_id, id).without(system, &own));
-                result.dropped_quantified_interactions.extend(own);
-                if result.quantified_interactions.len() + result.dropped_quantified_interactions.len() > limit
-                {
-                    return None;
-                }
-                continue;
-            }
-            let all = of_interaction(system, rule_id, id, interaction, limit)?;
-            if dropped.iter().any(|name| (name.rule, name.interaction) == (rule_id, id)) {
-                let count: usize =
-                    all.iter().map(|f| f.moves.iter().map(|m| m.cases.len()).product::<usize>()).sum();
-                if count > limit {
-                    return None;
-                }
-                for firing in all.iter().flat_map(Firing::combinations) {
-                    let is_dropped = firing.name().is_some_and(|name| dropped.contains(&name));
-                    let list = if is_dropped { &mut result.dropped } else { &mut result.alive };
-                    list.push(firing);
-                }
+                result.quantified_interactions.push(QuantifiedFiring::new(system, rule_id, id));
             } else {
-                result.alive.extend(all);
+                result.plain.extend(of_interaction(system, rule_id, id, interaction, limit)?);
             }
-            if result.alive.len() + result.dropped.len() > limit {
+            if result.plain.len().max(result.quantified_interactions.len()) > limit {
                 return None;
             }
         }
@@ -137,7 +95,7 @@ pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usi
             for (transition, t) in system.types[instance.component].internal_transitions() {
                 let case = Case { component: instance.component, transition, from: t.from, to: t.to };
                 let moves = vec![FiringMove { variable: instance.variable, cases: vec![case] }];
-                result.alive.push(Firing { rule: rule_id, interaction: None, moves });
+                result.plain.push(Firing { rule: rule_id, interaction: None, moves });
             }
         }
     }

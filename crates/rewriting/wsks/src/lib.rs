@@ -14,7 +14,7 @@
 //! ```
 //! use paramcheck_rewriting_direct::kind::InvariantKind;
 //! use paramcheck_rewriting_wsks::emit;
-//! use paramcheck_rewriting_wsks::query::{Goal, query};
+//! use paramcheck_rewriting_wsks::query::query;
 //!
 //! let loaded = paramcheck_rewriting_translation::product::load(
 //!     "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
@@ -25,7 +25,7 @@
 //! );
 //! let system = loaded.system.expect("the model is valid");
 //! let error = system.error_named("exclusion").expect("defined above");
-//! let query = query(&system, Goal::Error(&error.formula), &[InvariantKind::MUTEX], &[])?;
+//! let query = query(&system, &error.formula, &[InvariantKind::MUTEX])?;
 //! // Rewriting trees of rings are words: one successor.
 //! assert_eq!(query.kappa, 1);
 //! let program = emit::mona(&query, "two busy nodes, by mutexes").expect("it can be written");

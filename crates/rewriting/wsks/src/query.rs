@@ -1,7 +1,6 @@
 //! The query of Theorem 1 as one formula: some instance has a marking that satisfies every invariant and is
 //! in the error set.
 
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
@@ -13,15 +12,6 @@ use crate::normalize::{Normalized, normalize};
 use crate::print::Definition;
 use crate::simplify::{Effort, pays, simplify};
 use crate::tracks::{DecodeError, Tracks, Witness};
-
-/// The markings to search for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goal<'a> {
-    /// The markings of an error.
-    Error(&'a ErrorFormula),
-    /// The markings in which, at some node, all pre-places of this combination are marked.
-    Enabled(&'a InteractionFiring),
-}
 
 /// A query as a formula. A model of the formula is a potential counterexample.
 #[derive(Clone, Debug)]
@@ -41,24 +31,15 @@ pub struct Query {
 }
 
 /// The formula that is satisfiable exactly if some instance of `system` has a marking that is in every
-/// invariant of `kinds` and meets `goal`. The firings in `dropped` are taken never to happen: they
-/// constrain no set, and a marking that enables one is excluded.
+/// invariant of `kinds` and satisfies `error`.
 ///
 /// # Errors
 /// The system is too large for a formula, or the error can't be encoded.
-pub fn query(
-    system: &System,
-    goal: Goal<'_>,
-    kinds: &[InvariantKind],
-    dropped: &[InteractionFiring],
-) -> Result<Query, EncodeError> {
+pub fn query(system: &System, error: &ErrorFormula, kinds: &[InvariantKind]) -> Result<Query, EncodeError> {
     let normalized = normalize(system);
-    let mut encoder = Encoder::new(&normalized, dropped)?;
-    let mut parts = vec![encoder.rtree(), encoder.choices(), encoder.mark(), encoder.dropped_disabled()];
-    let error = match goal {
-        Goal::Error(error) => encoder.error(error)?,
-        Goal::Enabled(firing) => encoder.fires(firing),
-    };
+    let mut encoder = Encoder::new(&normalized)?;
+    let mut parts = vec![encoder.rtree(), encoder.choices(), encoder.mark()];
+    let error = encoder.error(error)?;
     parts.push(encoder.define(error, "error", "X satisfies the error condition."));
     for &kind in kinds {
         parts.push(encoder.in_invariant(kind)?);

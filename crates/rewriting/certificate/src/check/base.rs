@@ -5,9 +5,7 @@ use std::hash::Hash;
 
 use indexmap::IndexSet;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{
-    Atom, InteractionId, Ownership, PredicateId, Rule, RuleId, VariableId,
-};
+use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -37,30 +35,6 @@ impl Part {
         let position = self.weights.binary_search_by_key(&state, |(known, _)| *known);
         position.ok().and_then(|position| self.weights.get(position)).map_or(0, |(_, weight)| *weight)
     }
-}
-
-/// A participant's transition in an interaction: component type, source state and target state.
-pub(super) type Move = (TypeId, StateId, StateId);
-
-/// One transition that some component takes for an `all`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Choice {
-    /// The position of the `all` among the quantified participants.
-    pub(super) quantified: usize,
-    pub(super) transition: Move,
-}
-
-/// A net transition of a rule: an interaction with one transition for every participant.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Combination {
-    /// The rule.
-    pub(super) rule: RuleId,
-    /// The interaction.
-    pub(super) interaction: InteractionId,
-    /// The transitions of the named participants, then of the picked ones.
-    pub(super) moves: Vec<Move>,
-    /// An alternative to `moves`: one transition of an `all`.
-    pub(super) choice: Option<Choice>,
 }
 
 /// The model's names. If two items share a name, the last one wins. This is sound because no claim is trusted

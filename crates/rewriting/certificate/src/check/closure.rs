@@ -191,7 +191,7 @@ impl<'a> Closure<'a> {
             let key = (head, Marking { places: cell.marking.places.clone(), error });
             for &position in self.by_marking.get(&key).into_iter().flatten() {
                 context.meter.tick()?;
-                if extensions.markings.covers(head, &cell.marking, position, cell.notes) {
+                if extensions.markings.covers(&cell.marking, position, cell.notes) {
                     candidates.push(position);
                 }
             }
@@ -207,7 +207,7 @@ impl<'a> Closure<'a> {
             // An unlisted set cannot be claimed, so omitting it loses nothing.
             for &set in self.by_shape.get(&Set { predicate, shape: shape.clone() }).into_iter().flatten() {
                 self.store.context.meter.tick()?;
-                if !self.store.extensions.sets.covers(predicate, shape, set, *notes) {
+                if !self.store.extensions.sets.covers(shape, set, *notes) {
                     continue;
                 }
                 if shape.kind.is_lower_bound() {

@@ -6,7 +6,7 @@
 
 use std::ops::RangeInclusive;
 
-use paramcheck_rewriting_model::rule::{PredicateId, RuleId, VariableId};
+use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_text::limits::Stop;
 
 use super::base::{Interner, Meter, Part, Place, Tuple};
@@ -92,8 +92,8 @@ pub(super) trait Extension<T> {
     /// The rule ends. This may add to the error state of a marking.
     fn end(&mut self, context: &mut Context<'_>, end: End, item: &mut T, note: Note) -> Noted;
 
-    /// Whether a subtree of `head` with the note `actual` may be replaced by one with the note `listed`.
-    fn covers(&mut self, head: PredicateId, item: &T, listed: Note, actual: Note) -> bool;
+    /// Whether a subtree with the note `actual` may be replaced by one with the note `listed`.
+    fn covers(&mut self, item: &T, listed: Note, actual: Note) -> bool;
 }
 
 /// The extensions of one proof.
@@ -167,11 +167,8 @@ impl<'a, T> Stack<'a, T> {
     }
 
     /// Whether the notes of the listed item at `position` cover `actual`.
-    pub(super) fn covers(&mut self, head: PredicateId, item: &T, position: usize, actual: Notes) -> bool {
+    pub(super) fn covers(&mut self, item: &T, position: usize, actual: Notes) -> bool {
         let listed = self.listed[position];
-        self.all
-            .iter_mut()
-            .enumerate()
-            .all(|(at, extension)| extension.covers(head, item, listed[at], actual[at]))
+        self.all.iter_mut().enumerate().all(|(at, extension)| extension.covers(item, listed[at], actual[at]))
     }
 }

@@ -24,11 +24,8 @@ use crate::data::ErrorState;
 pub(super) struct Formula {
     /// The formula in negation normal form, postfix.
     program: Vec<Operation>,
-    /// The groups of patterns it mentions: bit i of an error state is about the i-th. Empty for
-    /// [`Formula::single_pattern`], whose only pattern belongs to no group.
+    /// The groups of patterns it mentions: bit i of an error state is about the i-th.
     groups: Vec<PatternGroupId>,
-    /// The number of pattern bits.
-    pattern_count: usize,
     /// The different sums that it compares, in the order of first mention.
     sums: Vec<Sum>,
     /// Its comparisons from left to right.
@@ -135,8 +132,7 @@ impl Formula {
                     let known = result.groups.iter().position(|known| known == group);
                     Atom::Pattern(known.unwrap_or_else(|| {
                         result.groups.push(*group);
-                        result.pattern_count += 1;
-                        result.pattern_count - 1
+                        result.groups.len() - 1
                     }))
                 }
                 // A greater term is closer to the error only if its formula occurs positively.
@@ -190,15 +186,6 @@ impl Formula {
         &self.structures
     }
 
-    /// The error "the pattern occurred", for a pattern of the caller's choice.
-    pub(super) fn single_pattern() -> Formula {
-        Formula {
-            program: vec![Operation::Literal { atom: Atom::Pattern(0), positive: true }],
-            pattern_count: 1,
-            ..Formula::default()
-        }
-    }
-
     /// The bit of patterns of `group`, if the formula mentions them.
     pub(super) fn bit_of(&self, group: PatternGroupId) -> Option<usize> {
         self.groups.iter().position(|known| *known == group)
@@ -221,7 +208,7 @@ impl Formula {
     /// The error state of an empty group of atoms.
     pub(super) fn empty_state(&self) -> ErrorState {
         ErrorState {
-            patterns: vec![false; self.pattern_count],
+            patterns: vec![false; self.groups.len()],
             counts: vec![0; self.sums.len()],
             ..ErrorState::default()
         }
@@ -257,7 +244,7 @@ impl Formula {
         ErrorState {
             live: self.mentions_deadlock && can_move_alone,
             unfinished: self.mentions_deadlock && !is_final,
-            patterns: vec![false; self.pattern_count],
+            patterns: vec![false; self.groups.len()],
             counts: self.sums.iter().map(weight_in).collect(),
             ..ErrorState::default()
         }
@@ -282,9 +269,9 @@ impl Formula {
                 "`live` or `unfinished` is true, but the error does not mention deadlock".to_owned(),
             );
         }
-        if state.patterns.len() != self.pattern_count {
+        if state.patterns.len() != self.groups.len() {
             let found = state.patterns.len();
-            let expected = self.pattern_count;
+            let expected = self.groups.len();
             return Some(format!("{found} patterns instead of {expected}"));
         }
         if state.counts.len() != self.sums.len() {

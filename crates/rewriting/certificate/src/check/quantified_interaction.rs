@@ -18,14 +18,15 @@ use paramcheck_rewriting_model::rule::{Atom, PredicateId, RuleId};
 use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
-use self::tasks::{Key, QuantifiedInteractions, Task, Variant};
+use self::tasks::{Key, QuantifiedInteractions, Task};
 use self::value::{Scale, Summary, Value};
 use super::base::Interner;
 use super::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
+use super::premises::occurring_rules;
 use super::query::Query;
 use super::rejection::Rejection;
 use super::resolve::{Resolved, Shape};
-use crate::data::{Choices, Proof, Values};
+use crate::data::{Proof, Values};
 
 /// Reads the summaries that `proof` lists, and adds the extensions that track them if the model has
 /// quantified interactions.
@@ -39,19 +40,14 @@ pub(super) fn extend<'a>(
     proof: &Proof,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let Query { system, formula, suspect, dropped, section, .. } = query;
+    let Query { system, formula, section, .. } = query;
     let mut of_sets = None;
     let mut of_markings = None;
     if system.has_quantified_interactions() {
-        // Markings follow the dropped choices, the suspect, and all steps if the error mentions deadlock.
-        let mut ready: Vec<_> =
-            dropped.iter().filter_map(|choice| Variant::of(system, Choices::Dropped, choice)).collect();
-        ready.extend(suspect.and_then(|choice| Variant::of(system, Choices::Suspect, choice)));
-        if formula.has_deadlock() {
-            ready.extend(Variant::steps(system, &[], budget)?);
-        }
-        of_sets = Some(Summaries::new(query, &Variant::steps(system, dropped, budget)?, budget)?);
-        of_markings = Some(Summaries::new(query, &ready, budget)?);
+        // Markings follow the steps only if the error mentions deadlock.
+        let rules = occurring_rules(system);
+        of_sets = Some(Summaries::new(query, &rules, budget)?);
+        of_markings = Some(Summaries::new(query, if formula.has_deadlock() { &rules } else { &[] }, budget)?);
     }
     let sets = section.read_each("sets", resolved.sets.iter().zip(&proof.sets), |(set, listed)| {
         read(of_sets.as_mut(), Scale::Set(set.shape.kind), set.predicate, [&listed.interior, &listed.pending])
@@ -95,10 +91,10 @@ struct Summaries<'a> {
 }
 
 impl<'a> Summaries<'a> {
-    fn new(query: &Query<'a>, variants: &[Variant], budget: &Budget) -> Result<Self, Rejection> {
+    fn new(query: &Query<'a>, followed: &[RuleId], budget: &Budget) -> Result<Self, Rejection> {
         let mut notes = Interner::default();
         notes.intern(Summary::new());
-        let quantified_interactions = QuantifiedInteractions::new(query.system, variants, budget)?;
+        let quantified_interactions = QuantifiedInteractions::new(query.system, followed, budget)?;
         let wants_step = query.formula.denies_deadlock();
         Ok(Summaries { quantified_interactions, notes, products: FxHashMap::default(), wants_step })
     }
@@ -114,13 +110,13 @@ impl<'a> Summaries<'a> {
         })
     }
 
-    /// The summary after `end`, and the hits among the quantified interactions that end there.
-    fn finish(&mut self, scale: Scale, end: End, note: Note) -> (Note, Vec<Option<Choices>>) {
+    /// The summary after `end`, and whether a quantified interaction that ends there has a hit.
+    fn finish(&mut self, scale: Scale, end: End, note: Note) -> (Note, bool) {
         let End::Rule(rule) = end else {
-            return (note, self.quantified_interactions.hits_at_root(scale, self.notes.get(note)));
+            return (note, self.quantified_interactions.has_hit_at_root(scale, self.notes.get(note)));
         };
-        let (summary, hits) = self.quantified_interactions.finish(scale, rule, self.notes.get(note));
-        (self.notes.intern(summary), hits)
+        let (summary, has_hit) = self.quantified_interactions.finish(scale, rule, self.notes.get(note));
+        (self.notes.intern(summary), has_hit)
     }
 }
 
@@ -144,25 +140,20 @@ impl Extension<Marking> for Summaries<'_> {
     }
 
     fn end(&mut self, context: &mut Context<'_>, end: End, marking: &mut Marking, note: Note) -> Noted {
-        let (note, enabled) = self.finish(Scale::Ready, end, note);
-        for choices in enabled {
-            let state = context.errors.number(match choices {
-                None => context.query.formula.live_state(),
-                Some(Choices::Suspect) => context.query.formula.pattern_state(0),
-                Some(Choices::Dropped) => return Ok(None),
-            });
+        let (note, is_enabled) = self.finish(Scale::Ready, end, note);
+        if is_enabled {
+            let state = context.errors.number(context.query.formula.live_state());
             marking.error = context.errors.add(marking.error, state);
         }
         Ok(context.errors.is_possible(marking.error).then_some(note))
     }
 
-    fn covers(&mut self, head: PredicateId, _: &Marking, listed: Note, actual: Note) -> bool {
-        self.quantified_interactions.stands_for(
-            head,
-            self.notes.get(listed),
-            self.notes.get(actual),
-            self.wants_step,
-        )
+    /// The `listed` readiness must not add a step. If a step can make the error true, it must not omit one either.
+    fn covers(&mut self, _: &Marking, listed: Note, actual: Note) -> bool {
+        self.notes.get(listed).iter().zip(self.notes.get(actual)).all(|(listed, actual)| {
+            Scale::Ready.is_within(listed, actual)
+                && (!self.wants_step || Scale::Ready.is_within(actual, listed))
+        })
     }
 }
 
@@ -187,11 +178,11 @@ impl Extension<Shape> for Summaries<'_> {
     }
 
     fn end(&mut self, _: &mut Context<'_>, end: End, shape: &mut Shape, note: Note) -> Noted {
-        let (note, breaking) = self.finish(Scale::Set(shape.kind), end, note);
-        Ok(breaking.is_empty().then_some(note))
+        let (note, is_broken) = self.finish(Scale::Set(shape.kind), end, note);
+        Ok((!is_broken).then_some(note))
     }
 
-    fn covers(&mut self, _: PredicateId, shape: &Shape, listed: Note, actual: Note) -> bool {
+    fn covers(&mut self, shape: &Shape, listed: Note, actual: Note) -> bool {
         let mut both = self.notes.get(actual).iter().zip(self.notes.get(listed));
         both.all(|(actual, listed)| Scale::Set(shape.kind).is_within(actual, listed))
     }
@@ -228,8 +219,8 @@ impl QuantifiedInteractions<'_> {
                 let Some(offers) = offers else { continue };
                 let mut own = Vec::new();
                 for offer in offers {
-                    let moves = offer.moves.iter().filter(|(of, ..)| of == component);
-                    let weights = moves.filter_map(|&(_, from, to)| weigh(from, to));
+                    let moves = self.system.types[*component].transitions_on(offer.port);
+                    let weights = moves.filter_map(|(_, transition)| weigh(transition.from, transition.to));
                     own.extend(weights.map(|(pre, post)| Value { picked: offer.bit, pre, post }));
                 }
                 let must = task.named.contains(variable)
@@ -242,54 +233,30 @@ impl QuantifiedInteractions<'_> {
         self.tasks[rule].iter().map(factor).collect()
     }
 
-    /// Computes the summary of the head of `rule` from the products over all atoms. Also returns the hits:
-    /// the category of each quantified interaction that ends here with a choice that is enabled or violates
-    /// the set.
-    fn finish(&self, scale: Scale, rule: RuleId, products: &Summary) -> (Summary, Vec<Option<Choices>>) {
+    /// Computes the summary of the head of `rule` from the products over all atoms. Also returns whether there is a *hit*:
+    /// a choice of a quantified interaction that ends here, which is enabled or violates the set.
+    fn finish(&self, scale: Scale, rule: RuleId, products: &Summary) -> (Summary, bool) {
         let mut shown = vec![Vec::new(); self.keys[self.system.rules[rule].head].len()];
-        let mut hits = Vec::new();
+        let mut has_hit = false;
         for (task, values) in self.tasks[rule].iter().zip(products) {
             for value in values.iter().filter(|value| value.picked & task.due == task.due) {
                 match task.result {
                     Some(key) => shown[key].push(Value { picked: value.picked ^ task.due, ..*value }),
-                    None => hits.extend(scale.is_hit(value).then_some(task.of)),
+                    None => has_hit |= scale.is_hit(value),
                 }
             }
         }
-        (shown, hits)
+        (shown, has_hit)
     }
 
-    /// The hits among the quantified interactions that are pending at the root.
-    fn hits_at_root(&self, scale: Scale, summary: &Summary) -> Vec<Option<Choices>> {
+    /// Whether a quantified interaction that is pending at the root has a hit.
+    fn has_hit_at_root(&self, scale: Scale, summary: &Summary) -> bool {
         let is_hit = |key: &Key, value: &Value| {
             key.is_pending()
                 && key.terms.iter().all(|(term, _)| value.picked & term.bit == term.bit)
                 && scale.is_hit(value)
         };
-        let keys = self.keys[self.system.root].iter().zip(summary);
-        keys.filter(|(key, values)| values.iter().any(|value| is_hit(key, value)))
-            .map(|(key, _)| key.of)
-            .collect()
-    }
-
-    /// Whether a marking of `predicate` with readiness `listed` is an error whenever one with `actual` is.
-    /// `listed` must not add a step or a dropped choice. It must not omit the suspect or, if `wants_step` is
-    /// set, a step.
-    fn stands_for(
-        &self,
-        predicate: PredicateId,
-        listed: &Summary,
-        actual: &Summary,
-        wants_step: bool,
-    ) -> bool {
-        self.keys[predicate].iter().zip(listed.iter().zip(actual)).all(|(key, (listed, actual))| {
-            let invents_none = || Scale::Ready.is_within(listed, actual);
-            let hides_none = || Scale::Ready.is_within(actual, listed);
-            match key.of {
-                None => invents_none() && (!wants_step || hides_none()),
-                Some(Choices::Dropped) => invents_none(),
-                Some(Choices::Suspect) => hides_none(),
-            }
-        })
+        let mut keys = self.keys[self.system.root].iter().zip(summary);
+        keys.any(|(key, values)| values.iter().any(|value| is_hit(key, value)))
     }
 }

@@ -1,8 +1,8 @@
-//! The subject of one proof: an error, and the interactions that were dropped.
+//! The subject of one proof: an error of a system.
 //!
 //! This module decides two things about the net transitions of a rule, from the model alone. For a marking,
-//! it decides whether a transition is enabled; if a dropped one is, the marking is unreachable. For a set of
-//! places, it decides whether every remaining transition preserves the invariant.
+//! it decides whether a transition is enabled. For a set of
+//! places, it decides whether every transition preserves the invariant.
 
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation;
@@ -11,16 +11,13 @@ use paramcheck_rewriting_model::system::System;
 use rustc_hash::FxHashSet;
 use smallvec::{SmallVec, smallvec};
 
-use super::base::{Combination, Part, Place};
+use super::base::{Part, Place};
 use super::formula::Formula;
 use super::kind::Kind;
 use super::rejection::Section;
 use crate::data::ErrorState;
 
-/// The number of transitions for each pair (pre, post), ascending.
-type Histogram = SmallVec<[((i64, i64), u128); 2]>;
-
-/// An error, with the facts that its proof may assume.
+/// An error of a system.
 pub(super) struct Query<'a> {
     /// The model.
     pub(super) system: &'a System,
@@ -30,11 +27,6 @@ pub(super) struct Query<'a> {
     pub(super) allows_nearer: bool,
     /// The error.
     pub formula: Formula,
-    /// The transition to prove dead: the error is that its pre-places are marked at some node. `None` if the
-    /// error comes from the model.
-    pub(super) suspect: Option<&'a Combination>,
-    /// The dropped interactions, each once.
-    pub(super) dropped: &'a [Combination],
     /// The ports that each place offers.
     pub(super) offers: &'a FxHashSet<(TypeId, StateId, PortId)>,
 }
@@ -61,8 +53,6 @@ pub(super) enum Item {
         id: InteractionId,
         /// Its ports.
         ports: Vec<PortId>,
-        /// The pre-places of its dropped transitions.
-        dropped: Vec<Vec<Place>>,
     },
     /// An interaction relates the components that it names, regardless of their states.
     Tie {
@@ -87,14 +77,12 @@ pub(super) enum Effect {
     Liveness,
     /// The pattern with this bit occurs.
     Pattern(usize),
-    /// A dropped transition is enabled: such a marking is not reachable.
-    Impossible,
 }
 
 impl Query<'_> {
     /// Whether it matters which transitions a marking enables.
     pub(super) fn follows_enabling(&self) -> bool {
-        self.formula.has_deadlock() || self.suspect.is_some() || !self.dropped.is_empty()
+        self.formula.has_deadlock()
     }
 
     /// The unquantified interactions and the patterns of a rule, each with its variables.
@@ -103,8 +91,7 @@ impl Query<'_> {
         let mut items = Vec::new();
         for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| !one.is_quantified()) {
             let (ports, variables) = interaction.participants.iter().copied().unzip();
-            let dropped = self.dropped_of(rule_id, id).map(pre_places).collect();
-            items.push((variables, Item::Interaction { id, ports, dropped }));
+            items.push((variables, Item::Interaction { id, ports }));
         }
 
         // `meets` also observes the named participants of quantified interactions.
@@ -116,36 +103,20 @@ impl Query<'_> {
             );
         }
 
-        // If a combination is to be shown dead, the only pattern is that it is enabled.
-        match self.suspect {
-            Some(suspect)
-                if suspect.rule == rule_id && !rule.interactions[suspect.interaction].is_quantified() =>
-            {
-                let participants = &rule.interactions[suspect.interaction].participants;
-                let variables = participants.iter().map(|(_, variable)| *variable).collect();
-                let matches = pre_places(suspect).into_iter().map(|place| vec![place]).collect();
-                items.push((variables, Item::Pattern { bit: 0, matches }));
-            }
-            Some(_) => {}
-            None => {
-                for pattern in &rule.patterns {
-                    if let Some(bit) = self.formula.bit_of(pattern.group) {
-                        let (variables, matches) = pattern.conditions.iter().cloned().unzip();
-                        items.push((variables, Item::Pattern { bit, matches }));
-                    }
-                }
+        for pattern in &rule.patterns {
+            if let Some(bit) = self.formula.bit_of(pattern.group) {
+                let (variables, matches) = pattern.conditions.iter().cloned().unzip();
+                items.push((variables, Item::Pattern { bit, matches }));
             }
         }
         items
     }
 
-    /// An error state that may replace `state` because it is closer to the error: the suspect is enabled, or
-    /// no step is. This applies the order on readiness to quantified interactions that have already ended.
+    /// An error state that may replace `state` because it is closer to the error: no step is enabled.
+    /// This applies the order on readiness to quantified interactions that have already ended.
     pub(super) fn nearer_state(&self, state: &ErrorState) -> Option<ErrorState> {
         let mut nearer = self.allows_nearer.then(|| state.clone())?;
-        if self.suspect.is_some() {
-            nearer.patterns.fill(true);
-        } else if !self.formula.denies_deadlock() {
+        if !self.formula.denies_deadlock() {
             nearer.live = false;
         }
         (nearer != *state).then_some(nearer)
@@ -154,10 +125,7 @@ impl Query<'_> {
     /// The effect of `item` when the components of its variables are at `places`.
     pub(super) fn effect(&self, item: &Item, places: &[Place]) -> Effect {
         match item {
-            Item::Interaction { ports, dropped, .. } => {
-                if dropped.iter().any(|pre| pre == places) {
-                    return Effect::Impossible;
-                }
+            Item::Interaction { ports, .. } => {
                 let offered = |((component, state), port): (&Place, &PortId)| {
                     self.offers.contains(&(*component, *state, *port))
                 };
@@ -172,50 +140,27 @@ impl Query<'_> {
     }
 
     /// Whether every transition of the interaction preserves an invariant of `kind` that has these `parts` at
-    /// the participants. Dropped transitions are ignored. If a type lacks its port, there is no transition.
+    /// the participants. If a type lacks its port, there is no transition.
     ///
-    /// The transitions are counted by (pre, post) rather than enumerated, and the dropped ones are
-    /// subtracted. Each participant contributes few distinct values, so the work is polynomial even if the
+    /// Only the pairs (pre, post) of the transitions are enumerated.
+    /// Each participant contributes few distinct values, so the work is polynomial even if the
     /// number of transitions is exponential.
     pub(super) fn keeps(&self, rule: RuleId, id: InteractionId, kind: Kind, parts: &[&Part]) -> bool {
         let interaction: &Interaction = &self.system.rules[rule].interactions[id];
 
-        // Count the combinations by the weights that they take and give, one participant at a time.
-        let mut histogram: Histogram = smallvec![((0, 0), 1)];
+        let mut sums: SmallVec<[(i64, i64); 4]> = smallvec![(0, 0)];
         for ((port, _), part) in interaction.participants.iter().zip(parts) {
-            let mut next = Histogram::new();
+            let before = std::mem::take(&mut sums);
             for (_, transition) in self.system.types[part.component].transitions_on(*port) {
                 let takes = part.weight(transition.from);
                 let gives = part.weight(transition.to);
-                for &((pre, post), count) in &histogram {
-                    let sums = (pre + takes, post + gives);
-                    match next.binary_search_by_key(&sums, |bucket| bucket.0) {
-                        Ok(at) => next[at].1 = next[at].1.saturating_add(count),
-                        Err(at) => next.insert(at, (sums, count)),
-                    }
-                }
+                sums.extend(before.iter().map(|(pre, post)| (pre + takes, post + gives)));
             }
-            histogram = next;
+            sums.sort_unstable();
+            sums.dedup();
         }
 
-        // Subtract the dropped combinations of these component types.
-        for combination in self.dropped_of(rule, id) {
-            let types = combination.moves.iter().map(|(component, _, _)| *component);
-            if !types.eq(parts.iter().map(|part| part.component)) {
-                continue;
-            }
-            let mut pre = 0;
-            let mut post = 0;
-            for ((_, from, to), part) in combination.moves.iter().zip(parts) {
-                pre += part.weight(*from);
-                post += part.weight(*to);
-            }
-            if let Some((_, count)) = histogram.iter_mut().find(|bucket| bucket.0 == (pre, post)) {
-                *count = count.saturating_sub(1);
-            }
-        }
-
-        histogram.iter().all(|((pre, post), count)| *count == 0 || kind.admits(*pre, *post))
+        sums.iter().all(|(pre, post)| kind.admits(*pre, *post))
     }
 
     /// Whether every internal transition of a component keeps an invariant that contains `part` of it.
@@ -224,15 +169,6 @@ impl Query<'_> {
             .internal_transitions()
             .all(|(_, transition)| kind.admits(part.weight(transition.from), part.weight(transition.to)))
     }
-
-    fn dropped_of(&self, rule: RuleId, id: InteractionId) -> impl Iterator<Item = &Combination> {
-        self.dropped.iter().filter(move |dropped| (dropped.rule, dropped.interaction) == (rule, id))
-    }
-}
-
-/// The pre-places of a combination.
-fn pre_places(combination: &Combination) -> Vec<Place> {
-    combination.moves.iter().map(|(component, from, _)| (*component, *from)).collect()
 }
 
 #[cfg(test)]

@@ -52,14 +52,6 @@ pub enum Rejection {
         /// A description of the problem.
         problem: String,
     },
-    /// A dropped interaction is not one of the model's, or given twice.
-    #[error("dropped interaction {index}: {problem}")]
-    Dropped {
-        /// Its position in the certificate.
-        index: usize,
-        /// A description of the problem.
-        problem: String,
-    },
     /// The cases do not cover the error, or one of them is malformed.
     #[error("case {index}: {problem}")]
     Case {
@@ -131,8 +123,6 @@ impl From<Stop> for Rejection {
 pub enum Section {
     /// The proof that the error is not reached.
     Main,
-    /// The proof that a dropped interaction (by position) never fires.
-    Dropped(usize),
     /// The proof that a case of the error (by position) is not reached.
     Case(usize),
 }
@@ -164,7 +154,6 @@ impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Section::Main => f.write_str("the proof"),
-            Section::Dropped(index) => write!(f, "the proof of dropped interaction {index}"),
             Section::Case(index) => write!(f, "the proof of case {index}"),
         }
     }

@@ -322,7 +322,6 @@ impl Store<'_> {
             seen.extend(positions.iter().map(|position| places[*position]));
             let state = match query.effect(item, &seen) {
                 Effect::Nothing => continue,
-                Effect::Impossible => return None,
                 Effect::Liveness => query.formula.live_state(),
                 Effect::Pattern(bit) => query.formula.pattern_state(bit),
             };

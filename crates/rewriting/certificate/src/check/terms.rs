@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use paramcheck_rewriting_model::error::structure::{Order, StructuralFormula, Subformula, SubformulaId};
-use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, VariableId};
+use paramcheck_rewriting_model::rule::{Atom, Ownership, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
@@ -170,7 +170,7 @@ impl Extension<Marking> for Terms {
     }
 
     /// Each actual term must be at most the listed one.
-    fn covers(&mut self, _: PredicateId, _: &Marking, listed: Note, actual: Note) -> bool {
+    fn covers(&mut self, _: &Marking, listed: Note, actual: Note) -> bool {
         let both = self.rows.get(actual).iter().zip(self.rows.get(listed));
         self.automata.iter_mut().zip(both).all(|(one, (low, high))| one.is_below(*low, *high))
     }

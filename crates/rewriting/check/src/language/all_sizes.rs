@@ -107,10 +107,7 @@ impl AllSizes<'_> {
         if let Goal::Safety(violation) = task.goal
             && problem.subject.net_error(task.property, violation).is_some()
         {
-            let formulas = task
-                .queries
-                .iter()
-                .map(|query| proofs::formula(model.shown_system(), &task.property.name, query));
+            let formulas = task.queries.iter().map(|query| proofs::formula(&task.property.name, query));
             result.details.extend(formulas);
         }
         result.details.extend(attempts(task));

@@ -10,7 +10,7 @@ use paramcheck_rewriting_certificate::data::document::{AnyProof, ProvedLemma};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::record::{Finding, QueryRecord};
-use paramcheck_rewriting_direct::strategy::{InvariantChoice, Subject};
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -265,18 +265,12 @@ pub(super) fn kind_names(kinds: &[InvariantKind], has_clauses: bool) -> Vec<Stri
 
 fn invariant_details(proved: &Proved) -> Vec<Detail> {
     let counted = |key, count: usize| Detail::verbose(key, grouped(count)).with_value(count);
-    let mut details = Vec::from_iter(dropped(proved.dropped));
-    details.extend(proved.clauses.as_ref().map(|clauses| counted("clauses", clauses.size)));
+    let mut details = Vec::from_iter(proved.clauses.as_ref().map(|clauses| counted("clauses", clauses.size)));
 
     if let Some(certificate) = &proved.certificate {
         details.push(certificate_size([certificate], 0, 0));
     }
     details
-}
-
-pub(super) fn dropped(count: usize) -> Option<Detail> {
-    let text = format!("{} that provably never fire", plural(count, "transition"));
-    (count > 0).then(|| Detail::verbose("dropped", text).with_value(count))
 }
 
 /// The total size of `certificates`, plus additional `configurations` and `sets`.
@@ -332,11 +326,7 @@ fn never(system: &System, items: Vec<(UpTo, String)>, verbs: [&str; 2]) -> Vec<S
 }
 
 /// The detail for a formula that MONA has decided, with the automata that took longest to build.
-pub(super) fn formula(system: &System, error: &str, query: &QueryRecord) -> Detail {
-    let subject = match &query.subject {
-        Subject::Error => error.to_owned(),
-        Subject::Enabled(firing) => format!("{} is enabled", words::combination(system, firing)),
-    };
+pub(super) fn formula(error: &str, query: &QueryRecord) -> Detail {
     let kinds = kind_names(&query.kinds, false);
     let result = match query.finding {
         Finding::Unsatisfiable => "unsatisfiable",
@@ -345,7 +335,7 @@ pub(super) fn formula(system: &System, error: &str, query: &QueryRecord) -> Deta
     };
     let invariants = invariants_phrase(&kinds).unwrap_or_else(|| "no invariant".to_owned());
     let size = plural(query.subformulas, "subformula");
-    let mut lines = vec![format!("{subject}, with {invariants}: {result} ({size}, {})", time(query.time))];
+    let mut lines = vec![format!("{error}, with {invariants}: {result} ({size}, {})", time(query.time))];
     let slowest = query.automata.iter().sorted_by_key(|automaton| std::cmp::Reverse(automaton.time));
     lines.extend(slowest.take(MAX_AUTOMATA).map(|automaton| {
         let subformula = automaton.subformula.as_deref().unwrap_or("conjuncts so far");
@@ -354,9 +344,8 @@ pub(super) fn formula(system: &System, error: &str, query: &QueryRecord) -> Deta
         format!("{states:>6} states {nodes:>7} nodes {:>7}  {subformula}", time(automaton.time))
     }));
     Detail::verbose("formula", lines.join("\n")).with_value(json!({
-        "subject": subject,
+        "subject": error,
         "invariants": kinds,
-        "dropped": query.dropped,
         "subformulas": query.subformulas,
         "automata": query.automata.len(),
         "result": result,

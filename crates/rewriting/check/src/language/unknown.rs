@@ -23,7 +23,7 @@ use super::evidence::Evidence;
 use super::induction::liveness::add_gap;
 use super::model::RewritingModel;
 use super::pictures::Scene;
-use super::proofs::{dropped, kind_names};
+use super::proofs::kind_names;
 use super::{clauses, counters, fairness, sizes, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
@@ -271,7 +271,6 @@ fn unexcluded_states(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Det
     if !tried.is_empty() {
         details.push(Detail::new("tried", tried.join(", ")).with_value(tried));
     }
-    details.extend(dropped(unresolved.dropped.len()));
     details
 }
 

@@ -3,11 +3,9 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Detail;
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::property::Component;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
@@ -73,26 +71,6 @@ pub(super) fn marking_argument(system: &System, net: &Net, marking: &Marking) ->
 pub(super) fn interaction(system: &System, rule: RuleId, interaction: InteractionId) -> String {
     let rule = &system.rules[rule];
     format!("`{}` in rule {}", print_interaction(system, rule, &rule.interactions[interaction]), rule.label)
-}
-
-/// A transition, as in `` `Leaf work -up-> done` ``. If given, `port` replaces the name of the transition's
-/// port.
-pub(super) fn transition(
-    system: &System,
-    (component, id): (TypeId, TransitionId),
-    port: Option<&str>,
-) -> String {
-    let definition = &system.types[component];
-    let transition = &definition.transitions[id];
-    let port = port.or(transition.port.map(|port| system.ports[port].as_str()));
-    let arrow = port.map_or("->".to_owned(), |port| format!("-{port}->"));
-    let [from, to] = [transition.from, transition.to].map(|state| &definition.states[state].name);
-    format!("`{} {from} {arrow} {to}`", definition.name)
-}
-
-/// The transition of each participant of an interaction.
-pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String {
-    firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
 }
 
 /// The moves of a step, as in `Node#1 busy -> idle, Node#2 idle -> busy`.

@@ -19,18 +19,19 @@ fn choices() -> Vec<Vec<InvariantKind>> {
     single.chain([vec![Kind::TRAP, Kind::MUTEX], Kind::all_up_to(2)]).collect()
 }
 
-/// The verdicts agree, as do the sizes of potential counterexamples. The seed selects the kinds of
-/// invariants.
+/// The verdicts agree, as do the sizes of potential counterexamples. Each system is tried with traps and mutexes,
+/// and with kinds that its seed selects.
 #[test]
 fn engine_agrees_with_its_naive_reference() {
     let choices = choices();
+    let paper = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
     let mut compared = 0;
-    for seed in seeds(30, 30) {
+    for (seed, is_paper) in seeds(40, 40).flat_map(|seed| [(seed, false), (seed, true)]) {
         let Some((text, system)) = random::system(seed) else { continue };
         let errors = support::errors(&system);
-        let kinds = &choices[seed as usize % choices.len()];
+        let kinds = if is_paper { &paper } else { &choices[seed as usize % choices.len()] };
         let formulas = errors.iter().map(|error| &error.formula);
-        let reference = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
+        let reference = naive::decide_all(&system, formulas, kinds);
         for (error, naive) in errors.iter().zip(reference) {
             if naive == naive::NaiveResult::TooBig {
                 continue;
@@ -47,40 +48,6 @@ fn engine_agrees_with_its_naive_reference() {
             };
             assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);
             compared += 1;
-        }
-    }
-    assert_enough!(compared > 30, "{compared} compared");
-}
-
-/// With dead interactions dropped, the engine proves exactly the same errors as the reference implementation.
-#[test]
-fn dead_interactions_agree_with_the_naive_reference() {
-    let mut compared = 0;
-    for seed in seeds(40, 40) {
-        let Some((text, system)) = random::system(seed) else { continue };
-        // Using all kinds together is slow, and one kind can hide a bug in another.
-        let kinds = if seed % 8 == 0 {
-            InvariantKind::all_up_to(2)
-        } else {
-            vec![InvariantKind::TRAP, InvariantKind::MUTEX]
-        };
-        let invariants =
-            InvariantChoice { dead_interactions: true, ..InvariantChoice::only(kinds.iter().copied()) };
-        let Some(dead) = naive::dead_interactions(&system, &kinds) else { continue };
-        for error in support::errors(&system) {
-            let naive = naive::decide(&system, &error.formula, &kinds, &dead);
-            let direct =
-                Direct::new(&system).decide(&error, &invariants, &mut NoExplorer, &Budget::unlimited());
-            let proved = matches!(direct, Outcome::Proved { .. });
-            if naive != naive::NaiveResult::TooBig {
-                assert_eq!(
-                    proved,
-                    naive == naive::NaiveResult::Proved,
-                    "seed {seed}, {}\n{text}",
-                    error.name
-                );
-                compared += 1;
-            }
         }
     }
     assert_enough!(compared > 30, "{compared} compared");

@@ -99,14 +99,13 @@ fn the_smallest_potential_counterexample_of_all_cases_is_reported() {
 fn forged_cases_are_rejected() {
     let (system, error) = with_error(DEPOTS, "overloaded");
     let honest = prove(&system, &error, JOINS);
-    let forgeries: [fn(&mut Certificate, usize); 8] = [
+    let forgeries: [fn(&mut Certificate, usize); 7] = [
         |it, at| drop(it.cases.remove(at)),
         |it, at| it.cases.truncate(at),
         |it, at| it.cases.push(it.cases[at].clone()),
         |it, at| it.cases[at] = it.cases[(at + 1) % 4].clone(),
         |it, at| it.cases[at].proof = it.cases[(at + 1) % 4].proof.clone(),
         |it, at| it.cases[at].formula = it.cases[at].formula.replace(">= 2", ">= 3"),
-        |it, at| it.cases[at].dropped = 1,
         |it, at| it.proof = it.cases[at].proof.clone(),
     ];
     for ((number, forge), at) in forgeries.iter().enumerate().cartesian_product(0..4) {
@@ -134,19 +133,6 @@ fn the_cases_of_one_error_do_not_prove_a_larger_one() {
         let forged = Certificate { formula: print_formula(&system, &error.formula), ..honest.clone() };
         assert!(matches!(verify(&system, &error, &forged), Err(Rejection::Case { .. })), "{formula}");
     }
-}
-
-#[test]
-fn cases_may_need_dropped_interactions() {
-    let relay = include_str!("../../../../../tests/cases/rewriting/lemmas/relay.rws");
-    let (system, error) =
-        with_error(relay, "#other >= 1 | #other + #both >= 2 | #other + #one >= 2 | #one >= 2 | #both >= 2");
-    let honest = prove(&system, &error, u64::MAX);
-    let assumed: Vec<usize> = honest.cases.iter().map(|case| case.dropped).collect();
-    assert!(assumed[0] > 0 && assumed[4] == 0, "{assumed:?}");
-    let mut forged = honest.clone();
-    forged.cases[0].dropped = 0;
-    assert!(verify(&system, &error, &forged).is_err());
 }
 
 /// A ring with one token. Each node is in `a`, `b` or `c` while it has the token.

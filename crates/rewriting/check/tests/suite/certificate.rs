@@ -8,8 +8,7 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_certificate::data::{
-    Certificate, Configuration, DroppedInteraction, ErrorState, Move, ParameterSet, Part, Place,
-    PredicateSet, Proof, Refuting,
+    Certificate, Configuration, ErrorState, ParameterSet, Part, Place, PredicateSet, Proof, Refuting,
 };
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::root;
@@ -17,7 +16,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support;
-use super::support::forge::{Edit, Need, Which};
+use super::support::forge::{Edit, Need};
 use super::support::repair::{Kind, Limits, Outcome, repair};
 use super::support::{forge, oracle, random};
 
@@ -104,16 +103,11 @@ fn counted(sum: i64) -> ErrorState {
     ErrorState { counts: vec![sum.unsigned_abs()], ..ErrorState::default() }
 }
 
-fn seen(pattern: bool) -> ErrorState {
-    ErrorState { patterns: vec![pattern], ..ErrorState::default() }
-}
-
 fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certificate {
     Certificate {
         system: system.to_owned(),
         error: error.to_owned(),
         formula: formula.to_owned(),
-        dropped: Vec::new(),
         proof,
         cases: Vec::new(),
     }
@@ -183,49 +177,6 @@ fn star_exclusion() -> Certificate {
     )
 }
 
-/// First `p r` is dropped (B is never in `w`), then `q z` (so A is never in `t`), then C stays in `a`.
-fn dead_moved() -> Certificate {
-    let proof = |a: &[&str], b: &[&str], c: &[&str], configurations| Proof {
-        terms: Vec::new(),
-        parts: vec![
-            part("Three.1", "x", "siphon", "A", a),
-            part("Three.1", "y", "siphon", "B", b),
-            part("Three.1", "c", "siphon", "C", c),
-        ],
-        sets: vec![set("Three", "siphon", &[], 0)],
-        configurations,
-    };
-    let occurs = || {
-        vec![
-            configuration("Three", &[], seen(false), &[]),
-            configuration("Three", &[], seen(true), &[(0, 1)]),
-        ]
-    };
-    let step = |component: &str, from: &str, to: &str| Move {
-        component: component.to_owned(),
-        from: from.to_owned(),
-        to: to.to_owned(),
-    };
-    let drop = |interaction, combination: [Move; 2], proof| DroppedInteraction {
-        picked: vec![],
-        choice: None,
-        rule: "Three.1".to_owned(),
-        interaction,
-        combination: combination.to_vec(),
-        proof,
-    };
-    let counts = vec![
-        configuration("Three", &[], counted(0), &[]),
-        configuration("Three", &[], counted(1), &[(0, 1)]),
-    ];
-    let mut certificate = certificate("Three", "moved", "#C.b >= 1", proof(&[], &[], &["b"], counts));
-    certificate.dropped = vec![
-        drop(0, [step("A", "s", "t"), step("B", "w", "u")], proof(&[], &["w"], &[], occurs())),
-        drop(1, [step("A", "t", "v"), step("C", "a", "b")], proof(&["t"], &[], &[], occurs())),
-    ];
-    certificate
-}
-
 /// Proves the same error by a linear invariant, in which `inside` and `free` weigh 1. The state of the hub is
 /// unknown at the root, so the lower bound there covers both cases.
 fn star_exclusion_by_sum() -> Certificate {
@@ -281,7 +232,6 @@ fn proofs_by_hand() -> Vec<(&'static str, String, Certificate)> {
             STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"),
             star_exclusion_by_sum(),
         ),
-        (DEAD, DEAD.replace("init u", "init w"), dead_moved()),
     ]
 }
 
@@ -306,43 +256,30 @@ fn proofs_by_hand_are_accepted() {
 
 /// Whether a handwritten proof remains valid after `edit`.
 fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
-    let proof = |which: &Which| match which {
-        Which::Main => &certificate.proof,
-        Which::Dropped(index) => &certificate.dropped[*index].proof,
-    };
     if certificate.proof.sets[0].kind == "linear:3" {
-        let marked = |position: &usize| proof(&Which::Main).configurations[*position].refuting[0].marked;
+        let marked = |position: &usize| certificate.proof.configurations[*position].refuting[0].marked;
         match edit {
             // A lower bound implies every smaller one.
-            Edit::AddClaim(_, position, claim) => return claim.marked < marked(position),
+            Edit::AddClaim(position, claim) => return claim.marked < marked(position),
             // If three or more leaves are inside, it suffices to claim two, or a sum that exceeds the initial
             // one by 1.
-            Edit::ChangeMarked(_, 3, _, 2) | Edit::ChangeMarked(_, 11, _, 1) => return true,
+            Edit::ChangeMarked(3, _, 2) | Edit::ChangeMarked(11, _, 1) => return true,
             // Configurations with fewer than two leaves inside need no refutation.
-            Edit::ChangeMarked(_, position @ (8 | 9), _, lower) => return *lower < marked(position),
-            Edit::RemoveClaim(_, 8 | 9, _) => return true,
+            Edit::ChangeMarked(position @ (8 | 9), _, lower) => return *lower < marked(position),
+            Edit::RemoveClaim(8 | 9, _) => return true,
             _ => {}
         }
     }
     match (certificate.error.as_str(), edit) {
-        (_, Edit::RemoveConfiguration(which, position)) => {
-            forge::need(proof(which), *position) != Need::Needed
+        (_, Edit::RemoveConfiguration(position)) => {
+            forge::need(&certificate.proof, *position) != Need::Needed
         }
         // A trap that is marked refutes nothing: the claim is ignored.
-        ("deadlock", Edit::AddClaim(_, _, claim)) => claim.marked == 1,
+        ("deadlock", Edit::AddClaim(_, claim)) => claim.marked == 1,
         // Rings with fewer than two tokens need not be refuted.
-        ("exclusion", Edit::RemoveClaim(Which::Main, position @ (12 | 13), 0)) => {
+        ("exclusion", Edit::RemoveClaim(position @ (12 | 13), 0)) => {
             certificate.proof.configurations[*position].error.counts[0] < 2
         }
-        // The claim is true: `b` is unmarked while C is in `a`.
-        ("moved", Edit::AddClaim(Which::Main, 0, claim)) => claim.marked == 0,
-        // These edits give larger siphons. Every transition into `t` leaves `w`, and none enters `t` once
-        // `p r` is dropped. `v` is entered only from `t`, `w` is never entered, and `b` is entered together
-        // with `v`.
-        ("moved", Edit::ToggleInPart(which, _, state)) => matches!(
-            (which, state.as_str()),
-            (Which::Dropped(0), "t") | (Which::Dropped(1), "v" | "w" | "b") | (Which::Main, "t" | "v" | "w")
-        ),
         _ => false,
     }
 }
@@ -354,7 +291,7 @@ fn corrupted_proofs_are_rejected() {
         for edit in forge::edits(&system, &certificate) {
             let verdict = verdict(&system, &edit.apply(&system, &certificate));
             let name = &certificate.error;
-            assert_eq!(verdict.is_ok(), is_harmless(&certificate, &edit), "{name}: {edit}: {verdict:?}");
+            assert_eq!(verdict.is_ok(), is_harmless(&certificate, &edit), "{name}: {edit:?}: {verdict:?}");
         }
     }
 }
@@ -370,24 +307,21 @@ fn rejections_give_their_reason() {
         (Edit::Header("error"), "the certificate's error is `deadlockx`, but it should be `deadlock`"),
         (Edit::Header("formula"), "the certificate's formula is `deadlockx`, but it should be `deadlock`"),
         (
-            Edit::RemoveConfiguration(Which::Main, 1),
+            Edit::RemoveConfiguration(1),
             "the proof: not closed under rule Chain.1: no configuration for Chain(Node.idle, Node.busy) with unfinished",
         ),
         (
-            Edit::RemovePart(Which::Main, 4),
+            Edit::RemovePart(4),
             "the proof: not closed under rule Chain.2: no configuration for Chain(Node.idle, Node.idle) with \
              unfinished has only valid claims: configurations[0] has refuting[0]",
         ),
         (
-            Edit::RemoveClaim(Which::Main, 3, 0),
+            Edit::RemoveClaim(3, 0),
             "the proof: configurations[3] is an error at the root, and none of its sets refutes it",
         ),
+        (Edit::ChangeSetKind(0, "flow"), "the proof: sets[0]: no kind of invariant is called `flow`"),
         (
-            Edit::ChangeSetKind(Which::Main, 0, "flow"),
-            "the proof: sets[0]: no kind of invariant is called `flow`",
-        ),
-        (
-            Edit::ChangeMarked(Which::Main, 0, 0, 7),
+            Edit::ChangeMarked(0, 0, 7),
             "the proof: configurations[0]: 7 is not a valid marked count for set 0",
         ),
     ];
@@ -402,10 +336,10 @@ fn malformed_documents_are_clean_errors() {
     let read = |text: &str| serde_json::from_str::<Certificate>(text);
     assert_eq!(read(&json).expect("and read again"), ring_deadlock());
     for (from, to) in [
-        ("\"dropped\":[]", "\"dropped\":[],\"extra\":1"),
+        ("\"proof\":", "\"extra\":1,\"proof\":"),
         ("\"marked\":0", "\"marked\":0.5"),
         ("\"set\":0", "\"set\":99999999999999999999"),
-        ("\"dropped\":[],", ""),
+        ("\"error\":\"deadlock\",", ""),
         ("}", ""),
     ] {
         assert!(json.contains(from));
@@ -445,30 +379,6 @@ fn malformed_documents_are_clean_errors() {
 }
 
 #[test]
-fn dropped_interactions_must_be_of_the_model() {
-    let system = support::system(DEAD);
-    let corrupt = |change: &dyn Fn(&mut DroppedInteraction)| {
-        let mut certificate = dead_moved();
-        change(&mut certificate.dropped[1]);
-        verdict(&system, &certificate).expect_err("the dropped interaction is not the model's")
-    };
-    let rejections = [
-        corrupt(&|dropped| dropped.interaction = 2),
-        corrupt(&|dropped| dropped.interaction = usize::MAX),
-        corrupt(&|dropped| dropped.rule = "Three.2".to_owned()),
-        corrupt(&|dropped| dropped.combination.truncate(1)),
-        corrupt(&|dropped| dropped.combination[0].component = "C".to_owned()),
-        corrupt(&|dropped| dropped.combination[0].from = "s".to_owned()),
-        corrupt(&|dropped| dropped.combination[0].to = "s".to_owned()),
-        corrupt(&|dropped| dropped.combination.swap(0, 1)),
-        corrupt(&|dropped| *dropped = dead_moved().dropped.swap_remove(0)),
-    ];
-    for rejection in rejections {
-        assert!(matches!(rejection, Rejection::Dropped { index: 1, .. }), "{rejection}");
-    }
-}
-
-#[test]
 fn a_check_can_be_cut_short() {
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Interrupted);
@@ -504,10 +414,8 @@ fn the_checker_alone_can_prove() {
         let system = support::system(model);
         let error = system.error_named(error).expect("the error is defined");
         let kinds: Vec<_> = KINDS.into_iter().filter(|(name, _, _)| *name == kind).collect();
-        let dropped = forge::first_combinations(&system);
-        let outcome = repair(&system, &error, &kinds, dropped, Limits { sets: 200, steps: 5_000 });
-        let Outcome::Accepted(certificate) = outcome else { panic!("{} is not proved", error.name) };
-        assert_eq!(certificate.dropped.len(), if model == DEAD { 2 } else { 0 });
+        let outcome = repair(&system, &error, &kinds, Limits { sets: 200, steps: 5_000 });
+        assert!(matches!(outcome, Outcome::Accepted), "{} is not proved", error.name);
     }
 }
 
@@ -522,15 +430,10 @@ fn prove_random_systems(seeds: impl Iterator<Item = u64>, limits: Limits) -> (us
             let found = oracle::search(&system, &error.formula, 5, 5_000).reached();
             reached += usize::from(found.is_some());
             let kind = KINDS[seed as usize % KINDS.len()];
-            // With dropped interactions, and without.
-            for most in [0, 3] {
-                let mut dropped = forge::first_combinations(&system);
-                dropped.truncate(most);
-                if let Outcome::Accepted(_) = repair(&system, &error, &[kind], dropped, limits) {
-                    proved += 1;
-                    let name = &error.name;
-                    assert!(found.is_none(), "seed {seed}, {name}, {}\n{text}", kind.0);
-                }
+            if let Outcome::Accepted = repair(&system, &error, &[kind], limits) {
+                proved += 1;
+                let name = &error.name;
+                assert!(found.is_none(), "seed {seed}, {name}, {}\n{text}", kind.0);
             }
         }
     }
@@ -539,6 +442,6 @@ fn prove_random_systems(seeds: impl Iterator<Item = u64>, limits: Limits) -> (us
 
 #[test]
 fn certified_errors_are_unreachable() {
-    let (proved, reached) = prove_random_systems(seeds(12, 12), Limits { sets: 50, steps: 50 });
+    let (proved, reached) = prove_random_systems(seeds(24, 24), Limits { sets: 50, steps: 50 });
     assert_enough!(proved >= 10 && reached >= 5, "{proved} proofs, {reached} errors reached");
 }

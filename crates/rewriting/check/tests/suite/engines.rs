@@ -22,9 +22,8 @@ use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_wsks::engine::Wsks;
 use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Worker};
-use paramcheck_rewriting_wsks::query::{Goal, Query, query};
+use paramcheck_rewriting_wsks::query::{Query, query};
 use paramcheck_rewriting_wsks::tracks::Witness;
 use paramcheck_rewriting_wsks::{emit, mona};
 use paramcheck_test_support::root;
@@ -115,8 +114,6 @@ struct Tally {
     satisfiable: usize,
     /// The number of witnesses that were checked against all subsets of places.
     refutations_tried: usize,
-    /// The number of queries in which a dead interaction was dropped.
-    dropped: usize,
     /// The undecided queries, each with its reason.
     open: Vec<String>,
 }
@@ -136,7 +133,6 @@ fn for_each<T: Sync>(cases: &[T], ask: impl Fn(&T, &mut Tally) + Sync) -> Tally 
                     all.unsatisfiable += own.unsatisfiable;
                     all.satisfiable += own.satisfiable;
                     all.refutations_tried += own.refutations_tried;
-                    all.dropped += own.dropped;
                     all.open.extend(own.open);
                 }
             });
@@ -194,7 +190,7 @@ fn check_witness(case: &Case<'_>, query: &Query, witness: &Witness, tally: &mut 
 /// Compares the engines, and also the standalone program if `alone_too` is set.
 fn compare(case: &Case<'_>, alone_too: bool, allowance: Allowance, tally: &mut Tally) {
     let about = case.about();
-    let query = query(case.system, Goal::Error(&case.error.formula), &case.kinds, &[]).unwrap();
+    let query = query(case.system, &case.error.formula, &case.kinds).unwrap();
     let direct = ask_direct(case, allowance);
     let mona = ask_mona(&query, allowance);
     let alone = alone_too.then(|| {
@@ -323,17 +319,6 @@ fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<
     assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > queries.len() / 20, "{tally:?}");
 }
 
-#[test]
-fn engines_agree_on_dead_quantified_interactions() {
-    let mut jobs = random_quantified_interactions(10, 10);
-    // Each combination and choice needs its own formula, which is cheap only on words (κ ≤ 1).
-    jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
-    let trap = [InvariantKind::TRAP];
-    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, FOR_RANDOM, tally));
-    check_open(&tally, jobs.len() / 2);
-    assert_enough!(tally.dropped > 0, "{tally:?}");
-}
-
 /// Random systems with quantified interactions. Each name includes the model's text.
 fn random_quantified_interactions(fixed: u64, fresh: u64) -> Vec<(String, System)> {
     let systems = seeds(fixed, fresh).map(|seed| (seed, random::quantified_interaction::system(seed)));
@@ -365,79 +350,4 @@ fn engines_agree_on_random_formulas_over_components() {
 fn random_systems(fixed: u64, fresh: u64) -> Vec<(String, System)> {
     let named = |seed| random::system(seed).map(|(text, system)| (format!("seed {seed}\n{text}"), system));
     seeds(fixed, fresh).filter_map(named).collect()
-}
-
-/// Compares the engines on a system's errors with dead interactions dropped. `allowance` applies per engine
-/// and query.
-fn compare_dead(
-    name: &str,
-    system: &System,
-    kinds: &[InvariantKind],
-    allowance: Allowance,
-    tally: &mut Tally,
-) {
-    let mut is_candidate_compared = false;
-    for case in cases(name, system, &[kinds.to_vec()]) {
-        let about = case.about();
-        let only = InvariantChoice::only(case.kinds.iter().copied());
-        let invariants = InvariantChoice { dead_interactions: true, ..only };
-        let budget = Budget::for_duration(allowance.time);
-        let direct = Direct::new(system).decide(&case.error, &invariants, &mut NoExplorer, &budget);
-        match &direct {
-            // Other tests cover proofs that drop nothing.
-            Outcome::Proved { dropped: 0, .. } => continue,
-            // The final set of dropped interactions does not depend on the error, so one comparison suffices.
-            Outcome::PotentialCounterexample { .. } if is_candidate_compared => continue,
-            Outcome::PotentialCounterexample { .. } => is_candidate_compared = true,
-            _ => {}
-        }
-        let mona =
-            Wsks::new(system, &means(allowance)).decide(&case.error, &invariants, &mut NoExplorer).unwrap();
-        match (direct, mona) {
-            // An engine stops dropping once it has a proof, and they need not drop in the same order.
-            (Outcome::Proved { .. }, Outcome::Proved { .. }) => {
-                tally.unsatisfiable += 1;
-                tally.dropped += 1;
-            }
-            (
-                Outcome::PotentialCounterexample { tree, dropped, .. },
-                Outcome::PotentialCounterexample { tree: other, dropped: other_dropped, .. },
-            ) => {
-                assert_eq!(dropped, other_dropped, "{about}");
-                assert!(tree.size() <= other.size(), "{about}: {tree:?} is not smallest: {other:?}");
-                tally.satisfiable += 1;
-                tally.dropped += usize::from(!dropped.is_empty());
-            }
-            (Outcome::Stopped { reason, .. }, _) => tally.open.push(format!("{about}, directly: {reason:?}")),
-            (_, Outcome::Stopped { reason, .. }) => tally.open.push(format!("{about}, MONA: {reason:?}")),
-            (direct, mona) => panic!("{about}: directly {direct:?}, by MONA {mona:?}"),
-        }
-    }
-}
-
-#[test]
-fn engines_agree_on_interactions_that_never_fire_in_models() {
-    let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
-    let mut jobs = Vec::new();
-    for (name, system) in corpus().into_iter().filter(|(name, _)| name.starts_with("tests")) {
-        // For most models, a query per interaction with all kinds is too expensive.
-        if name.contains("unknown") {
-            jobs.push((name.clone(), system.clone(), InvariantKind::all_up_to(2)));
-        }
-        jobs.push((name, system, pair.clone()));
-    }
-    let jobs: Vec<_> = every(13, 2, jobs).collect();
-    let tally =
-        for_each(&jobs, |(name, system, kinds), tally| compare_dead(name, system, kinds, FOR_MODELS, tally));
-    assert_eq!(tally.open, [""; 0], "{tally:#?}");
-    assert_enough!(tally.unsatisfiable + tally.satisfiable > 1, "{tally:?}");
-}
-
-#[test]
-fn engines_agree_on_interactions_that_never_fire_in_random_systems() {
-    let pair = [InvariantKind::TRAP, InvariantKind::MUTEX];
-    let jobs = random_systems(3, 25);
-    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &pair, FOR_RANDOM, tally));
-    check_open(&tally, jobs.len() / 2);
-    assert_enough!(tally.dropped > 1 && tally.satisfiable > 1, "{tally:?}");
 }

@@ -315,7 +315,7 @@ fn is_wide(system: &System) -> bool {
 fn explanations_of_random_systems_are_true() {
     let choices = [
         InvariantChoice::default(),
-        InvariantChoice { dead_interactions: true, ..InvariantChoice::only(InvariantKind::all_up_to(2)) },
+        InvariantChoice::only(InvariantKind::all_up_to(2)),
         InvariantChoice::only([InvariantKind::Parity, InvariantKind::LINEAR, InvariantKind::Modulo(3)]),
         InvariantChoice { clauses: true, ..InvariantChoice::only([InvariantKind::Exactly(2)]) },
     ];

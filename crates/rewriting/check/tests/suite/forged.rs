@@ -83,16 +83,14 @@ fn some<T>(items: Vec<T>, most: usize) -> impl Iterator<Item = T> {
 
 /// Asserts that each configuration is necessary, unless another one subsumes it.
 fn check_that_configurations_are_needed(safe: &Safe) {
-    let edits = forge::proofs(&safe.certificate).into_iter().flat_map(|(which, proof)| {
-        let all: Vec<usize> = (0..proof.configurations.len()).collect();
-        some(all, 12).map(move |position| (Edit::RemoveConfiguration(which, position), proof, position))
-    });
-    for (edit, proof, position) in edits {
+    let proof = &safe.certificate.proof;
+    for position in some((0..proof.configurations.len()).collect(), 12) {
+        let edit = Edit::RemoveConfiguration(position);
         let corrupted = edit.apply(&safe.system, &safe.certificate);
         let is_accepted = is_accepted(&safe.system, &safe.error, &corrupted);
         match forge::need(proof, position) {
-            Need::Needed => assert!(!is_accepted, "{}: {edit}", safe.name),
-            Need::Redundant => assert!(is_accepted, "{}: {edit}", safe.name),
+            Need::Needed => assert!(!is_accepted, "{}: {edit:?}", safe.name),
+            Need::Redundant => assert!(is_accepted, "{}: {edit:?}", safe.name),
             Need::Unclear => {}
         }
     }
@@ -153,7 +151,7 @@ fn check_that_broken_systems_are_not_proved(safe: &Safe, variants: usize, edits:
         assert!(!is_accepted(&variant, &safe.error, &safe.certificate), "{}", safe.name);
         for edit in some(forge::edits(&variant, &safe.certificate), edits) {
             let corrupted = edit.apply(&variant, &safe.certificate);
-            assert!(!is_accepted(&variant, &safe.error, &corrupted), "{}: {edit}", safe.name);
+            assert!(!is_accepted(&variant, &safe.error, &corrupted), "{}: {edit:?}", safe.name);
         }
         for (forgery, forged) in forge::forgeries(&safe.certificate) {
             assert!(!is_accepted(&variant, &safe.error, &forged), "{}: {forgery}", safe.name);

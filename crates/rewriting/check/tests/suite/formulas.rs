@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use itertools::Itertools;
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
@@ -16,7 +15,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_wsks::encoding::Encoder;
-use paramcheck_rewriting_wsks::flow::Firing;
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::tracks::{NodePath, Places};
@@ -81,7 +79,7 @@ impl<'a> Subject<'a> {
         let system = &normal.system;
         let paths = paths(&tree);
         Subject {
-            encoder: Encoder::new(normal, &[]).unwrap(),
+            encoder: Encoder::new(normal).unwrap(),
             net: unfold(system, &tree),
             domain: Domain::new(paths.iter().cloned()),
             system,
@@ -357,41 +355,6 @@ fn formulas_over_components_are_what_is_evaluated() {
     }
     assert_enough!(counts.iter().all(|&count| count > 30), "{counts:?} {open}");
     assert_enough!(open < counts.iter().sum(), "{counts:?} {open}");
-}
-
-#[test]
-fn enabled_interactions_are_those_of_the_net() {
-    let mut counts = [0, 0];
-    for_subjects(&["table1", "topologies"], 3, 4, |name, mut subject, mut rng| {
-        let firings: Vec<InteractionFiring> = subject
-            .encoder
-            .firings
-            .alive
-            .iter()
-            .flat_map(Firing::combinations)
-            .filter_map(|f| f.name())
-            .collect();
-        for firing in firings {
-            let formula = subject.encoder.fires(&firing);
-            for _ in 0..3 {
-                let marking = subject.random_marking(&mut rng);
-                let expected = subject.net.enabled(&marking).any(|id| {
-                    let transition = &subject.net.transitions()[id];
-                    let moves = transition
-                        .moves
-                        .iter()
-                        .map(|m| (subject.net.components()[m.component].component_type, m.transition));
-                    transition.rule == firing.rule
-                        && transition.interaction == Some(firing.interaction)
-                        && moves.eq(firing.combination.iter().copied())
-                });
-                let found = subject.holds(formula, &subject.valuation(&marking));
-                assert_eq!(found, expected, "{name}: {firing:?}");
-                counts[usize::from(expected)] += 1;
-            }
-        }
-    });
-    assert_enough!(counts.iter().all(|&count| count > 20), "{counts:?}");
 }
 
 #[test]

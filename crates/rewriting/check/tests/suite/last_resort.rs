@@ -107,7 +107,6 @@ fn the_last_resort_only_adds_proofs() {
     // Start with weak invariants, so that something is left to prove.
     let with = InvariantChoice {
         stages: vec![vec![InvariantKind::Exactly(2)]],
-        dead_interactions: true,
         last_resort: vec![InvariantKind::LINEAR, InvariantKind::Modulo(3)],
         clauses: true,
     };

@@ -13,7 +13,7 @@ use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::normalize;
-use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::{emit, print};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, every, is_long, is_sampled};
@@ -28,7 +28,7 @@ mod structure;
 /// Decides a query, and validates the satisfying example if there is one.
 fn decide(name: &str, system: &System, error: &str, kinds: &[InvariantKind]) -> bool {
     let error = system.error_named(error).unwrap();
-    let query = query(system, Goal::Error(&error.formula), kinds, &[]).unwrap();
+    let query = query(system, &error.formula, kinds).unwrap();
     let output = run(&emit::mona(&query, name).unwrap());
     if !is_satisfiable(&output) {
         return false;
@@ -96,7 +96,7 @@ fn are_equivalent(
     make: impl FnOnce(&mut Encoder<'_>) -> Result<(FormulaId, FormulaId), EncodeError>,
 ) -> bool {
     let normal = normalize(system);
-    let mut encoder = Encoder::new(&normal, &[]).unwrap();
+    let mut encoder = Encoder::new(&normal).unwrap();
     let (one, two) = make(&mut encoder).unwrap();
     let theta = encoder.theta.clone();
     let context = [encoder.rtree(), encoder.choices(), encoder.mark(), encoder.inst(&theta)];

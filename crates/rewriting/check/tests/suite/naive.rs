@@ -11,10 +11,10 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::index::Idx;
 
-use super::support::naive::{DeadSet, NaiveResult, dead_interactions, decide, decide_all, product};
+use super::support::naive::{NaiveResult, decide, decide_all, product};
 use super::support::random::Random;
 use super::support::subsets::{all_invariants, in_all, in_all_invariants};
-use super::support::{case, errors, expected, oracle, random, reaches, system};
+use super::support::{case, errors, expected, oracle, random, reaches};
 
 const PAPER: [InvariantKind; 2] = [InvariantKind::TRAP, InvariantKind::MUTEX];
 
@@ -35,12 +35,12 @@ struct Instances {
 
 impl Instances {
     /// Collects the sizes up to `last`, stopping at the first whose instances are too many or too large.
-    fn new(system: &System, kinds: &[InvariantKind], dead: &DeadSet, last: usize) -> Instances {
+    fn new(system: &System, kinds: &[InvariantKind], last: usize) -> Instances {
         let of_size = |size| {
             let nets: Vec<Net> = trees(system, size).take(13).map(|tree| unfold(system, &tree)).collect();
             let is_small = nets.len() <= 12 && nets.iter().all(|net| net.place_count() <= 9);
             let invariants = |net: Net| {
-                let invariants = all_invariants(&net, kinds, dead);
+                let invariants = all_invariants(&net, kinds);
                 (net, invariants)
             };
             is_small.then(|| nets.into_iter().map(invariants).collect())
@@ -80,7 +80,7 @@ fn results_of_the_corpus() {
             let formula = system.error_named(&error).expect("a known error").formula;
             let about = format!("{model} {error}");
             let mut ask = |kinds: &[InvariantKind]| {
-                let result = decide(&system, &formula, kinds, &DeadSet::new());
+                let result = decide(&system, &formula, kinds);
                 decided += usize::from(result != NaiveResult::TooBig);
                 result
             };
@@ -129,7 +129,7 @@ fn reachable_markings_are_in_all_invariants() {
             for tree in trees(&system, size).take(3) {
                 let net = unfold(&system, &tree);
                 if net.place_count() <= 9 {
-                    let invariants = all_invariants(&net, &InvariantKind::all_up_to(2), &DeadSet::new());
+                    let invariants = all_invariants(&net, &InvariantKind::all_up_to(2));
                     let outside = |marking: &Marking| !in_all(&net, &invariants, marking);
                     assert!(!reaches(&net, 10_000, outside), "seed {seed}:\n{text}");
                 }
@@ -146,8 +146,8 @@ fn agrees_with_all_subsets_of_places() {
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
         let formulas = errors.iter().map(|error| &error.formula);
-        let results = decide_all(&system, formulas, &kinds, &DeadSet::new());
-        let instances = Instances::new(&system, &kinds, &DeadSet::new(), 4);
+        let results = decide_all(&system, formulas, &kinds);
+        let instances = Instances::new(&system, &kinds, 4);
         for (error, result) in errors.iter().zip(results) {
             let smallest = instances.smallest(&system, &error.formula);
             let about = format!("seed {seed}, {} by {kinds:?}:\n{text}", error.name);
@@ -173,7 +173,7 @@ fn proved_errors_are_unreachable() {
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
         let formulas = errors.iter().map(|error| &error.formula);
-        let results = decide_all(&system, formulas, &kinds, &DeadSet::new());
+        let results = decide_all(&system, formulas, &kinds);
         for (error, result) in errors.iter().zip(results) {
             if result == NaiveResult::Proved {
                 let found = oracle::search(&system, &error.formula, 5, 2_000).reached();
@@ -183,51 +183,4 @@ fn proved_errors_are_unreachable() {
         }
     }
     assert_enough!(proved > 5, "{proved}");
-}
-
-#[test]
-fn dead_interactions_are_found_and_help() {
-    // A token circulates, and is lost if the flag is up, which never happens. The interaction `lose` breaks
-    // the token's trap. The siphon "up" shows that `lose` never fires, and dropping it restores the trap.
-    let model = system(
-        "component Node { states idle, busy; init idle; idle -in-> busy; busy -out-> idle; busy -lose-> idle; }
-         component Flag { states down, up; init down; up -ok-> down; }
-         Ring() <- new x, y, f . <out(y) in(x) + lose(x) ok(f)> (Flag(f), Chain(x, y));
-         Chain(x, y) <- <out(x) in(y)> (Node(x), Node[busy](y));
-         Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
-         error lost = #busy == 0;",
-    );
-    let lost = model.error_named("lost").unwrap().formula;
-    let kinds = [InvariantKind::TRAP, InvariantKind::SIPHON];
-    assert_eq!(decide(&model, &lost, &kinds, &DeadSet::new()), NaiveResult::Fails { size: 3 });
-    let dead = dead_interactions(&model, &kinds).expect("small enough");
-    assert_eq!(dead.len(), 1);
-    assert_eq!(decide(&model, &lost, &kinds, &dead), NaiveResult::Proved);
-    assert_eq!(Instances::new(&model, &kinds, &dead, 4).smallest(&model, &lost), None);
-    assert_eq!(Instances::new(&model, &kinds, &DeadSet::new(), 4).smallest(&model, &lost), Some(3));
-}
-
-#[test]
-fn dead_interactions_never_fire() {
-    let mut found = 0;
-    for seed in seeds(20, 20) {
-        let Some((text, system)) = random::system(seed) else { continue };
-        let Some(dead) = dead_interactions(&system, &PAPER) else { continue };
-        found += usize::from(!dead.is_empty());
-        for size in 1..=4 {
-            for tree in trees(&system, size).take(20) {
-                let net = unfold(&system, &tree);
-                let is_dead = |transition| {
-                    let transition = &net.transitions()[transition];
-                    let types = transition.moves.iter();
-                    let locals =
-                        types.map(|m| (net.components()[m.component].component_type, m.transition)).collect();
-                    transition.interaction.is_some_and(|id| dead.contains(&(transition.rule, id, locals)))
-                };
-                let fires = reaches(&net, 10_000, |marking| net.enabled(marking).any(is_dead));
-                assert!(!fires, "seed {seed}:\n{text}");
-            }
-        }
-    }
-    assert_enough!(found > 2, "{found}");
 }

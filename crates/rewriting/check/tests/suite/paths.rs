@@ -8,7 +8,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::paths::{PathAutomata, Visit};
-use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::query::query;
 use paramcheck_test_support::corpus;
 
 fn systems() -> Vec<System> {
@@ -48,13 +48,8 @@ fn every_run_ends_at_the_component_of_its_variable() {
 #[test]
 fn a_formula_starts_with_its_overview_and_explains_every_definition() {
     for system in &systems() {
-        let query = query(
-            system,
-            Goal::Error(&ErrorFormula::Deadlock),
-            &[InvariantKind::TRAP, InvariantKind::MUTEX],
-            &[],
-        )
-        .unwrap();
+        let query =
+            query(system, &ErrorFormula::Deadlock, &[InvariantKind::TRAP, InvariantKind::MUTEX]).unwrap();
         let text = emit::formula(&query, "");
         let paragraphs: Vec<_> = text.split("\n\n").collect();
         assert!(paragraphs[0].lines().count() <= 6 && paragraphs[0].contains("∧ trap_invariant"), "{text}");

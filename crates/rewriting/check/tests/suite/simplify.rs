@@ -6,7 +6,7 @@ use paramcheck_rewriting_instance::unfold::check_tree;
 use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
 use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Query, Worker, decide};
 use paramcheck_rewriting_wsks::print::mathematics;
-use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
 use paramcheck_rewriting_wsks::simplify::{Effort, simplify};
 use paramcheck_test_support::scale::{assert_enough, count, is_long};
@@ -148,7 +148,7 @@ fn queries_keep_their_results() {
         let system = case(&file);
         let error = system.error_named(&error).unwrap();
         for kinds in [pair.clone(), InvariantKind::all_up_to(2)] {
-            let plain = query(&system, Goal::Error(&error.formula), &kinds, &[]).unwrap();
+            let plain = query(&system, &error.formula, &kinds).unwrap();
             let usual = plain.clone().simplified();
             // Simplify everything. The default effort leaves most formulas unchanged.
             let mut most = plain.clone();
@@ -175,7 +175,7 @@ fn queries_keep_their_results() {
 fn names_stay_with_what_they_name() {
     let system = case("table1/tree-linked-leaves.rws");
     let error = system.error_named("deadlock").unwrap();
-    let plain = query(&system, Goal::Error(&error.formula), &InvariantKind::all_up_to(1), &[]).unwrap();
+    let plain = query(&system, &error.formula, &InvariantKind::all_up_to(1)).unwrap();
     let simplified = plain.clone().simplified();
     let names = |query: &paramcheck_rewriting_wsks::query::Query| -> Vec<String> {
         let parts = query.store.parts_of(query.formula);

@@ -7,7 +7,6 @@ mod reference;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::Plan;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
@@ -61,37 +60,7 @@ fn models_without_quantified_interactions_pay_for_none() {
         [("table1/star.rws", false), ("quantified/mutex-scan.rws", false), ("quantified/mesi.rws", true)]
     {
         let system = support::case(model);
-        assert_eq!(Plan::of_steps(&system, &[], &Budget::unlimited()).expect("no limit").is_some(), has_plan);
-    }
-}
-
-/// A model in which a broadcast or a partner would duplicate the token if any component were ever `odd`.
-const NEVER_ODD: &str =
-    "component P { states idle, token, odd; init idle; token -give-> idle; idle -take-> token;
-        guard ring: *; guard hear: idle, token; odd -hear-> token; odd -hear-> idle; }
-    S() <- new x . <give(x) some take + ring(x) QUANTIFIER hear> (P[token](x), More());
-    More() <- new x . <give(x) some take> (P(x), More()) | new x . <give(x) some take> P(x);
-    error two = #token >= 2;";
-
-#[test]
-fn dead_transitions_are_dropped_from_quantified_interactions() {
-    for quantifier in ["all", "some"] {
-        let system = support::system(&NEVER_ODD.replace("QUANTIFIER", quantifier));
-        let sets = InvariantChoice::only([InvariantKind::SIPHON, InvariantKind::MUTEX]);
-        assert_eq!(proof(&system, "two", &sets), None);
-        let mut certificate =
-            proof(&system, "two", &InvariantChoice { dead_interactions: true, ..sets }).expect("a proof");
-        let mut moves = certificate
-            .dropped
-            .iter()
-            .flat_map(|one| one.picked.iter().chain(one.choice.iter().map(|choice| &choice.transition)));
-        assert!(moves.any(|one| (one.from.as_str(), one.to.as_str()) == ("odd", "token")));
-        // The same proof cannot drop a transition that does fire.
-        let last = certificate.dropped.last_mut().expect("there is one");
-        for one in last.picked.iter_mut().chain(last.choice.iter_mut().map(|choice| &mut choice.transition)) {
-            (one.from, one.to) = ("idle".to_owned(), "idle".to_owned());
-        }
-        assert!(check(&system, &system.errors.as_slice()[0], &certificate, &Budget::unlimited()).is_err());
+        assert_eq!(Plan::new(&system, &Budget::unlimited()).expect("no limit").is_some(), has_plan);
     }
 }
 

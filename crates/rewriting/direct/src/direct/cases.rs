@@ -4,7 +4,7 @@
 //! invariants at once. Both are exponential in the number of independent disjuncts. So [`split`] turns the error
 //! into *cases* whose union it is, and each case has its own automaton and learns its own invariants.
 //!
-//! The strategy still sees one error: each attempt is made on all open cases, and dropped interactions are shared.
+//! The strategy still sees one error: each attempt is made on all open cases.
 //! The certificate checker repeats the splitting with its own code.
 
 use paramcheck_rewriting_certificate::data::{self, Proof};
@@ -136,10 +136,10 @@ pub(super) struct Case<'e> {
     position: usize,
     formula: ErrorFormula,
     pub(super) query: Query<'e>,
-    /// Whether an interaction has been dropped since `query` was prepared.
+    /// Whether `query` holds the budget of an earlier turn.
     pub(super) is_stale: bool,
     /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
-    pub(super) learned: Vec<Learned>,
+    learned: Vec<Learned>,
     prefers_uniform: bool,
     /// Its latest potential counterexample.
     potential_counterexample: Option<PotentialCounterexample>,
@@ -174,7 +174,7 @@ impl<'e, 'a> Session<'e, 'a> {
         &mut self,
         mut attempt: impl FnMut(&mut Learner<'e, 'a>, &mut Case<'e>) -> Result<QueryResult<Proof>, Stop>,
     ) -> Result<QueryResult<Proof>, Stop> {
-        let Session { learner, open, proved, dropped, .. } = self;
+        let Session { learner, open, proved } = self;
         if let ([whole], []) = (&mut open[..], &proved[..]) {
             return attempt(learner, whole);
         }
@@ -188,7 +188,7 @@ impl<'e, 'a> Session<'e, 'a> {
                 QueryResult::Proved(proof) => {
                     let Case { position, formula, .. } = open.remove(at);
                     let formula = print_formula(learner.engine.system, &formula);
-                    let case = data::Case { formula, dropped: dropped.len(), proof };
+                    let case = data::Case { formula, proof };
                     proved.push((position, case));
                     continue;
                 }

@@ -3,11 +3,8 @@
 use std::collections::BTreeSet;
 
 use paramcheck_rewriting_certificate::data::{
-    Certificate, Configuration, DroppedChoice, DroppedInteraction, Move, ParameterSet, Part, Place,
-    PredicateSet, Proof, Refuting, UNOBSERVED,
+    Configuration, ParameterSet, Part, Place, PredicateSet, Proof, Refuting, UNOBSERVED,
 };
-use paramcheck_rewriting_model::component::{TransitionId, TypeId};
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -19,47 +16,6 @@ use super::grammar::{SymbolId, SymbolKind};
 use super::level;
 use super::sets::Sets;
 use super::structure::TermTable;
-use crate::firing::InteractionFiring;
-
-/// Builds the certificate of a proof, including the dropped interactions that it depends on.
-pub(crate) fn certificate(
-    system: &System,
-    error: &NamedError,
-    dropped: &[(InteractionFiring, Proof)],
-    proof: Proof,
-) -> Certificate {
-    let dropped = dropped.iter().map(|(firing, proof)| firing.dropped(system, proof.clone())).collect();
-    Certificate { dropped, proof, ..Certificate::empty(system, error) }
-}
-
-impl InteractionFiring {
-    /// Converts the firing to a certificate entry, with the proof that it never fires.
-    pub fn dropped(&self, system: &System, proof: Proof) -> DroppedInteraction {
-        let named = system.rules[self.rule].interactions[self.interaction].participants.len();
-        let mut moves = self.combination.iter().map(|&(component, id)| named_move(system, component, id));
-        DroppedInteraction {
-            rule: system.rules[self.rule].label.clone(),
-            interaction: self.interaction.index(),
-            combination: moves.by_ref().take(named).collect(),
-            picked: moves.collect(),
-            choice: self.choice.map(|choice| DroppedChoice {
-                quantified: choice.quantified,
-                transition: named_move(system, choice.component, choice.transition),
-            }),
-            proof,
-        }
-    }
-}
-
-pub(super) fn named_move(system: &System, component: TypeId, transition: TransitionId) -> Move {
-    let definition = &system.types[component];
-    let transition = &definition.transitions[transition];
-    Move {
-        component: definition.name.clone(),
-        from: definition.states[transition.from].name.clone(),
-        to: definition.states[transition.to].name.clone(),
-    }
-}
 
 /// Builds a proof from the `needed` configurations of predicates and the sets that they mention.
 ///

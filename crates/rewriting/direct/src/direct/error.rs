@@ -22,16 +22,6 @@ use crate::intern::Rows;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct ErrorStateId(u32);
 
-/// A pattern group that an error mentions: a group of the system, or the preset of an interaction that may be
-/// dead.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Group {
-    /// A group of the system.
-    System(PatternGroupId),
-    /// The interaction that is suspected dead.
-    Suspect,
-}
-
 /// An atom of the formula, with its operands replaced by indices.
 #[derive(Clone, Copy, Debug)]
 enum Atom {
@@ -62,7 +52,7 @@ struct Sum {
 pub(crate) struct ErrorAutomaton {
     formula: Node,
     tracks_deadlock: bool,
-    groups: Vec<Group>,
+    groups: Vec<PatternGroupId>,
     compared: Vec<Sum>,
     structures: Vec<Arc<StructuralFormula>>,
     /// The states seen so far. Each row has flags, a pattern mask and the counts.
@@ -111,15 +101,8 @@ impl ErrorAutomaton {
         Ok(automaton)
     }
 
-    /// Builds the automaton for "the suspect's preset is marked".
-    pub(crate) fn suspect() -> Self {
-        let mut automaton = Self::empty();
-        automaton.formula = Node::Atom(Atom::Pattern(0));
-        automaton.groups.push(Group::Suspect);
-        automaton
-    }
-
-    fn empty() -> Self {
+    /// The automaton of an unsatisfiable error.
+    pub(crate) fn empty() -> Self {
         ErrorAutomaton {
             formula: Node::Or(vec![]),
             tracks_deadlock: false,
@@ -149,9 +132,7 @@ impl ErrorAutomaton {
                 *cap = (*cap).max(count.bound.saturating_add(1));
                 Node::Atom(Atom::Count { sum, comparison: count.comparison, bound: count.bound })
             }
-            ErrorFormula::Pattern(group) => {
-                Node::Atom(Atom::Pattern(position(&mut self.groups, Group::System(*group))))
-            }
+            ErrorFormula::Pattern(group) => Node::Atom(Atom::Pattern(position(&mut self.groups, *group))),
             ErrorFormula::Structure(formula) => {
                 Node::Atom(Atom::Structure(position(&mut self.structures, Arc::clone(formula))))
             }
@@ -175,7 +156,7 @@ impl ErrorAutomaton {
     }
 
     /// The groups of patterns mentioned; bit i of a pattern mask is group i.
-    pub(crate) fn groups(&self) -> &[Group] {
+    pub(crate) fn groups(&self) -> &[PatternGroupId] {
         &self.groups
     }
 

@@ -8,7 +8,7 @@ use std::hash::Hash;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 
 use super::error::{ErrorAutomaton, ErrorStateId};
-use super::grammar::{ProductionId, SymbolId, SymbolKind};
+use super::grammar::{ProductionId, SymbolKind};
 use super::place::PlaceId;
 
 /// The application of a production.
@@ -47,5 +47,5 @@ pub(crate) trait Extension {
 
     /// Whether every context that completes a marking with the note `other` to an error also does so for
     /// `one`.
-    fn covers(&self, symbol: SymbolId, one: Self::Note, other: Self::Note) -> bool;
+    fn covers(&self, one: Self::Note, other: Self::Note) -> bool;
 }

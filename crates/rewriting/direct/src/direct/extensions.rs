@@ -6,7 +6,7 @@ use paramcheck_rewriting_model::rule::PredicateId;
 use paramcheck_text::limits::Stop;
 
 use super::extension::{ErrorSoFar, Extension, Join};
-use super::grammar::{SymbolId, SymbolKind};
+use super::grammar::SymbolKind;
 use super::readiness::Readiness;
 use super::structure::{Failure, Structure, TermTable, TermsId};
 use super::summaries::{NOTHING, SummaryId};
@@ -61,12 +61,9 @@ impl Extension for Extensions<'_> {
             && self.structure.as_ref().is_none_or(|structure| structure.end(notes.terms, error))
     }
 
-    fn covers(&self, symbol: SymbolId, one: Notes, other: Notes) -> bool {
-        self.readiness.as_ref().is_none_or(|readiness| readiness.covers(symbol, one.ready, other.ready))
-            && self
-                .structure
-                .as_ref()
-                .is_none_or(|structure| structure.covers(symbol, one.terms, other.terms))
+    fn covers(&self, one: Notes, other: Notes) -> bool {
+        self.readiness.as_ref().is_none_or(|readiness| readiness.covers(one.ready, other.ready))
+            && self.structure.as_ref().is_none_or(|structure| structure.covers(one.terms, other.terms))
     }
 }
 

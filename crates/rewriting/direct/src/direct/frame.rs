@@ -3,23 +3,21 @@
 //! A *cell* of a symbol is a configuration without its Q: the places in its slots, an error state, and the
 //! note of the [`Extension`].
 //!
-//! The cells and their joins depend only on the system, the error and the dead interactions. All fixpoints of a
+//! The cells and their joins depend only on the system and the error. All fixpoints of a
 //! query therefore share one [`Frame`], which grows on demand.
 
-use paramcheck_rewriting_model::rule::{Combination, Parameter};
+use paramcheck_rewriting_model::rule::Parameter;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
-use super::dead::DeadInteractions;
 use super::engine::Direct;
-use super::error::{ErrorAutomaton, ErrorStateId, Group};
+use super::error::{ErrorAutomaton, ErrorStateId};
 use super::extension::{ErrorSoFar, Extension, Join};
-use super::grammar::{Grammar, ProductionId, SlotInteraction, SymbolId, SymbolKind};
+use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
 use super::place::{PlaceId, Places};
 use super::results::{BLOCKED, CellId, Results, UNTRIED};
 use super::unobserved::Unobserved;
-use crate::firing::InteractionFiring;
 use crate::intern::Rows;
 
 /// The maximum number of cached [`JoinedPlaces`]. In a larger cache, a lookup is slower than recomputing the
@@ -95,8 +93,6 @@ pub(crate) struct Frame<'a, E: Extension> {
     system: &'a System,
     pub(crate) places: &'a Places,
     pub(crate) grammar: &'a Grammar,
-    pub(crate) dead: DeadInteractions,
-    pub(crate) suspect: Option<&'a InteractionFiring>,
     pub(crate) error: ErrorAutomaton,
     pub(crate) extension: E,
     symbols: IndexVec<SymbolId, SymbolFrame<E::Note>>,
@@ -104,8 +100,6 @@ pub(crate) struct Frame<'a, E: Extension> {
     results: Results,
     /// Recent results of [`Frame::join_places`]. Cells with the same places tend to be joined consecutively.
     joined_places: FxHashMap<(ProductionId, u32, u32), Option<JoinedPlaces>>,
-    /// Whether it matters which transitions are enabled.
-    follows_enabling: bool,
     pub(crate) unobserved: Unobserved,
     /// The components that can be leaves.
     pub(crate) leaves: Vec<Leaf>,
@@ -115,16 +109,9 @@ pub(crate) struct Frame<'a, E: Extension> {
 
 impl<'a, E: Extension> Frame<'a, E> {
     /// Creates a frame with the cells of the leaves.
-    pub(crate) fn new(
-        engine: &'a Direct<'a>,
-        dead: DeadInteractions,
-        suspect: Option<&'a InteractionFiring>,
-        error: ErrorAutomaton,
-        extension: E,
-    ) -> Self {
+    pub(crate) fn new(engine: &'a Direct<'a>, error: ErrorAutomaton, extension: E) -> Self {
         let Direct { system, places, grammar, .. } = engine;
-        let follows_enabling = error.tracks_deadlock() || suspect.is_some() || !dead.all().is_empty();
-        let merges = engine.scale.merges_states && !follows_enabling;
+        let merges = engine.scale.merges_states && !error.tracks_deadlock();
         let unobserved =
             if merges { Unobserved::new(places, grammar, error.groups()) } else { Unobserved::default() };
         let symbols = grammar.symbols.iter().map(|symbol| SymbolFrame {
@@ -142,15 +129,12 @@ impl<'a, E: Extension> Frame<'a, E> {
             system,
             places,
             grammar,
-            dead,
-            suspect,
             error,
             extension,
             symbols: symbols.collect(),
             productions: productions.collect(),
             results: Results::default(),
             joined_places: FxHashMap::default(),
-            follows_enabling,
             unobserved,
             leaves: vec![],
             bound: vec![],
@@ -163,7 +147,7 @@ impl<'a, E: Extension> Frame<'a, E> {
 
     /// Takes the error automaton, for reuse in the frame that replaces this one.
     pub(crate) fn take_error(&mut self) -> ErrorAutomaton {
-        std::mem::replace(&mut self.error, ErrorAutomaton::suspect())
+        std::mem::replace(&mut self.error, ErrorAutomaton::empty())
     }
 
     pub(crate) fn cell(&self, symbol: SymbolId, cell: CellId) -> Cell<E::Note> {
@@ -186,8 +170,7 @@ impl<'a, E: Extension> Frame<'a, E> {
     /// For two cells of the same kin, whether every context that completes `other` to an error also completes
     /// `one`.
     pub(crate) fn covers(&self, symbol: SymbolId, one: CellId, other: CellId) -> bool {
-        one == other
-            || self.extension.covers(symbol, self.cell(symbol, one).note, self.cell(symbol, other).note)
+        one == other || self.extension.covers(self.cell(symbol, one).note, self.cell(symbol, other).note)
     }
 
     /// Returns the join key of a cell for a production. `position` indexes the productions that use the
@@ -341,40 +324,19 @@ impl<'a, E: Extension> Frame<'a, E> {
             self.bound.extend(self.symbols[symbol].places.get(right));
         }
         let bound = &self.bound[..];
-        let mut live = false;
         let mut patterns = 0u64;
-        for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
-            if !interaction
-                .participants
-                .iter()
-                .all(|participant| self.places.offers(bound[participant.slot], participant.port))
-            {
-                continue;
-            }
-            live = true;
-            if let Some(dead) = self.dead.of(production.rule, interaction.id)
-                && dead.iter().any(|combination| self.is_marked(interaction, combination, bound))
-            {
-                return None;
-            }
-        }
+        let live = self.error.tracks_deadlock()
+            && production.interactions.iter().any(|participants| {
+                participants.iter().all(|own| self.places.offers(bound[own.slot], own.port))
+            });
         for (bit, group) in self.error.groups().iter().enumerate() {
-            let occurs = match *group {
-                Group::System(group) => production.patterns.iter().any(|pattern| {
-                    pattern.group == group
-                        && pattern
-                            .conditions
-                            .iter()
-                            .all(|condition| condition.matching.binary_search(&bound[condition.slot]).is_ok())
-                }),
-                Group::Suspect => self.suspect.is_some_and(|suspect| {
-                    suspect.rule == production.rule
-                        && production.interactions.iter().any(|interaction| {
-                            interaction.id == suspect.interaction
-                                && self.is_marked(interaction, &suspect.combination, bound)
-                        })
-                }),
-            };
+            let occurs = production.patterns.iter().any(|pattern| {
+                pattern.group == *group
+                    && pattern
+                        .conditions
+                        .iter()
+                        .all(|condition| condition.matching.binary_search(&bound[condition.slot]).is_ok())
+            });
             patterns |= u64::from(occurs) << bit;
         }
         self.output.clear();
@@ -393,14 +355,6 @@ impl<'a, E: Extension> Frame<'a, E> {
             places: self.symbols[production.result].places.number(&self.output),
             live,
             patterns,
-        })
-    }
-
-    /// Whether the preset of an interaction's combination is marked.
-    fn is_marked(&self, interaction: &SlotInteraction, combination: &Combination, bound: &[PlaceId]) -> bool {
-        interaction.participants.iter().zip(combination).all(|(one, &(component, transition))| {
-            let from = self.system.types[component].transitions[transition].from;
-            bound[one.slot] == self.places.id(component, from)
         })
     }
 }

@@ -123,14 +123,8 @@ pub(crate) struct SlotCondition {
     pub(crate) matching: Vec<PlaceId>,
 }
 
-/// An interaction over slots.
-#[derive(Clone, Debug)]
-pub(crate) struct SlotInteraction {
-    /// The index of the interaction in its rule.
-    pub(crate) id: InteractionId,
-    /// The participants, in the interaction's order.
-    pub(crate) participants: Vec<SlotParticipant>,
-}
+/// An interaction over slots: its participants, in order.
+pub(crate) type SlotInteraction = Vec<SlotParticipant>;
 
 /// A pattern over slots.
 #[derive(Clone, Debug)]
@@ -491,7 +485,7 @@ impl<'a> Waiting<'a> {
         let participants = interaction.participants.iter();
         let participants =
             participants.map(|&(port, variable)| SlotParticipant { port, slot: slots.of(variable) });
-        Some(SlotInteraction { id, participants: participants.collect() })
+        Some(participants.collect())
     }
 
     fn slot_pattern(&self, places: &Places, position: usize, slots: &Slots) -> SlotPattern {

@@ -14,7 +14,6 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use super::dead::DeadInteractions;
 use super::refute::catalog::{Catalog, Refuting};
 use super::refute::{self, Joins};
 use crate::kind::InvariantKind;
@@ -70,24 +69,21 @@ impl Instance {
     pub(super) fn refute(
         &self,
         joins: &Joins<'_>,
-        dead: &DeadInteractions,
         kind: InvariantKind,
         marking: &Marking,
         budget: &Budget,
     ) -> Result<Option<Vec<i8>>, Stop> {
-        if dead.all().is_empty() {
-            let mut searched = self.searched.borrow_mut();
-            let (searches, catalog) = searched.entry(kind).or_default();
-            if *searches == SEARCHES_BEFORE_CATALOG {
-                *catalog = Catalog::new(&self.net, kind, budget)?;
-            }
-            *searches += 1;
-            match catalog.as_ref().map(|all| all.refuting(&self.net, marking)) {
-                Some(Refuting::None) => return Ok(None),
-                Some(Refuting::Least(set)) => return Ok(Some(set.to_vec())),
-                Some(Refuting::Several) | None => {}
-            }
+        let mut searched = self.searched.borrow_mut();
+        let (searches, catalog) = searched.entry(kind).or_default();
+        if *searches == SEARCHES_BEFORE_CATALOG {
+            *catalog = Catalog::new(&self.net, kind, budget)?;
         }
-        refute::find(&self.net, joins, dead, kind, marking, budget)
+        *searches += 1;
+        match catalog.as_ref().map(|all| all.refuting(&self.net, marking)) {
+            Some(Refuting::None) => return Ok(None),
+            Some(Refuting::Least(set)) => return Ok(Some(set.to_vec())),
+            Some(Refuting::Several) | None => {}
+        }
+        refute::find(&self.net, joins, kind, marking, budget)
     }
 }

@@ -1,30 +1,24 @@
 //! Tracks quantified interactions in the marking of a subtree: which components are ready, and which choices
 //! are enabled so far.
 //!
-//! Only the choices that the query needs are tracked: those of its suspect, the dropped ones, and all choices
-//! if it mentions deadlock. A configuration with fewer ready steps is closer to a deadlock, which gives the
+//! They matter only if the query mentions deadlock. A configuration with fewer ready steps is closer to a deadlock, which gives the
 //! subsumption order.
 
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use super::dead::DeadInteractions;
 use super::engine::Direct;
 use super::error::ErrorAutomaton;
 use super::extension::{ErrorSoFar, Extension, Join};
-use super::grammar::{ProductionId, SymbolId, SymbolKind};
+use super::grammar::{ProductionId, SymbolKind};
 use super::summaries::{NOTHING, Summaries, SummaryId};
-use crate::firing::InteractionFiring;
-use crate::summary::{Measure, Member, Plan, Purpose, Selection};
+use crate::summary::{Measure, Member, Plan};
 
 /// The summaries of the markings of one query.
 pub(crate) struct Readiness<'a> {
     engine: &'a Direct<'a>,
     pub(crate) summaries: Summaries<'a>,
-    /// For each symbol, the purpose of each of its sets of values.
-    purposes: IndexVec<SymbolId, Vec<Purpose>>,
     /// Whether a step can make the error true: `!deadlock`.
     wants_step: bool,
     /// The factors of a side of a production, by the numbers of its places and of its summary.
@@ -39,25 +33,15 @@ impl<'a> Readiness<'a> {
     pub(crate) fn new(
         engine: &'a Direct<'a>,
         error: &ErrorAutomaton,
-        suspect: Option<&InteractionFiring>,
-        dead: &DeadInteractions,
         budget: &Budget,
     ) -> Result<Option<Self>, Stop> {
         let Direct { system, grammar, .. } = engine;
-        let steps = error.tracks_deadlock().then(|| Selection::all(system)).into_iter().flatten();
-        let suspect = suspect.and_then(|firing| Selection::of(system, Purpose::Suspect, firing));
-        let dropped = dead.all().iter().filter_map(|firing| Selection::of(system, Purpose::Dropped, firing));
-        let Some(plan) = Plan::new(system, steps.chain(suspect).chain(dropped), budget)? else {
+        if !error.tracks_deadlock() {
             return Ok(None);
-        };
-        let purposes = grammar.symbols.iter().map(|symbol| match symbol.kind {
-            SymbolKind::Predicate(predicate) => plan.purposes_of_keys(predicate),
-            SymbolKind::Prefix => plan.purposes_of_products(grammar.productions[symbol.made_by[0]].rule),
-            SymbolKind::Instance { .. } | SymbolKind::Borrowed { .. } => Vec::new(),
-        });
+        }
+        let Some(plan) = Plan::new(system, budget)? else { return Ok(None) };
         Ok(Some(Readiness {
             engine,
-            purposes: purposes.collect(),
             summaries: Summaries::new(grammar, plan),
             wants_step: error.denies_deadlock(),
             lifted: FxHashMap::default(),
@@ -65,12 +49,9 @@ impl<'a> Readiness<'a> {
     }
 }
 
-/// Records that the marking enables a choice. Returns `false` if this makes the marking unreachable.
-fn enable(error: &mut ErrorSoFar<'_>, purpose: Purpose) -> bool {
-    // A suspect is the only pattern of its query.
-    error.state =
-        error.automaton.mark(error.state, purpose == Purpose::Step, u64::from(purpose == Purpose::Suspect));
-    purpose != Purpose::Dropped
+/// Records that the marking enables a choice.
+fn enable(error: &mut ErrorSoFar<'_>) {
+    error.state = error.automaton.mark(error.state, true, 0);
 }
 
 impl Extension for Readiness<'_> {
@@ -100,25 +81,19 @@ impl Extension for Readiness<'_> {
         };
         let left = lift(0);
         let right = grammar.productions[id].right.map(|_| lift(1));
-        let mut is_reachable = true;
-        let summary = self
-            .summaries
-            .join(Measure::Ready, id, left, right, |enabled| is_reachable &= enable(error, enabled));
-        is_reachable.then_some(summary)
+        Some(self.summaries.join(Measure::Ready, id, left, right, || enable(error)))
     }
 
     fn end(&self, summary: SummaryId, error: &mut ErrorSoFar<'_>) -> bool {
-        self.summaries.at_root(summary).all(|purpose| enable(error, purpose))
+        if self.summaries.is_found_at_root(summary) {
+            enable(error);
+        }
+        true
     }
 
-    fn covers(&self, symbol: SymbolId, one: SummaryId, other: SummaryId) -> bool {
-        let algebra = &self.summaries.algebra;
-        let both = self.summaries.get(one).iter().zip(self.summaries.get(other));
+    fn covers(&self, one: SummaryId, other: SummaryId) -> bool {
+        let mut both = self.summaries.get(one).iter().zip(self.summaries.get(other));
         one == other
-            || both.zip(&self.purposes[symbol]).all(|((&one, &other), purpose)| match purpose {
-                Purpose::Step if self.wants_step => one == other,
-                Purpose::Step | Purpose::Dropped => algebra.includes(other, one),
-                Purpose::Suspect => algebra.includes(one, other),
-            })
+            || !self.wants_step && both.all(|(&one, &other)| self.summaries.algebra.includes(other, one))
     }
 }

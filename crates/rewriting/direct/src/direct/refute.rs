@@ -11,7 +11,7 @@ mod weighted;
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransition};
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
@@ -19,7 +19,6 @@ use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
-use super::dead::DeadInteractions;
 use crate::kind::InvariantKind;
 
 /// Stops the solver when the budget is exhausted.
@@ -56,15 +55,14 @@ pub(crate) type Joins<'a> = Vec<(Option<ComponentId>, &'a [usize])>;
 pub(crate) fn find(
     net: &Net,
     joins: &Joins<'_>,
-    dead: &DeadInteractions,
     kind: InvariantKind,
     marking: &Marking,
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
     if kind.is_weighted() {
-        return weighted::find(net, joins, dead, kind, marking, budget);
+        return weighted::find(net, joins, kind, marking, budget);
     }
-    Encoder::of_transitions(net, dead, kind, budget)?.refuting(net, kind, marking)
+    Encoder::of_transitions(net, kind, budget)?.refuting(net, kind, marking)
 }
 
 /// Finds a minimal invariant of `kind` that refutes `marking`. Returns its weights by component and state.
@@ -86,7 +84,7 @@ pub fn refuting_set(
     }
     joins.push((None, &[]));
 
-    let Some(weights) = find(net, &joins, &DeadInteractions::default(), kind, marking, budget)? else {
+    let Some(weights) = find(net, &joins, kind, marking, budget)? else {
         return Ok(None);
     };
     let mut weights = weights.into_iter().map(i64::from);
@@ -107,7 +105,6 @@ pub(super) fn find_uniform(
     tree: &RewritingTree,
     net: &Net,
     uniform: Uniform,
-    dead: &DeadInteractions,
     kind: InvariantKind,
     marking: &Marking,
     budget: &Budget,
@@ -115,7 +112,7 @@ pub(super) fn find_uniform(
     if kind.is_weighted() {
         return Ok(None);
     }
-    let mut encoder = Encoder::of_transitions(net, dead, kind, budget)?;
+    let mut encoder = Encoder::of_transitions(net, kind, budget)?;
     let mut first_of = FxHashMap::default();
     for (id, component) in net.components().enumerate() {
         let atom =
@@ -128,19 +125,6 @@ pub(super) fn find_uniform(
         }
     }
     encoder.refuting(net, kind, marking)
-}
-
-/// Whether a transition of an instance is one of the dropped interactions.
-pub(crate) fn is_dead(net: &Net, dead: &DeadInteractions, transition: &NetTransition) -> bool {
-    let Some(interaction) = transition.interaction else { return false };
-    let moves = || {
-        transition
-            .moves
-            .iter()
-            .map(|local_move| (net.components()[local_move.component].component_type, local_move.transition))
-    };
-    dead.of(transition.rule, interaction)
-        .is_some_and(|all| all.iter().any(|firing| moves().eq(firing.iter().copied())))
 }
 
 impl<'a> Encoder<'a> {
@@ -156,16 +140,11 @@ impl<'a> Encoder<'a> {
     }
 
     /// Encodes the unweighted sets that all transitions preserve.
-    fn of_transitions(
-        net: &Net,
-        dead: &DeadInteractions,
-        kind: InvariantKind,
-        budget: &'a Budget,
-    ) -> Result<Self, Stop> {
+    fn of_transitions(net: &Net, kind: InvariantKind, budget: &'a Budget) -> Result<Self, Stop> {
         let mut encoder = Encoder::new(budget);
         encoder.members = (0..net.place_count()).map(|_| encoder.member()).collect();
         let mut seen = FxHashSet::with_capacity_and_hasher(net.transitions().len(), FxBuildHasher);
-        for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
+        for transition in net.transitions() {
             let place = |component, state| encoder.members[net.place(component, state).index()];
             let mut pre: SmallVec<[Lit; 4]> =
                 transition.moves.iter().map(|m| place(m.component, m.from)).collect();
@@ -181,13 +160,7 @@ impl<'a> Encoder<'a> {
         }
         let members = encoder.members.clone();
         let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
-        quantified_interaction::keep(
-            &mut encoder,
-            net,
-            &dead.quantified_interactions_left(net),
-            kind,
-            lacks,
-        )?;
+        quantified_interaction::keep(&mut encoder, net, kind, lacks)?;
         Ok(encoder)
     }
 

@@ -19,14 +19,12 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ParameterSet;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
-use paramcheck_rewriting_model::rule::{Combination, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::bits;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
-use super::dead::DeadInteractions;
 use super::grammar::{Grammar, ProductionId, SlotInteraction, SlotParticipant, SymbolId};
 use super::level::{self, levels};
 use super::summaries::{NOTHING, Summaries, SummaryId};
@@ -197,7 +195,6 @@ pub(crate) struct ProductionSets {
 pub(crate) struct Sets<'a> {
     system: &'a System,
     grammar: &'a Grammar,
-    dead: DeadInteractions,
     /// The summaries in use, if there are quantified interactions.
     pub(crate) summaries: Option<Summaries<'a>>,
     /// The parts in use.
@@ -220,13 +217,11 @@ impl<'a> Sets<'a> {
     pub(crate) fn new(
         system: &'a System,
         grammar: &'a Grammar,
-        dead: DeadInteractions,
         Interned { parts, summaries }: Interned<'a>,
     ) -> Self {
         Sets {
             system,
             grammar,
-            dead,
             summaries,
             parts,
             symbols: grammar.symbols.iter().map(|_| SymbolSets::default()).collect(),
@@ -329,11 +324,7 @@ impl<'a> Sets<'a> {
             parts.extend_from_slice(&y.parts);
             initial += i64::from(y.initial);
         }
-        if !production
-            .interactions
-            .iter()
-            .all(|interaction| self.admits(kind, production.rule, interaction, &parts))
-        {
+        if !production.interactions.iter().all(|interaction| self.admits(kind, interaction, &parts)) {
             return;
         }
         let result = SetState {
@@ -361,19 +352,10 @@ impl<'a> Sets<'a> {
     }
 
     /// Whether all net transitions of an interaction satisfy the kind's condition.
-    fn admits(
-        &self,
-        kind: InvariantKind,
-        rule: RuleId,
-        interaction: &SlotInteraction,
-        parts: &[PartId],
-    ) -> bool {
-        if let Some(dead) = self.dead.of(rule, interaction.id) {
-            return self.admits_but(kind, interaction, parts, dead);
-        }
+    fn admits(&self, kind: InvariantKind, interaction: &SlotInteraction, parts: &[PartId]) -> bool {
         // Only the sums matter, so compute the possible pairs (pre, post).
         let mut sums: SmallVec<[(i64, i64); 4]> = smallvec![(0, 0)];
-        for &SlotParticipant { port, slot } in &interaction.participants {
+        for &SlotParticipant { port, slot } in interaction {
             let mut next: SmallVec<[_; 4]> = SmallVec::new();
             for (from, to) in self.parts.pairs(parts[slot], port) {
                 next.extend(sums.iter().map(|&(pre, post)| (pre + from, post + to)));
@@ -383,34 +365,6 @@ impl<'a> Sets<'a> {
             sums = next;
         }
         sums.iter().all(|&(pre, post)| kind.admits_transition(pre, post))
-    }
-
-    /// Like `admits`, but enumerates the combinations and skips the dead ones.
-    fn admits_but(
-        &self,
-        kind: InvariantKind,
-        interaction: &SlotInteraction,
-        parts: &[PartId],
-        dead: &[Combination],
-    ) -> bool {
-        let mut stack: Vec<(Combination, i64, i64)> = vec![(vec![], 0, 0)];
-        while let Some((chosen, pre, post)) = stack.pop() {
-            let Some(&SlotParticipant { port, slot }) = interaction.participants.get(chosen.len()) else {
-                if !dead.contains(&chosen) && !kind.admits_transition(pre, post) {
-                    return false;
-                }
-                continue;
-            };
-            let part = self.parts.get(parts[slot]);
-            for (id, transition) in self.system.types[part.component].transitions_on(port) {
-                let mut longer = chosen.clone();
-                longer.push((part.component, id));
-                let pre = pre + i64::from(part.weights[transition.from.index()]);
-                let post = post + i64::from(part.weights[transition.to.index()]);
-                stack.push((longer, pre, post));
-            }
-        }
-        true
     }
 
     /// Returns the elements of a single component at the leaf `symbol`, given its current `state` and its

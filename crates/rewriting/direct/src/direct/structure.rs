@@ -22,7 +22,7 @@ use rustc_hash::FxHashMap;
 
 use super::engine::Direct;
 use super::extension::{ErrorSoFar, Extension, Join};
-use super::grammar::{Production, ProductionId, SymbolId, SymbolKind};
+use super::grammar::{Production, ProductionId, SymbolKind};
 use super::place::Places;
 use crate::intern::Numbered;
 use crate::summary::Site;
@@ -144,7 +144,7 @@ impl Extension for Structure<'_> {
             .is_error(error.state, &|formula| self.automata[formula].holds(self.rows.get(row)[formula].term))
     }
 
-    fn covers(&self, _: SymbolId, one: TermsId, other: TermsId) -> bool {
+    fn covers(&self, one: TermsId, other: TermsId) -> bool {
         one == other
             || itertools::izip!(&self.automata, self.rows.get(one), self.rows.get(other)).all(
                 |(terms, one, other)| one.vanished == other.vanished && terms.is_below(other.term, one.term),

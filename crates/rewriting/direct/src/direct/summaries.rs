@@ -9,7 +9,7 @@ use paramcheck_rewriting_model::rule::PredicateId;
 
 use super::grammar::{Grammar, ProductionId, SymbolKind};
 use crate::intern::Numbered;
-use crate::summary::{Algebra, Measure, Member, Plan, Purpose, Summary, ValuesId};
+use crate::summary::{Algebra, Measure, Member, Plan, Summary, ValuesId};
 
 /// The number of a summary.
 pub(crate) type SummaryId = u32;
@@ -63,7 +63,7 @@ impl<'a> Summaries<'a> {
         id: ProductionId,
         left: SummaryId,
         right: Option<SummaryId>,
-        found: impl FnMut(Purpose),
+        found: impl FnMut(),
     ) -> SummaryId {
         let production = &self.grammar.productions[id];
         let left = self.list.get(left);
@@ -75,9 +75,9 @@ impl<'a> Summaries<'a> {
         self.list.number(joined)
     }
 
-    /// See [`Plan::at_root`].
-    pub(crate) fn at_root(&self, id: SummaryId) -> impl Iterator<Item = Purpose> {
-        self.plan.at_root(&self.algebra, self.get(id))
+    /// See [`Plan::is_found_at_root`].
+    pub(crate) fn is_found_at_root(&self, id: SummaryId) -> bool {
+        self.plan.is_found_at_root(&self.algebra, self.get(id))
     }
 
     /// See [`Plan::write`].

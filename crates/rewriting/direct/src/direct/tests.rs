@@ -13,7 +13,6 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
-use super::dead::DeadInteractions;
 use super::error::ErrorAutomaton;
 use super::grammar::{Grammar, SymbolKind};
 use super::place::Places;
@@ -91,7 +90,7 @@ fn joins(net: &Net) -> Vec<(Option<paramcheck_rewriting_instance::net::Component
 fn find(net: &Net, kind: InvariantKind, marking: &Marking) -> Option<Vec<i8>> {
     let joins = joins(net);
     let joins = joins.iter().map(|(created, parts)| (*created, parts.as_slice())).collect();
-    refute::find(net, &joins, &DeadInteractions::default(), kind, marking, &Budget::unlimited()).unwrap()
+    refute::find(net, &joins, kind, marking, &Budget::unlimited()).unwrap()
 }
 
 /// The kinds under test.

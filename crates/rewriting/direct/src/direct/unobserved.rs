@@ -5,9 +5,9 @@
 //! If only patterns matter, the states that no pattern names are *unobserved*. For an error that only counts
 //! states, a slot records just its type.
 
+use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_text::index::IndexVec;
 
-use super::error::Group;
 use super::grammar::Grammar;
 use super::place::{PlaceId, Places};
 
@@ -17,10 +17,10 @@ pub(crate) struct Unobserved(IndexVec<PlaceId, Option<PlaceId>>);
 
 impl Unobserved {
     /// Computes the representatives for a query in which only the patterns of `groups` read slots.
-    pub(crate) fn new(places: &Places, grammar: &Grammar, groups: &[Group]) -> Self {
+    pub(crate) fn new(places: &Places, grammar: &Grammar, groups: &[PatternGroupId]) -> Self {
         let mut is_observed: IndexVec<PlaceId, bool> = places.all().map(|_| false).collect();
         let patterns = grammar.productions.iter().flat_map(|production| &production.patterns);
-        for pattern in patterns.filter(|pattern| groups.contains(&Group::System(pattern.group))) {
+        for pattern in patterns.filter(|pattern| groups.contains(&pattern.group)) {
             for &place in pattern.conditions.iter().flat_map(|condition| &condition.matching) {
                 is_observed[place] = true;
             }

@@ -5,10 +5,8 @@ use std::rc::Rc;
 
 use insta::assert_snapshot;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_rewriting_translation::product::load;
 
 use super::*;
-use crate::firing::InteractionFiring;
 use crate::outcome::BoundedExplorer;
 
 /// The table, one attempt per line.
@@ -16,10 +14,6 @@ fn print(table: &[Attempt]) -> String {
     let lines = table.iter().map(|attempt| match attempt {
         Attempt::NoInvariant => "prove without any invariant".to_owned(),
         Attempt::Prove { kinds, effort } => format!("prove with {}", query(kinds, *effort)),
-        Attempt::DropDead { kinds, effort } => {
-            format!("drop dead interactions by {}", query(kinds, *effort))
-        }
-        Attempt::LastResort { kinds, effort } => format!("last resort: {}", query(kinds, *effort)),
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -51,9 +45,7 @@ fn the_default_table() {
     prove with trap, mutex; any effort
     prove with trap, mutex, siphon, at-most-one; any effort
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
-    drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 100000 joins
-    drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
-    last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -68,9 +60,7 @@ fn the_table_up_to_a_bound() {
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 100000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 2000000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; any effort
-    drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 100000 joins
-    drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; any effort
-    last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -93,7 +83,6 @@ fn the_tables_for_formulas() {
     prove with trap, mutex; any effort
     prove with trap, mutex, siphon, at-most-one; any effort
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
-    drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
     ");
     let only = InvariantChoice::only([InvariantKind::TRAP]);
     assert_snapshot!(print(&only.attempts_by_formulas()), @r"
@@ -116,17 +105,10 @@ impl Prover for Script {
     type Proof = ();
     type Failure = ();
 
-    fn check_subject(
-        &mut self,
-        _: &Subject,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Result<QueryResult<()>, ()> {
+    fn prove(&mut self, kinds: &[InvariantKind], effort: u64) -> Result<QueryResult<()>, ()> {
         self.log.borrow_mut().push(query(kinds, effort));
         Ok((self.expected)())
     }
-
-    fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
 }
 
 impl BoundedExplorer for Listener {
@@ -138,21 +120,14 @@ impl BoundedExplorer for Listener {
 
 /// Returns the log of the strategy's calls when every query has the result `expected`.
 fn log(expected: fn() -> QueryResult<()>) -> String {
-    let text = "component A { states s; init s; s -p-> s; } S() <- new x . <p(x)> (A(x));";
-    let system = load(text).system.expect("a system");
     let choice = InvariantChoice {
         stages: vec![vec![InvariantKind::TRAP], vec![InvariantKind::TRAP, InvariantKind::MUTEX]],
         ..InvariantChoice::default()
     };
     let log = Rc::new(RefCell::new(Vec::new()));
     let mut prover = Script { expected, log: Rc::clone(&log) };
-    let result = run(
-        &mut prover,
-        &system,
-        &choice.attempts(),
-        &mut Findings::default(),
-        &mut Listener(Rc::clone(&log)),
-    );
+    let result =
+        run(&mut prover, &choice.attempts(), &mut Findings::default(), &mut Listener(Rc::clone(&log)));
     assert_eq!(result.map(|proved| proved.is_some()), Ok(matches!(expected(), QueryResult::Proved(()))));
     log.take().join("\n")
 }
@@ -173,10 +148,8 @@ fn potential_counterexamples_skip_retries() {
     confirm: 5000 states
     trap, mutex; 100000 joins
     confirm: 5000 states
-    trap, mutex; 100000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
     confirm: 5000 states
-    trap, mutex, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -188,8 +161,6 @@ fn every_stage_is_tried_before_effort_grows() {
     trap; 2000000 joins
     trap, mutex; 2000000 joins
     trap; any effort
-    trap, mutex; any effort
-    trap, mutex; 100000 joins
     trap, mutex; any effort
     trap, mutex, linear:4, modulo:3; 2000000 joins
     ");

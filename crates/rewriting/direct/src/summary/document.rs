@@ -1,14 +1,12 @@
 //! Converts summaries for certificates, which list keys by name and values as numbers
 //! (`docs/internals/certificates.md`).
 
-use paramcheck_rewriting_certificate::data::{Choices, Values};
+use paramcheck_rewriting_certificate::data::Values;
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Side};
 use paramcheck_rewriting_model::rule::PredicateId;
 
-use super::plan::{Key, Plan};
-use super::selection::{Purpose, Term};
+use super::plan::{Key, Plan, Term};
 use super::values::{Algebra, Measure, Value, ValuesId};
-use crate::firing::menu;
 
 impl Plan<'_> {
     /// The interior and the pending values of a summary of `predicate`. Keys without a value are left out.
@@ -19,11 +17,11 @@ impl Plan<'_> {
         summary: &[ValuesId],
     ) -> [Vec<Values>; 2] {
         let mut lists = [Vec::new(), Vec::new()];
-        for ((purpose, key), &values) in self.keys[predicate].values().iter().zip(summary) {
+        for (key, &values) in self.keys[predicate].values().iter().zip(summary) {
             let (measure, values) = algebra.get(values);
             if !values.is_empty() {
                 let values = values.iter().map(|&value| numbers(measure, value)).collect();
-                let (list, heading) = self.heading(*purpose, key);
+                let (list, heading) = self.heading(key);
                 lists[list].push(Values { values, ..heading });
             }
         }
@@ -31,12 +29,7 @@ impl Plan<'_> {
     }
 
     /// Returns the index of the list that a key belongs to, and its entry without values.
-    fn heading(&self, purpose: Purpose, key: &Key) -> (usize, Values) {
-        let of = match purpose {
-            Purpose::Step => None,
-            Purpose::Suspect => Some(Choices::Suspect),
-            Purpose::Dropped => Some(Choices::Dropped),
-        };
+    fn heading(&self, key: &Key) -> (usize, Values) {
         let (list, terms, named) = match key {
             Key::Interior(terms) => (0, terms.iter().map(|term| self.term(term)).collect(), Vec::new()),
             Key::Pending { terms, named } => (
@@ -45,24 +38,15 @@ impl Plan<'_> {
                 named.clone(),
             ),
         };
-        (list, Values { of, terms, named, values: Vec::new() })
+        (list, Values { terms, named, values: Vec::new() })
     }
 
     fn term(&self, term: &Term) -> String {
         let system = self.system;
-        let text = match term.pick {
+        match term.pick {
             0 => format!("all {}", system.ports[term.port]),
             pick => format!("some({pick}) {}", system.ports[term.port]),
-        };
-        if term.menu == menu(system, system.types.indices(), term.port) {
-            return text;
         }
-        let moves = term.menu.iter().map(|&(component, id)| {
-            let transition = &system.types[component].transitions[id];
-            let to = &system.types[component].states[transition.to].name;
-            format!("{} -> {to}", system.state_name(component, transition.from))
-        });
-        format!("{text} [{}]", moves.collect::<Vec<_>>().join(", "))
     }
 
     fn beyond(&self, beyond: Beyond) -> String {

@@ -1,6 +1,6 @@
 //! Computes the keys of each predicate and the products of each rule.
 //!
-//! The input is a list of selections of choices. A quantified interaction requests the interior of each
+//! A quantified interaction requests the interior of each
 //! predicate atom in its regions, and the rules of these predicates do the same recursively. If a region
 //! extends outside the rule, the interaction is pending, which adds a product to every rule that calls the
 //! predicate. Both processes terminate because there are finitely many keys.
@@ -8,15 +8,22 @@
 //! Invariant: a quantified interaction counts each component once, in the rule where their paths from the
 //! root diverge. There the component is in the interior of an atom, or is an argument that the atom owns.
 
-use paramcheck_rewriting_model::quantified_interaction::Beyond;
-use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
+use paramcheck_rewriting_model::component::PortId;
+use paramcheck_rewriting_model::quantified_interaction::{Beyond, Quantifier};
+use paramcheck_rewriting_model::rule::{Atom, Interaction, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::selection::{Menu, Purpose, Selection, Term};
-use crate::firing::InteractionFiring;
 use crate::intern::Numbered;
+
+/// A quantified participant without its region.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Term {
+    /// The bit of a `some`; 0 for `all`.
+    pub pick: u16,
+    pub port: PortId,
+}
 
 /// The meaning of one set of values of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -31,7 +38,7 @@ pub(super) enum Key {
 /// The way in which a component participates.
 #[derive(Clone, Debug)]
 pub(super) enum Role {
-    Named(Menu),
+    Named(PortId),
     Covered(Vec<Term>),
 }
 
@@ -47,7 +54,6 @@ pub(super) struct Factor {
 /// One product over the sites of a rule.
 #[derive(Clone, Debug)]
 pub(super) struct Product {
-    pub purpose: Purpose,
     /// One factor for each atom, followed by one for each parameter.
     pub factors: Vec<Factor>,
     /// The `some` terms whose regions end here.
@@ -60,55 +66,39 @@ pub(super) struct Product {
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     pub(super) system: &'a System,
-    pub(super) keys: IndexVec<PredicateId, Numbered<(Purpose, Key)>>,
+    pub(super) keys: IndexVec<PredicateId, Numbered<Key>>,
     pub(super) products: IndexVec<RuleId, Vec<Product>>,
 }
 
 impl<'a> Plan<'a> {
-    /// Builds the plan for sets of places, which covers every choice that is not `dropped`. Returns `None` if
-    /// there is no such choice.
+    /// Builds the plan, unless no reachable rule has a quantified interaction.
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn of_steps(
-        system: &'a System,
-        dropped: &[InteractionFiring],
-        budget: &Budget,
-    ) -> Result<Option<Self>, Stop> {
-        Self::new(system, Selection::all(system).flat_map(|whole| whole.without(system, dropped)), budget)
-    }
-
-    pub(crate) fn new(
-        system: &'a System,
-        selections: impl Iterator<Item = Selection<'a>>,
-        budget: &Budget,
-    ) -> Result<Option<Self>, Stop> {
-        let mut selections = selections.peekable();
-        if selections.peek().is_none() {
+    pub fn new(system: &'a System, budget: &Budget) -> Result<Option<Self>, Stop> {
+        let mut quantified = Vec::new();
+        for (id, rule) in
+            system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
+        {
+            quantified
+                .extend(rule.interactions.iter().filter(|own| own.is_quantified()).map(|own| (id, own)));
+        }
+        if quantified.is_empty() {
             return Ok(None);
         }
+
         let keys = system.predicates.iter().map(|_| Numbered::default()).collect();
         let plan = Plan { system, keys, products: system.rules.iter().map(|_| Vec::new()).collect() };
         let mut planner = Planner { plan, open: Vec::new() };
-        for selection in selections {
+        for (rule, interaction) in quantified {
             budget.check()?;
-            planner.begin(selection);
+            planner.begin(rule, interaction);
         }
         while let Some((predicate, key)) = planner.open.pop() {
             budget.check()?;
             planner.follow(predicate, key);
         }
         Ok(Some(planner.plan))
-    }
-
-    /// Returns the purpose of each set of values of a predicate.
-    pub(crate) fn purposes_of_keys(&self, predicate: PredicateId) -> Vec<Purpose> {
-        self.keys[predicate].values().iter().map(|(purpose, _)| *purpose).collect()
-    }
-
-    /// Returns the purpose of each product of a rule.
-    pub(crate) fn purposes_of_products(&self, rule: RuleId) -> Vec<Purpose> {
-        self.products[rule].iter().map(|product| product.purpose).collect()
     }
 }
 
@@ -119,56 +109,64 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    fn key(&mut self, predicate: PredicateId, purpose: Purpose, key: Key) -> usize {
+    fn key(&mut self, predicate: PredicateId, key: Key) -> usize {
         let keys = &mut self.plan.keys[predicate];
         let count = keys.values().len();
-        let number = keys.number((purpose, key)) as usize;
+        let number = keys.number(key) as usize;
         self.open.extend((number == count).then_some((predicate, number)));
         number
     }
 
     /// Adds the product of a quantified interaction in its own rule.
-    fn begin(&mut self, selection: Selection<'_>) {
-        let Selection { purpose, rule: id, named, terms, .. } = selection;
+    fn begin(&mut self, id: RuleId, interaction: &Interaction) {
+        let mut terms = Vec::new();
+        let mut picked = 0;
+        for term in &interaction.quantified {
+            let is_picked = u16::from(term.quantifier == Quantifier::Some);
+            terms.push((Term { pick: is_picked << picked, port: term.port }, &term.region));
+            picked += is_picked;
+        }
+
+        let named = &interaction.participants;
         let rule = &self.plan.system.rules[id];
-        let variables: Vec<VariableId> = named.iter().map(|(variable, _)| *variable).collect();
-        let mut factors = self.factors(rule, purpose, &variables, |atom| {
+        let variables: Vec<VariableId> = named.iter().map(|(_, variable)| *variable).collect();
+        let mut factors = self.factors(rule, &variables, |atom| {
             terms.iter().filter(|(_, region)| region.covers(atom)).map(|(term, _)| term.clone()).collect()
         });
-        for (variable, menu) in named {
+        for &(port, variable) in named {
             let slot = |atom: &Atom| atom.variables().iter().position(|&other| other == variable);
             let first = rule.atoms.iter().enumerate().find_map(|(site, atom)| Some((site, slot(atom)?)));
             let (site, slot) = first.unwrap_or((rule.atoms.len() + variable.index(), 0));
-            factors[site].roles.push((slot, Role::Named(menu)));
+            factors[site].roles.push((slot, Role::Named(port)));
         }
         let terms = terms.into_iter().map(|(term, region)| (term, region.beyond(rule.head)));
-        self.pass_on(id, purpose, factors, &variables, terms);
+        self.pass_on(id, factors, &variables, terms);
     }
 
     /// Adds the products that compute an interior key or propagate a pending key.
     fn follow(&mut self, predicate: PredicateId, key: usize) {
         let system = self.plan.system;
         match self.plan.keys[predicate].values()[key].clone() {
-            (purpose, Key::Interior(terms)) => {
+            Key::Interior(terms) => {
                 for &id in &system.predicates[predicate].rules {
                     let parameters: Vec<_> =
                         (0..system.rules[id].parameter_count).map(VariableId::new).collect();
-                    let factors = self.factors(&system.rules[id], purpose, &parameters, |_| terms.clone());
-                    self.plan.products[id].push(Product { purpose, factors, ends: 0, key: Some(key) });
+                    let factors = self.factors(&system.rules[id], &parameters, |_| terms.clone());
+                    self.plan.products[id].push(Product { factors, ends: 0, key: Some(key) });
                 }
             }
-            (purpose, Key::Pending { terms, named }) => {
+            Key::Pending { terms, named } => {
                 for (id, from) in calls(system, predicate) {
                     let rule = &system.rules[id];
                     let named: Vec<_> =
                         named.iter().map(|&position| rule.atoms[from].variables()[position]).collect();
-                    let mut factors = self.factors(rule, purpose, &named, |atom| {
+                    let mut factors = self.factors(rule, &named, |atom| {
                         let here = terms.iter().filter(|(_, beyond)| beyond.covers(atom, from));
                         here.map(|(term, _)| term.clone()).collect()
                     });
                     factors[from].below = Some(key);
                     let terms = terms.iter().map(|(term, beyond)| (term.clone(), beyond.above(rule.head)));
-                    self.pass_on(id, purpose, factors, &named, terms);
+                    self.pass_on(id, factors, &named, terms);
                 }
             }
         }
@@ -179,7 +177,6 @@ impl Planner<'_> {
     fn factors(
         &mut self,
         rule: &Rule,
-        purpose: Purpose,
         except: &[VariableId],
         terms_of: impl Fn(usize) -> Vec<Term>,
     ) -> Vec<Factor> {
@@ -197,7 +194,7 @@ impl Planner<'_> {
                 }
             }
             if let Atom::Predicate(call) = atom {
-                factors[site].below = Some(self.key(call.predicate, purpose, Key::Interior(terms)));
+                factors[site].below = Some(self.key(call.predicate, Key::Interior(terms)));
             }
         }
         factors
@@ -207,7 +204,6 @@ impl Planner<'_> {
     fn pass_on(
         &mut self,
         rule: RuleId,
-        purpose: Purpose,
         factors: Vec<Factor>,
         named: &[VariableId],
         all: impl Iterator<Item = (Term, Option<Beyond>)>,
@@ -224,8 +220,8 @@ impl Planner<'_> {
         let mut named: Vec<_> =
             named.iter().map(|index| index.index()).filter(|&index| self.is_borrowed(head, index)).collect();
         named.sort_unstable();
-        let key = (!terms.is_empty()).then(|| self.key(head, purpose, Key::Pending { terms, named }));
-        self.plan.products[rule].push(Product { purpose, factors, ends, key });
+        let key = (!terms.is_empty()).then(|| self.key(head, Key::Pending { terms, named }));
+        self.plan.products[rule].push(Product { factors, ends, key });
     }
 
     fn is_borrowed(&self, predicate: PredicateId, position: usize) -> bool {

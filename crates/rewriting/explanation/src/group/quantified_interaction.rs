@@ -24,13 +24,13 @@ pub(super) struct QuantifiedInteractions<'a> {
 impl<'a> QuantifiedInteractions<'a> {
     /// Returns `None` if the system has none.
     pub(super) fn new(system: &'a System, budget: &Budget) -> Result<Option<Self>, NotExplained> {
-        let plan = Plan::of_steps(system, &[], budget)?;
+        let plan = Plan::new(system, budget)?;
         Ok(plan.map(|plan| QuantifiedInteractions { system, plan, algebra: Algebra::default() }))
     }
 
     /// Whether the interactions that are still pending at the root preserve a set with this summary.
     pub(super) fn is_whole(&self, summary: &Summary) -> bool {
-        self.plan.at_root(&self.algebra, summary).next().is_none()
+        !self.plan.is_found_at_root(&self.algebra, summary)
     }
 
     /// Returns the summary of a node, and whether the interactions whose region ends there preserve the set.
@@ -68,6 +68,6 @@ impl<'a> QuantifiedInteractions<'a> {
         let joined =
             factors.into_iter().reduce(|left, right| algebra.join(&left, &right)).unwrap_or_default();
         let mut is_kept = true;
-        (plan.close(algebra, measure, id, &joined, |_| is_kept = false), is_kept)
+        (plan.close(algebra, measure, id, &joined, || is_kept = false), is_kept)
     }
 }

@@ -3,18 +3,14 @@
 
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
-use paramcheck_rewriting_direct::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_rewriting_direct::outcome::BoundedExplorer;
 use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
 use paramcheck_rewriting_engine::nets::system::Reach;
-use paramcheck_rewriting_engine::nets::system::search::{
-    Reduction, Until, explore_net, find_directed, reachable,
-};
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net, find_directed};
 use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
-use paramcheck_rewriting_instance::choices::Role;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::marking::{self, Marking};
-use paramcheck_rewriting_instance::net::{Move, Net};
+use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, check_tree, try_unfold};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
@@ -23,10 +19,6 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::PotentialCounterexample;
 
-/// The maximum number of markings visited to find the interactions that fire.
-const ALIVE_STATES: usize = 20_000;
-/// The fixed cost of an instance, in markings.
-pub(crate) const STATES_PER_INSTANCE: usize = 20;
 /// The state limit of each strategy for deep searches, before the full limit is used.
 const NEAR_STATES: usize = 50_000;
 
@@ -175,18 +167,6 @@ impl BoundedExplorer for Explorer<'_> {
         let Ok(Some(found)) = self.potential_counterexample(tree.clone(), marking) else { return false };
         self.reach(tree, &found.marking, states) == Ok(Reach::Reached)
     }
-
-    fn alive(&mut self) -> Alive {
-        let mut alive = Alive::default();
-        let mut left = ALIVE_STATES;
-        // This runs only once, and the end of a turn would leave many interactions under suspicion for good.
-        let budget = &self.budget.with_work(u64::MAX);
-        each_net(self.system, budget, |_, net| {
-            see_firings(net, &mut left, budget, &mut alive);
-            left > 0
-        });
-        alive
-    }
 }
 
 /// Calls `each` on the instances, smallest first, until it returns false or `budget` is exhausted. Returns
@@ -251,79 +231,5 @@ impl<'a> Sizes<'a> {
             || trees_within(self.system, self.last, budget)?.next_within(budget)?.is_none();
         self.empty = if is_empty { self.empty + 1 } else { 0 };
         Ok((self.empty <= self.most_empty).then_some(self.last))
-    }
-}
-
-/// Adds the firings of `net` to `alive`, and returns whether the exploration was exhaustive. Decrements
-/// `left` for every marking, and for every member and enabled choice of a quantified interaction.
-pub(crate) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &mut Alive) -> bool {
-    let local =
-        |local_move: &Move| (net.components()[local_move.component].component_type, local_move.transition);
-    let is_whole = reachable(net, *left, budget, |marking| {
-        *left = left.saturating_sub(1);
-        for transition in net.enabled(marking).map(|id| &net.transitions()[id]) {
-            if let Some(interaction) = transition.interaction {
-                let combination = transition.moves.iter().map(local).collect();
-                alive.insert(InteractionFiring {
-                    rule: transition.rule,
-                    interaction,
-                    combination,
-                    choice: None,
-                });
-            }
-        }
-        for roles in net.roles() {
-            let rule = roles.rule;
-            let interaction = roles.interaction;
-            let choices = roles.enabled(marking);
-            for number in 0..choices.count().min(*left) {
-                let mut own = Vec::new();
-                for (role, one) in choices.moves(number) {
-                    let (component, transition) = local(&one);
-                    if let Role::Covered(quantified) = role {
-                        let choice = Some(Choice { quantified, component, transition });
-                        alive.insert(InteractionFiring {
-                            rule,
-                            interaction,
-                            combination: Vec::new(),
-                            choice,
-                        });
-                    } else {
-                        own.push((role, (component, transition)));
-                    }
-                }
-                own.sort_by_key(|&(role, _)| role);
-                let combination = own.into_iter().map(|(_, one)| one).collect();
-                alive.insert(InteractionFiring { rule, interaction, combination, choice: None });
-            }
-            *left = left.saturating_sub(choices.count());
-        }
-    });
-    *left = left.saturating_sub(STATES_PER_INSTANCE + net.member_count());
-    is_whole && *left > 0
-}
-
-#[cfg(test)]
-mod tests {
-    use paramcheck_rewriting_translation::product::load;
-    use paramcheck_text::index::Idx;
-
-    use super::*;
-
-    #[test]
-    fn firings_of_quantified_participants_are_recorded() {
-        // No component enters c, so transitions 2 and 5 never fire.
-        let text = "component A { states a, b, c; init a; a -go-> b; a -help-> a; c -help-> a;
-                                  a -hear-> a; b -hear-> a; c -hear-> a; }
-             S() <- new x . <go(x) some help all hear> (A(x), S()) | new x . A(x);";
-        let system = load(text).system.expect("a model");
-        let alive = Explorer::new(&system, &System::deadlock(), 1, &Budget::unlimited()).alive();
-        let seen = alive.iter().map(|firing| {
-            let own: Vec<usize> = firing.combination.iter().map(|(_, one)| one.index()).collect();
-            (own, firing.choice.map(|choice| (choice.quantified, choice.transition.index())))
-        });
-        let mut seen: Vec<_> = seen.collect();
-        seen.sort();
-        assert_eq!(seen, [(vec![], Some((1, 3))), (vec![], Some((1, 4))), (vec![0, 1], None)]);
     }
 }

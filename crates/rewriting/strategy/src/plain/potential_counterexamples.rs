@@ -38,8 +38,7 @@ pub(crate) fn further(
         return Vec::new();
     };
     let engine = engine.with_effort(EFFORT);
-    let mut invariants = InvariantChoice::only(unresolved.tried.iter().copied());
-    invariants.dead_interactions = !unresolved.dropped.is_empty();
+    let invariants = InvariantChoice::only(unresolved.tried.iter().copied());
 
     let mut seen = BTreeSet::from([kind(first)]);
     let mut found = Vec::new();

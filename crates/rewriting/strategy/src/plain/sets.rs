@@ -54,29 +54,26 @@ impl Decider<'_> {
         }
 
         let (mut unresolved, unexcluded) = match outcome {
-            Outcome::Proved { invariants, dropped, evidence } => {
+            Outcome::Proved { invariants, evidence } => {
                 let Some(certificate) = certificate(evidence) else {
-                    return Ok(Status::Proved(Proved { invariants, dropped, ..Proved::default() }));
+                    return Ok(Status::Proved(Proved { invariants, ..Proved::default() }));
                 };
                 match self.certify(error, certificate, budget)? {
                     Ok(proved) => return Ok(Status::Proved(proved)),
                     Err(stop) => (Unresolved { tried: invariants, ..Unresolved::because(stop) }, None),
                 }
             }
-            Outcome::Unsettled { dropped } => {
-                (Unresolved { dropped, ..Unresolved::because(not_proved()) }, None)
-            }
+            Outcome::Unsettled => (Unresolved::because(not_proved()), None),
             Outcome::Unsupported(what) => {
                 let why = Unknown::new(Reason::Unsupported, format!("not supported: {what}"));
                 (Unresolved::because(why), None)
             }
-            Outcome::Stopped { reason, potential_counterexample, tried, dropped } => {
-                (Unresolved { tried, dropped, ..unfinished(reason) }, potential_counterexample)
+            Outcome::Stopped { reason, potential_counterexample, tried } => {
+                (Unresolved { tried, ..unfinished(reason) }, potential_counterexample)
             }
-            Outcome::PotentialCounterexample { tree, marking, kinds, dropped } => (
-                Unresolved { tried: kinds, dropped, ..Unresolved::because(not_proved()) },
-                Some((tree, marking)),
-            ),
+            Outcome::PotentialCounterexample { tree, marking, kinds } => {
+                (Unresolved { tried: kinds, ..Unresolved::because(not_proved()) }, Some((tree, marking)))
+            }
         };
 
         // A potential counterexample is dropped if there is no time to validate it.

@@ -2,7 +2,7 @@
 //! never fire.
 //!
 //! The smallest instances are explored until every such state and interaction has occurred, which takes a few
-//! markings in most systems. The direct engine then tries to prove the rest unreachable, with a small work
+//! markings in most systems. The direct engine then tries to prove the other states unreachable, with a small work
 //! limit; its certificates are checked as usual. Anything that it does not prove is reported only for the
 //! explored sizes. The result is a [`Vacuous`], or nothing.
 //!
@@ -17,7 +17,6 @@ use paramcheck_reference::graph::depth_first;
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::Direct;
-use paramcheck_rewriting_direct::firing::firings;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::{NoExplorer, Outcome};
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
@@ -52,7 +51,7 @@ const MAX_SMALLEST: u64 = 200;
 /// The maximum number of joins per query.
 const MAX_EFFORT: u64 = 10_000;
 
-/// The maximum number of states, and of interactions, that get a query of their own.
+/// The maximum number of states that get a query of their own.
 const MAX_QUERIES: usize = 16;
 
 type LocalState = (TypeId, StateId);
@@ -86,11 +85,8 @@ pub(crate) fn vacuous(
     let states: BTreeSet<LocalState> = open.states.into_iter().flatten().collect();
     let states: Vec<LocalState> = states.into_iter().collect();
     let never_entered = prover.never_entered(&states)?;
-    let mut interactions = Vec::new();
-    for (position, interaction) in open.interactions.into_iter().enumerate() {
-        let is_proved = position < MAX_QUERIES && prover.never_fires(interaction)?;
-        interactions.push((interaction, up_to(is_proved)));
-    }
+    let interactions: Vec<_> =
+        open.interactions.into_iter().map(|interaction| (interaction, UpTo::Size(size))).collect();
     Ok(Some(Vacuous {
         states: states.into_iter().zip(never_entered.into_iter().map(up_to)).collect(),
         all_interactions: interactions.len() == all,
@@ -216,17 +212,6 @@ impl Prover<'_> {
         }
     }
 
-    /// Whether it is proved that an interaction fires in no instance.
-    fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, Bug> {
-        let firings = firings(self.system, rule, interaction);
-        // Each firing needs a query.
-        if firings.len() > MAX_QUERIES {
-            return Ok(false);
-        }
-        let found = self.engine.never_fire(firings, &simple_kinds(), self.budget);
-        found.map_or(Ok(false), |(error, certificate)| self.is_accepted(&error, &certificate))
-    }
-
     fn is_accepted(&self, error: &NamedError, certificate: &Certificate) -> Result<bool, Bug> {
         Ok(accepted(&error.name, check::check(self.system, error, certificate, self.budget))?.is_ok())
     }
@@ -246,5 +231,5 @@ fn simple_kinds() -> Vec<InvariantKind> {
 /// The choice that tries `first`, then the simple kinds, and nothing else.
 pub(crate) fn simple_after(first: Vec<InvariantKind>) -> InvariantChoice {
     let stages = vec![first, simple_kinds()];
-    InvariantChoice { stages, dead_interactions: false, last_resort: Vec::new(), clauses: false }
+    InvariantChoice { stages, last_resort: Vec::new(), clauses: false }
 }

@@ -1,7 +1,6 @@
 //! Error sets: deadlocks, counts, local patterns and their Boolean combinations. (Formulas over components:
 //! `components` and `structure`.)
 
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_text::index::Idx;
@@ -43,12 +42,12 @@ impl Encoder<'_> {
         let unfinished = self.unfinished();
         let mut parts =
             vec![self.define(unfinished, "unfinished", "Some component is not in a final state.")];
-        for position in 0..self.firings.alive.len() {
-            let firing = self.firings.alive[position].clone();
+        for position in 0..self.firings.plain.len() {
+            let firing = self.firings.plain[position].clone();
             parts.push(self.disabled(&firing));
         }
         for firing in self.firings.quantified_interactions.clone() {
-            let enabled = self.quantified_enabled(&firing, None);
+            let enabled = self.quantified_enabled(&firing);
             parts.push(self.store.not(enabled));
         }
         let formula = self.store.and(parts);
@@ -57,20 +56,6 @@ impl Encoder<'_> {
             "deadlock",
             "No transition is enabled, and some component is not in a final state.",
         )
-    }
-
-    /// Nothing that is known never to fire is enabled.
-    pub fn dropped_disabled(&mut self) -> FormulaId {
-        let mut parts = Vec::new();
-        for position in 0..self.firings.dropped.len() {
-            let firing = self.firings.dropped[position].clone();
-            parts.push(self.disabled(&firing));
-        }
-        for name in self.firings.dropped_quantified_interactions.clone() {
-            let enabled = self.quantified_fires(&name);
-            parts.push(self.store.not(enabled));
-        }
-        self.store.and(parts)
     }
 
     /// Some component is in a state that is not final.
@@ -92,29 +77,6 @@ impl Encoder<'_> {
         }
         let any = self.store.or(parts);
         self.somewhere(any)
-    }
-
-    /// At some node all pre-places of a combination of an interaction are marked by X.
-    pub fn fires(&mut self, name: &InteractionFiring) -> FormulaId {
-        if self.rule(name.rule).interactions[name.interaction].is_quantified() {
-            return self.quantified_fires(name);
-        }
-        let all = self.firings.alive.iter().chain(&self.firings.dropped);
-        let same = all.filter(|f| f.rule == name.rule && f.interaction == Some(name.interaction));
-        let mut found = same.flat_map(Firing::combinations).filter(|f| f.name().as_ref() == Some(name));
-        match found.next() {
-            Some(firing) => self.enabled(&firing),
-            None => self.store.falsity(),
-        }
-    }
-
-    fn enabled(&mut self, firing: &Firing) -> FormulaId {
-        let mut needed = Needed::default();
-        let enabled = self.enabled_here(firing, &mut needed);
-        let formula = self.somewhere(enabled);
-        let mark = self.mark();
-        let formula = self.store.and([mark, formula]);
-        self.with_bindings(needed, formula)
     }
 
     /// No transition of one family is enabled in X.

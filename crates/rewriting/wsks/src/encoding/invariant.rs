@@ -63,8 +63,8 @@ impl Encoder<'_> {
         let places = self.inst(theta);
         let mut parts =
             vec![rtree, self.define(places, "are_places", "The sets Y are places of existing components.")];
-        for position in 0..self.firings.alive.len() {
-            let firing = self.firings.alive[position].clone();
+        for position in 0..self.firings.plain.len() {
+            let firing = self.firings.plain[position].clone();
             parts.push(self.admits(kind, theta, &firing)?);
         }
         for firing in self.firings.quantified_interactions.clone() {

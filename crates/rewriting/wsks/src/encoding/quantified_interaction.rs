@@ -4,7 +4,6 @@
 //! local. For θ, a choice reduces to two groups: *Pre*, the components that leave a place of θ, and *Post*,
 //! those that enter one. Their sizes are compared as for any transition, so one formula works for every kind.
 
-use paramcheck_rewriting_direct::firing::{Choice, InteractionFiring};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_text::index::Idx;
 
@@ -12,7 +11,7 @@ use crate::encoding::cast::{Cast, Group};
 use crate::encoding::invariant::Counted;
 use crate::encoding::{EncodeError, Encoder};
 use crate::flow::Case;
-use crate::flow::quantified_interaction::{QuantifiedFiring, Role};
+use crate::flow::quantified_interaction::QuantifiedFiring;
 use crate::formula::FormulaId;
 use crate::tracks::Places;
 
@@ -58,36 +57,11 @@ impl Encoder<'_> {
         ))
     }
 
-    /// X enables a combination of a quantified interaction or, given a choice, enables the interaction with
-    /// some component in that choice's source state.
-    pub(super) fn quantified_fires(&mut self, name: &InteractionFiring) -> FormulaId {
-        let firing = QuantifiedFiring::new(self.system, name.rule, name.interaction).only(&name.combination);
-        self.quantified_enabled(&firing, name.choice)
-    }
-
-    /// X enables a transition of the family, one with `choice` in it if that is given.
-    pub(super) fn quantified_enabled(
-        &mut self,
-        firing: &QuantifiedFiring,
-        choice: Option<Choice>,
-    ) -> FormulaId {
+    /// X enables a transition of the family.
+    pub(super) fn quantified_enabled(&mut self, firing: &QuantifiedFiring) -> FormulaId {
         let cast = self.cast(firing.rule, firing.interaction);
         let mut parts = vec![cast.formula, self.mark()];
         parts.extend(self.all_participants_fit(&cast, firing, &Self::is_ready));
-        for (group, (role, menu)) in cast.groups.iter().zip(&firing.menus) {
-            let Some(choice) = choice.filter(|choice| *role == Role::All(choice.quantified)) else {
-                continue;
-            };
-            let mut menu = menu.clone();
-            menu.retain(|case| (case.component, case.transition) == (choice.component, choice.transition));
-            let mut disjuncts = Vec::new();
-            for &j in group.keys() {
-                let both = [self.is_among(group, j), self.has_case(j, &menu, &Self::is_ready)];
-                disjuncts.push(self.store.and(both));
-            }
-            let any = self.store.or(disjuncts);
-            parts.push(self.somewhere(any));
-        }
         let formula = self.exists_groups(cast.groups.iter(), parts);
         self.define(formula, format!("enabled_{}", cast.name), format!("X enables {}.", cast.text))
     }

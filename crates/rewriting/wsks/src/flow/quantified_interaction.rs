@@ -1,13 +1,11 @@
 //! The transitions of a quantified interaction, as one menu of cases per *role*: each named participant,
 //! `some` and `all`.
 //!
-//! The input is an interaction and its dropped firings. `encoding::cast` determines which components fill the
-//! roles in a tree.
+//! `encoding::cast` determines which components fill the roles in a tree.
 
-use paramcheck_rewriting_direct::firing::{InteractionFiring, firings};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
-use paramcheck_rewriting_model::rule::{Combination, InteractionId, RuleId, VariableId};
+use paramcheck_rewriting_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 
 use super::{Case, choices};
@@ -26,7 +24,7 @@ pub(crate) enum Role {
 pub(crate) struct QuantifiedFiring {
     pub(crate) rule: RuleId,
     pub(crate) interaction: InteractionId,
-    /// The menus of the named participants, then of the picked ones (as in a combination), then of each
+    /// The menus of the named participants, then of the picked ones, then of each
     /// `all`.
     pub(crate) menus: Vec<(Role, Vec<Case>)>,
 }
@@ -49,30 +47,5 @@ impl QuantifiedFiring {
         let mut menus: Vec<_> = named.chain(quantified).collect();
         menus.sort_by_key(|(role, _)| matches!(role, Role::All(_)));
         QuantifiedFiring { rule, interaction, menus }
-    }
-
-    /// Restricts the named and picked participants to `combination`. An empty combination restricts nothing.
-    pub(crate) fn only(mut self, combination: &Combination) -> Self {
-        for ((_, menu), &wanted) in self.menus.iter_mut().zip(combination) {
-            menu.retain(|case| (case.component, case.transition) == wanted);
-        }
-        self
-    }
-
-    /// Removes the choices in `dropped`, which must belong to this interaction.
-    pub(super) fn without(mut self, system: &System, dropped: &[InteractionFiring]) -> Vec<Self> {
-        for choice in dropped.iter().filter_map(|name| name.choice) {
-            for (_, menu) in self.menus.iter_mut().filter(|(role, _)| *role == Role::All(choice.quantified)) {
-                menu.retain(|case| {
-                    (case.component, case.transition) != (choice.component, choice.transition)
-                });
-            }
-        }
-        if dropped.iter().all(|name| name.choice.is_some()) {
-            return vec![self];
-        }
-        let left =
-            firings(system, self.rule, self.interaction).into_iter().filter(|name| !dropped.contains(name));
-        left.map(|name| self.clone().only(&name.combination)).collect()
     }
 }

@@ -27,8 +27,7 @@ impl QuantifiedInteractions<'_> {
             interior.iter().map(|entry| (false, entry)).chain(pending.iter().map(|entry| (true, entry)))
         {
             let is_it = |(key, terms): (&Key, &Vec<String>)| {
-                (key.is_pending(), key.of, &key.named, terms)
-                    == (is_pending, listed.of, &listed.named, &listed.terms)
+                (key.is_pending(), &key.named, terms) == (is_pending, &listed.named, &listed.terms)
             };
             let position = keys.iter().zip(&self.names[predicate]).position(is_it);
             let position = position
@@ -50,12 +49,6 @@ impl QuantifiedInteractions<'_> {
         let system = self.system;
         let quantifier = if offer.bit == 0 { "all".to_owned() } else { format!("some({})", offer.bit) };
         let mut words = vec![quantifier, system.ports[offer.port].clone()];
-        if *offer != Offer::whole(system, offer.bit, offer.port) {
-            let arrow = |&(of, from, to)| {
-                format!("{} -> {}", system.state_name(of, from), system.types[of].states[to].name)
-            };
-            words.push(format!("[{}]", offer.moves.iter().map(arrow).collect::<Vec<_>>().join(", ")));
-        }
         if let Some(Beyond { side, within }) = beyond {
             words.extend(side.map(|side| if side == Side::Left { "left" } else { "right" }.to_owned()));
             words.extend(within.map(|predicate| format!("within {}", system.predicates[predicate].name)));

@@ -8,147 +8,25 @@ use std::collections::BTreeMap;
 
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Quantifier, Region, Side};
-use paramcheck_rewriting_model::rule::{Atom, InteractionId, Ownership, PredicateId, RuleId, VariableId};
+use paramcheck_rewriting_model::rule::{Atom, Interaction, Ownership, PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-use crate::check::base::{Choice, Combination, Move};
 use crate::check::premises::occurring_rules;
 use crate::check::rejection::Rejection;
-use crate::data::Choices;
 
-/// A way to take part: by one of these moves, as the `some` with this bit; 0 for `all` and for the named.
+/// A way to take part: by a transition on this port, as the `some` with this bit; 0 for `all` and for the named.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Offer {
     pub bit: u32,
     pub port: PortId,
-    pub moves: Vec<Move>,
 }
 
 impl Offer {
-    /// Creates an offer of every transition on `port`.
-    pub(super) fn whole(system: &System, bit: u32, port: PortId) -> Offer {
-        let types = system.types.enumerate();
-        let moves =
-            types.flat_map(|(id, one)| one.transitions_on(port).map(move |(_, t)| (id, t.from, t.to)));
-        Offer { bit, port, moves: moves.collect() }
-    }
-
     /// Whether a component of this type must take part.
     pub(super) fn binds(&self, system: &System, component: TypeId) -> bool {
         self.bit == 0 && system.types[component].transitions_on(self.port).next().is_some()
-    }
-}
-
-/// A quantified interaction, possibly with fewer transitions for its participants.
-#[derive(Clone, Debug)]
-pub(super) struct Variant {
-    of: Option<Choices>,
-    rule: RuleId,
-    /// The offers of the named participants, followed by those of the quantified participants.
-    offers: Vec<Offer>,
-    named: Vec<VariableId>,
-    regions: Vec<Region>,
-}
-
-impl Variant {
-    fn whole(system: &System, rule: RuleId, id: InteractionId) -> Variant {
-        let interaction = &system.rules[rule].interactions[id];
-        let (mut offers, named): (Vec<_>, _) = interaction
-            .participants
-            .iter()
-            .map(|&(port, variable)| (Offer::whole(system, 0, port), variable))
-            .unzip();
-        for term in &interaction.quantified {
-            let bit = if term.quantifier == Quantifier::Some { next_bit(&offers) } else { 0 };
-            offers.push(Offer::whole(system, bit, term.port));
-        }
-        let regions = interaction.quantified.iter().map(|term| term.region.clone()).collect();
-        Variant { of: None, rule, offers, named, regions }
-    }
-
-    /// The positions of the offers that a combination has a move for.
-    fn single(&self) -> Vec<usize> {
-        (0..self.offers.len()).filter(|&at| at < self.named.len() || self.offers[at].bit != 0).collect()
-    }
-
-    fn doing(mut self, moves: &[Move]) -> Variant {
-        for (at, one) in self.single().into_iter().zip(moves) {
-            self.offers[at].moves = vec![*one];
-        }
-        self
-    }
-
-    /// The choices that `combination` represents, or `None` if its interaction is not quantified.
-    pub(super) fn of(system: &System, of: Choices, combination: &Combination) -> Option<Variant> {
-        let mut variant =
-            Variant::whole(system, combination.rule, combination.interaction).doing(&combination.moves);
-        if let Some(Choice { quantified: all, transition: one }) = combination.choice {
-            let port = variant.offers[variant.named.len() + all].port;
-            variant.offers.push(Offer { bit: next_bit(&variant.offers), port, moves: vec![one] });
-            variant.regions.push(variant.regions[all].clone());
-        }
-        (!variant.regions.is_empty()).then_some(Variant { of: Some(of), ..variant })
-    }
-
-    /// All choices of all quantified interactions of the model, except the dropped ones.
-    ///
-    /// # Errors
-    /// [`Rejection::Stopped`].
-    pub(super) fn steps(
-        system: &System,
-        dropped: &[Combination],
-        budget: &Budget,
-    ) -> Result<Vec<Variant>, Rejection> {
-        let mut variants = Vec::new();
-        for rule in occurring_rules(system) {
-            for (id, _) in system.rules[rule].interactions.enumerate().filter(|(_, one)| one.is_quantified())
-            {
-                // A dropped choice only narrows what its `all` offers.
-                let mut variant = Variant::whole(system, rule, id);
-                let mut gone = Vec::new();
-                for removed in
-                    dropped.iter().filter(|removed| (removed.rule, removed.interaction) == (rule, id))
-                {
-                    match removed.choice {
-                        Some(Choice { quantified: all, transition: never }) => {
-                            variant.offers[variant.named.len() + all].moves.retain(|m| *m != never)
-                        }
-                        None => gone.push(&removed.moves),
-                    }
-                }
-                if gone.is_empty() {
-                    variants.push(variant);
-                    continue;
-                }
-
-                // To leave out a combination, each of the others becomes a variant of its own.
-                for moves in variant.combinations(system, budget)? {
-                    if !gone.contains(&&moves) {
-                        variants.push(variant.clone().doing(&moves));
-                    }
-                }
-            }
-        }
-        Ok(variants)
-    }
-
-    fn combinations(&self, system: &System, budget: &Budget) -> Result<Vec<Vec<Move>>, Rejection> {
-        let mut all = vec![Vec::new()];
-        for at in self.single() {
-            let types =
-                self.named.get(at).map(|&variable| &system.rules[self.rule].variables[variable].types);
-            for begun in std::mem::take(&mut all) {
-                budget.check()?;
-                let moves = self.offers[at]
-                    .moves
-                    .iter()
-                    .filter(|local_move| types.is_none_or(|types| types.contains(&local_move.0)));
-                all.extend(moves.map(|local_move| [&begun[..], &[*local_move]].concat()));
-            }
-        }
-        Ok(all)
     }
 }
 
@@ -159,7 +37,6 @@ fn next_bit(offers: &[Offer]) -> u32 {
 /// The index of a set of values in a predicate's summary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Key {
-    pub of: Option<Choices>,
     /// At least one term. In a pending key, each term records how its region extends beyond the subtree.
     pub terms: Vec<(Offer, Option<Beyond>)>,
     /// The borrowed parameters that a pending quantified interaction names.
@@ -175,7 +52,6 @@ impl Key {
 /// One product over the atoms of a rule.
 #[derive(Debug, Default)]
 pub(super) struct Task {
-    pub of: Option<Choices>,
     /// For each atom, the key of its predicate that is a factor.
     pub below: Vec<Option<usize>>,
     /// The variables whose components are factors.
@@ -188,7 +64,7 @@ pub(super) struct Task {
     pub result: Option<usize>,
 }
 
-/// The keys and tasks of some variants.
+/// The keys and tasks of some quantified interactions.
 pub(super) struct QuantifiedInteractions<'a> {
     pub(super) system: &'a System,
     pub(super) keys: IndexVec<PredicateId, Vec<Key>>,
@@ -200,9 +76,11 @@ pub(super) struct QuantifiedInteractions<'a> {
 }
 
 impl<'a> QuantifiedInteractions<'a> {
+    /// Plans the quantified interactions of the `followed` rules.
+    ///
     /// # Errors
     /// [`Rejection::Model`] if two `all` cover one component, [`Rejection::Stopped`].
-    pub(super) fn new(system: &'a System, variants: &[Variant], budget: &Budget) -> Result<Self, Rejection> {
+    pub(super) fn new(system: &'a System, followed: &[RuleId], budget: &Budget) -> Result<Self, Rejection> {
         let mut all = QuantifiedInteractions {
             system,
             keys: system.predicates.iter().map(|_| Vec::new()).collect(),
@@ -210,9 +88,11 @@ impl<'a> QuantifiedInteractions<'a> {
             names: IndexVec::new(),
             new: Vec::new(),
         };
-        for variant in variants {
-            budget.check()?;
-            all.own(variant)?;
+        for &rule in followed {
+            for interaction in system.rules[rule].interactions.iter().filter(|one| one.is_quantified()) {
+                budget.check()?;
+                all.own(rule, interaction)?;
+            }
         }
 
         // A task may create keys. A pending key needs tasks where its predicate is used, and any other where
@@ -237,30 +117,32 @@ impl<'a> QuantifiedInteractions<'a> {
         Ok(QuantifiedInteractions { names, ..all })
     }
 
-    fn own(&mut self, variant: &Variant) -> Result<(), Rejection> {
-        let (named, quantified) = variant.offers.split_at(variant.named.len());
-        let beyond = variant.regions.iter().map(|region| match region {
+    fn own(&mut self, rule: RuleId, interaction: &Interaction) -> Result<(), Rejection> {
+        let mut offers = Vec::new();
+        for term in &interaction.quantified {
+            let bit = if term.quantifier == Quantifier::Some { next_bit(&offers) } else { 0 };
+            offers.push(Offer { bit, port: term.port });
+        }
+        let beyond = interaction.quantified.iter().map(|term| match &term.region {
             Region::In(_) => None,
             Region::Around { side, within } => {
                 Some(Beyond { side: side.map(|side| side.0), within: *within })
             }
         });
-        let key = Key {
-            of: variant.of,
-            terms: quantified.iter().cloned().zip(beyond).collect(),
-            named: Vec::new(),
-        };
-        let covers = |term: usize, atom: usize| match &variant.regions[term] {
+        let key = Key { terms: offers.into_iter().zip(beyond).collect(), named: Vec::new() };
+
+        let covers = |term: usize, atom: usize| match &interaction.quantified[term].region {
             Region::In(atoms) => atoms.contains(&atom),
             Region::Around { side: None, .. } => true,
             Region::Around { side: Some((Side::Left, of)), .. } => atom < *of,
             Region::Around { side: Some((Side::Right, of)), .. } => atom > *of,
         };
-        let mut task = self.task(variant.rule, &key, variant.named.clone(), covers)?;
-        task.offers.extend(
-            variant.named.iter().zip(named).map(|(variable, offer)| (*variable, vec![offer.clone()])),
-        );
-        self.add(variant.rule, task, &key);
+        let named = interaction.participants.iter().map(|(_, variable)| *variable).collect();
+        let mut task = self.task(rule, &key, named, covers)?;
+        for &(port, variable) in &interaction.participants {
+            task.offers.insert(variable, vec![Offer { bit: 0, port }]);
+        }
+        self.add(rule, task, &key);
         Ok(())
     }
 
@@ -301,7 +183,7 @@ impl<'a> QuantifiedInteractions<'a> {
     ) -> Result<Task, Rejection> {
         let system = self.system;
         let rule = &self.system.rules[id];
-        let mut task = Task { of: key.of, below: vec![None; rule.atoms.len()], named, ..Task::default() };
+        let mut task = Task { below: vec![None; rule.atoms.len()], named, ..Task::default() };
         for (at, atom) in rule.atoms.iter().enumerate() {
             let terms = (0..key.terms.len()).filter(|&term| covers(term, at));
             let offers: Vec<Offer> = terms.map(|term| key.terms[term].0.clone()).collect();
@@ -313,8 +195,7 @@ impl<'a> QuantifiedInteractions<'a> {
             let mut created = atom.variables().to_vec();
             if let Atom::Predicate(call) = atom {
                 let terms = offers.iter().map(|offer| (offer.clone(), None)).collect();
-                task.below[at] =
-                    Some(self.number(call.predicate, Key { of: key.of, terms, named: Vec::new() }));
+                task.below[at] = Some(self.number(call.predicate, Key { terms, named: Vec::new() }));
                 created = self
                     .parameters(call.predicate, Ownership::Owned)
                     .map(|owned| call.arguments[owned])
@@ -347,7 +228,7 @@ impl<'a> QuantifiedInteractions<'a> {
             let borrowed = self.parameters(head, Ownership::Borrowed);
             let named =
                 borrowed.filter(|&variable| task.named.contains(&VariableId::new(variable))).collect();
-            task.result = Some(self.number(head, Key { of: key.of, terms, named }));
+            task.result = Some(self.number(head, Key { terms, named }));
         }
         self.tasks[rule].push(task);
     }

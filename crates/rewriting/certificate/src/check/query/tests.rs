@@ -7,7 +7,7 @@ use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::index::Idx;
 
 use super::{Query, offers};
-use crate::check::base::{Combination, Part};
+use crate::check::base::Part;
 use crate::check::formula::Formula;
 use crate::check::kind::Kind;
 use crate::check::rejection::Section;
@@ -49,7 +49,7 @@ fn parts(system: &System, component: TypeId) -> Vec<Part> {
 }
 
 /// All combinations for given types.
-fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Combination> {
+fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Vec<(TypeId, StateId, StateId)>> {
     let rule = RuleId::new(0);
     let interaction = InteractionId::new(0);
     let mut moves = vec![Vec::new()];
@@ -65,7 +65,7 @@ fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Combination> {
         }
         moves = longer;
     }
-    moves.into_iter().map(|moves| Combination { rule, interaction, moves, choice: None }).collect()
+    moves
 }
 
 #[test]
@@ -73,50 +73,33 @@ fn counting_transitions_agrees_with_enumeration() {
     let system = system();
     let offers = offers(&system);
     let [a, b] = [0, 1].map(TypeId::new);
-    let every: Vec<Combination> = [combinations(&system, [a, b]), combinations(&system, [b, b])].concat();
+    let every = [combinations(&system, [a, b]), combinations(&system, [b, b])].concat();
     assert_eq!(every.len(), 12 + 6);
     let mut results = [0, 0];
-    // Drop nothing, each one, every second, all but one.
-    let mut drops: Vec<Vec<Combination>> = vec![Vec::new()];
-    drops.extend(every.iter().map(|choice| vec![choice.clone()]));
-    drops.extend(every.iter().map(|one| every.iter().filter(|other| *other != one).cloned().collect()));
-    drops.push(every.iter().step_by(2).cloned().collect());
-    drops.push(every.clone());
-    for dropped in &drops {
-        let formula = Formula::single_pattern();
-        let query = Query {
-            system: &system,
-            formula,
-            suspect: None,
-            dropped,
-            section: Section::Main,
-            allows_nearer: false,
-            offers: &offers,
-        };
-        for first in [parts(&system, a), parts(&system, b)].concat() {
-            for second in parts(&system, b) {
-                for kind in KINDS {
-                    let listed = every.iter().filter(|combination| {
-                        combination.moves[0].0 == first.component && !dropped.contains(combination)
-                    });
-                    let keeps = listed.clone().all(|combination| {
-                        let mut pre = 0;
-                        let mut post = 0;
-                        for ((_, from, to), part) in combination.moves.iter().zip([&first, &second]) {
-                            pre += part.weight(*from);
-                            post += part.weight(*to);
-                        }
-                        kind.admits(pre, post)
-                    });
-                    let rule = RuleId::new(0);
-                    let id = InteractionId::new(0);
-                    assert_eq!(query.keeps(rule, id, kind, &[&first, &second]), keeps);
-                    results[usize::from(keeps)] += 1;
-                }
+    let formula = Formula::default();
+    let query =
+        Query { system: &system, formula, section: Section::Main, allows_nearer: false, offers: &offers };
+    for first in [parts(&system, a), parts(&system, b)].concat() {
+        for second in parts(&system, b) {
+            for kind in KINDS {
+                let listed = every.iter().filter(|combination| combination[0].0 == first.component);
+                let keeps = listed.clone().all(|combination| {
+                    let mut pre = 0;
+                    let mut post = 0;
+                    for ((_, from, to), part) in combination.iter().zip([&first, &second]) {
+                        pre += part.weight(*from);
+                        post += part.weight(*to);
+                    }
+                    kind.admits(pre, post)
+                });
+                let rule = RuleId::new(0);
+                let id = InteractionId::new(0);
+                assert_eq!(query.keeps(rule, id, kind, &[&first, &second]), keeps);
+                results[usize::from(keeps)] += 1;
             }
         }
     }
-    assert!(results[0] > 1_000 && results[1] > 1_000);
+    assert!(results[0] > 50 && results[1] > 50);
 }
 
 #[test]
@@ -128,16 +111,9 @@ fn a_type_without_the_port_has_no_transition() {
         X(x) <- (A(x)) | (B(x));";
     let system = load(text).system.unwrap();
     let offers = offers(&system);
-    let formula = Formula::single_pattern();
-    let query = Query {
-        system: &system,
-        formula,
-        suspect: None,
-        dropped: &[],
-        section: Section::Main,
-        allows_nearer: false,
-        offers: &offers,
-    };
+    let formula = Formula::default();
+    let query =
+        Query { system: &system, formula, section: Section::Main, allows_nearer: false, offers: &offers };
     let from = |component, states: &[usize]| Part {
         component: TypeId::new(component),
         weights: states.iter().map(|state| (StateId::new(*state), 1)).collect(),
@@ -164,19 +140,9 @@ fn large_interactions_are_not_listed() {
     let port = interaction.participants[0].0;
     interaction.participants = (0..60).map(|position| (port, VariableId::new(position))).collect();
     let offers = offers(&system);
-    let moves = vec![(TypeId::new(0), StateId::new(0), StateId::new(0)); 60];
-    let dropped =
-        [Combination { rule: RuleId::new(0), interaction: InteractionId::new(0), moves, choice: None }];
-    let formula = Formula::single_pattern();
-    let query = Query {
-        system: &system,
-        formula,
-        suspect: None,
-        dropped: &dropped,
-        section: Section::Main,
-        allows_nearer: false,
-        offers: &offers,
-    };
+    let formula = Formula::default();
+    let query =
+        Query { system: &system, formula, section: Section::Main, allows_nearer: false, offers: &offers };
     let part = |states: &[usize]| Part {
         component: TypeId::new(0),
         weights: states.iter().map(|state| (StateId::new(*state), 1)).collect(),

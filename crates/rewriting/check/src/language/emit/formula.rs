@@ -7,7 +7,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::parse_invariants;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;
-use paramcheck_rewriting_wsks::query::{self, query};
+use paramcheck_rewriting_wsks::query::query;
 use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
 
 use crate::language::certificate::error_text;
@@ -35,11 +35,8 @@ pub(in crate::language) fn emit(
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
         // By default, use the invariants of the original paper.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
-        Some(choice) if choice.dead_interactions || choice.clauses => {
-            return Err(Failure::invalid(
-                "`dead` and `clauses` have no formula",
-                "remove them from --invariants",
-            ));
+        Some(choice) if choice.clauses => {
+            return Err(Failure::invalid("`clauses` has no formula", "remove it from --invariants"));
         }
         Some(choice) => choice.kinds(),
     };
@@ -47,7 +44,7 @@ pub(in crate::language) fn emit(
         Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
     };
     let check_help = "`paramcheck check` also decides properties that have no formula";
-    let query = query(system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+    let query = query(system, &error.formula, &kinds).map_err(|reason| {
         let help = match reason {
             EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
             EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",

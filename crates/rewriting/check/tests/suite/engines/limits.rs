@@ -75,10 +75,9 @@ fn failure(states: usize, recorded: &Recorded, means: &Means) -> (Unfinished, Fi
     let mut engine = Wsks::new(&system, means);
     let invariants = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
     let outcome = engine.decide(&error, &invariants, &mut NoExplorer).unwrap();
-    let Outcome::Stopped { reason, potential_counterexample: candidate, tried, dropped } = outcome else {
+    let Outcome::Stopped { reason, potential_counterexample: candidate, tried } = outcome else {
         panic!("{outcome:?}")
     };
-    assert!(dropped.is_empty(), "{dropped:?}");
     assert_eq!(tried, [], "the only stage was not finished");
     assert!(candidate.is_none());
     let last = recorded.last();

@@ -3,12 +3,10 @@
 //! of small instances.
 
 use itertools::Itertools;
-use paramcheck_rewriting_direct::firing::{Choice, InteractionFiring};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::{Move, Net};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_wsks::encoding::Encoder;
@@ -49,43 +47,20 @@ fn traps_and_mutexes_prove_what_they_should() {
     assert!(decided > count(3, 60) as usize, "{decided}");
 }
 
-/// A net transition: its pre-set and post-set as bit sets, and the names under which it can be dropped.
+/// A net transition: its pre-set and post-set as bit sets.
 struct Transition {
     pre: u32,
     post: u32,
-    names: Vec<InteractionFiring>,
 }
 
-/// All transitions of a net. Only those of quantified interactions have names.
+/// All transitions of a net.
 fn expanded(net: &Net) -> Vec<Transition> {
-    let transition = |moves: &[Move], names| Transition {
+    let transition = |moves: Vec<Move>| Transition {
         pre: moves.iter().map(|m| 1 << net.place(m.component, m.from).index()).sum(),
         post: moves.iter().map(|m| 1 << net.place(m.component, m.to).index()).sum(),
-        names,
     };
-    let local = |m: &Move| (net.components()[m.component].component_type, m.transition);
-    let mut all = net.transitions().iter().map(|one| transition(&one.moves, Vec::new())).collect_vec();
-    for quantified_interaction in net.quantified_interactions() {
-        let rule = quantified_interaction.rule;
-        let interaction = quantified_interaction.interaction;
-        let name = |combination, choice| InteractionFiring { rule, interaction, combination, choice };
-        let choice = |m: &Move| {
-            let quantified = quantified_interaction.quantified.iter().position(|one| {
-                one.quantifier == Quantifier::All
-                    && one.members.iter().any(|menu| menu.component == m.component)
-            });
-            let (component, transition) = local(m);
-            name(Vec::new(), Some(Choice { quantified: quantified.unwrap(), component, transition }))
-        };
-        let picked =
-            quantified_interaction.quantified.iter().filter(|one| one.quantifier == Quantifier::Some).count();
-        for moves in quantified_interaction.choices() {
-            let (singles, others) = moves.split_at(quantified_interaction.named.len() + picked);
-            let combination = name(singles.iter().map(local).collect(), None);
-            all.push(transition(&moves, others.iter().map(choice).chain([combination]).collect()));
-        }
-    }
-    all
+    let choices = net.quantified_interactions().iter().flat_map(|one| one.choices());
+    net.transitions().iter().map(|one| one.moves.clone()).chain(choices).map(transition).collect()
 }
 
 /// The formula over `bits` with the truth table `table`. `higher` holds the more significant bits.
@@ -167,41 +142,33 @@ impl<'a> Instance<'a> {
     }
 }
 
-/// Compares invariants of one kind, deadlock and dropped transitions on one instance. Returns the number of
+/// Compares invariants of one kind and deadlock on one instance. Returns the number of
 /// comparisons that `mona` finished.
 fn compare(text: &str, system: &System, seed: u64) -> usize {
     let normal = normalize(system);
     let mut random = Random::new(seed);
     let Some(instance) = Instance::of(system, &normal, &mut random) else { return 0 };
     let transitions = expanded(&instance.net);
-    let names = transitions.iter().flat_map(|one| &one.names).unique().collect_vec();
-    let dropped = (0..names.len().min(random.below(3))).map(|_| (*random.pick(&names)).clone()).collect_vec();
-    let (dead, alive): (Vec<_>, Vec<_>) =
-        transitions.iter().partition(|one| one.names.iter().any(|name| dropped.contains(name)));
     let kind = *random.pick(&InvariantKind::all_up_to(2));
     let count = |places: u32| i64::from(places.count_ones());
     let admits = |set: u32| {
-        alive.iter().all(|one| kind.admits_transition(count(set & one.pre), count(set & one.post)))
+        transitions.iter().all(|one| kind.admits_transition(count(set & one.pre), count(set & one.post)))
     };
-    let disables = |all: &[&Transition], marked: u32| all.iter().all(|one| one.pre & !marked != 0);
+    let disables = |marked: u32| transitions.iter().all(|one| one.pre & !marked != 0);
     let unfinished = instance.unfinished();
 
-    let encoder = &mut Encoder::new(&normal, &dropped).unwrap();
+    let encoder = &mut Encoder::new(&normal).unwrap();
     let theta = encoder.theta.clone();
     let marking = encoder.tracks.marking.clone();
     let sets = (&theta, encoder.inst(&theta));
     let markings = (&marking, encoder.mark());
     let set = encoder.is_set_of(kind, &theta).unwrap();
     let deadlock = encoder.deadlock();
-    let allowed = encoder.dropped_disabled();
     let results = [
         instance.agrees(encoder, sets, set, &admits),
-        instance.agrees(encoder, markings, deadlock, &|marked| {
-            marked & unfinished != 0 && disables(&alive, marked)
-        }),
-        instance.agrees(encoder, markings, allowed, &|marked| disables(&dead, marked)),
+        instance.agrees(encoder, markings, deadlock, &|marked| marked & unfinished != 0 && disables(marked)),
     ];
-    assert!(!results.contains(&Some(false)), "seed {seed}, {kind}, without {dropped:?}: {results:?}\n{text}");
+    assert!(!results.contains(&Some(false)), "seed {seed}, {kind}: {results:?}\n{text}");
     results.iter().flatten().count()
 }
 
@@ -213,7 +180,7 @@ fn formulas_agree_with_expanded_nets() {
         let (text, system) = random::quantified_interaction::system(seed);
         compared += compare(&text, &system, seed);
     }
-    assert!(compared > 4, "{compared}");
+    assert!(compared > 2, "{compared}");
 }
 
 #[test]
@@ -232,6 +199,6 @@ fn regions_stay_what_they_were_where_rules_are_split() {
              Main() <- new x, a, b, c, d . <{above}> (Leaf(a), Leaf(b), Node(x), Leaf(c), Leaf(d));
              Leaf(y) <- <{below}> Node(y);"
         );
-        assert_eq!(compare(&text, &support::system(&text), seed), 3, "{text}");
+        assert_eq!(compare(&text, &support::system(&text), seed), 2, "{text}");
     }
 }

@@ -52,7 +52,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
     let Some(instance) = Instance::of(system, &normal, &mut Random::new(seed)) else { return 0 };
     let net = &instance.net;
     let results = system.errors.iter().filter_map(|error| {
-        let encoder = &mut Encoder::new(&normal, &[]).unwrap();
+        let encoder = &mut Encoder::new(&normal).unwrap();
         let tuple = encoder.tracks.marking.clone();
         let mark = encoder.mark();
         let formula = encoder.error(&error.formula).unwrap();

@@ -6,7 +6,6 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_direct::direct::Outcome;
-use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
@@ -19,7 +18,7 @@ use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;
 
-use super::{is_reached, outcome};
+use super::outcome;
 use crate::suite::support;
 use crate::suite::support::random;
 
@@ -30,16 +29,16 @@ const MAX_SETS: usize = 1024;
 struct Expanded {
     net: Net,
     kind: InvariantKind,
-    dropped: Vec<Vec<Move>>,
     invariants: Vec<Vec<i8>>,
 }
 
 impl Expanded {
-    fn new(net: Net, kind: InvariantKind, dropped: &[InteractionFiring]) -> Option<Expanded> {
+    fn new(net: Net, kind: InvariantKind) -> Option<Expanded> {
         kind.weights().count().checked_pow(net.place_count() as u32).filter(|&sets| sets <= MAX_SETS)?;
-        let (dropped, steps): (Vec<_>, Vec<_>) = steps(&net, dropped).into_iter().partition(|step| step.1);
+        let mut steps = net.transitions().iter().map(|one| one.moves.clone()).collect_vec();
+        steps.extend(net.quantified_interactions().iter().flat_map(|one| one.choices()));
         let keeps = |set: &Vec<i8>| {
-            steps.iter().all(|(moves, _)| {
+            steps.iter().all(|moves| {
                 let sum = |state: fn(&Move) -> StateId| {
                     moves.iter().map(|one| i64::from(set[net.place(one.component, state(one)).index()])).sum()
                 };
@@ -48,7 +47,7 @@ impl Expanded {
         };
         let invariants =
             (0..net.place_count()).map(|_| kind.weights()).multi_cartesian_product().filter(keeps).collect();
-        Some(Expanded { dropped: dropped.into_iter().map(|step| step.0).collect(), net, kind, invariants })
+        Some(Expanded { net, kind, invariants })
     }
 
     fn excludes(&self, marking: &Marking) -> bool {
@@ -63,10 +62,9 @@ impl Expanded {
             self.kind.admits_initial(before) && self.kind.refutes(before, now)
         };
         self.invariants.iter().any(refutes)
-            || self.dropped.iter().any(|moves| moves.iter().all(|one| marking[one.component] == one.from))
     }
 
-    /// The error markings that no invariant or dropped transition excludes.
+    /// The error markings that no invariant excludes.
     fn open(&self, system: &System, error: &NamedError) -> Vec<Marking> {
         let check = ErrorCheck::new(system, &self.net, &error.formula);
         let all = self
@@ -81,40 +79,14 @@ impl Expanded {
     }
 }
 
-/// Every net transition, and whether it is dropped.
-fn steps(net: &Net, dropped: &[InteractionFiring]) -> Vec<(Vec<Move>, bool)> {
-    let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
-    let plain = net.transitions().iter().map(|one| (one.rule, one.interaction, None, one.moves.clone()));
-    let choices = (net.quantified_interactions().iter())
-        .flat_map(|one| one.choices().map(move |moves| (one.rule, Some(one.interaction), Some(one), moves)));
-    let steps = plain.chain(choices).map(|(rule, interaction, quantified_interaction, moves)| {
-        let mut own =
-            dropped.iter().filter(|firing| (firing.rule, Some(firing.interaction)) == (rule, interaction));
-        let is_dropped = own.any(|firing| match quantified_interaction {
-            None => moves.iter().map(name).collect_vec() == firing.combination,
-            Some(quantified_interaction) => firing.has(net, quantified_interaction, &moves),
-        });
-        (moves, is_dropped)
-    });
-    steps.collect()
-}
-
 /// Compares one result with the reference implementation. Returns whether the case was small enough to
 /// compare.
-fn compare(
-    system: &System,
-    error: &NamedError,
-    kind: InvariantKind,
-    dead_interactions: bool,
-) -> Result<bool, &'static str> {
-    let choice = InvariantChoice { dead_interactions, ..InvariantChoice::only([kind]) };
-    let (closed_below, dropped) = match outcome(system, error, &choice, &support::small_budget()) {
-        Outcome::Proved { dropped: 0, .. } => (5, Vec::new()),
-        Outcome::Proved { .. } => {
-            return if is_reached(system, error) { Err("it is reached") } else { Ok(true) };
-        }
-        Outcome::PotentialCounterexample { tree, marking, dropped, .. } => {
-            let Some(reference) = Expanded::new(unfold(system, &tree), kind, &dropped) else {
+fn compare(system: &System, error: &NamedError, kind: InvariantKind) -> Result<bool, &'static str> {
+    let choice = InvariantChoice::only([kind]);
+    let closed_below = match outcome(system, error, &choice, &support::small_budget()) {
+        Outcome::Proved { .. } => 5,
+        Outcome::PotentialCounterexample { tree, marking, .. } => {
+            let Some(reference) = Expanded::new(unfold(system, &tree), kind) else {
                 return Ok(false);
             };
             if !reference
@@ -123,12 +95,12 @@ fn compare(
             {
                 return Err("the candidate is excluded, or no error");
             }
-            (tree.size(), dropped)
+            tree.size()
         }
         _ => return Ok(false),
     };
     let smaller = (1..closed_below).flat_map(|size| trees(system, size).take(4));
-    let mut references = smaller.filter_map(|tree| Expanded::new(unfold(system, &tree), kind, &dropped));
+    let mut references = smaller.filter_map(|tree| Expanded::new(unfold(system, &tree), kind));
     if references.all(|reference| reference.open(system, error).is_empty()) {
         Ok(true)
     } else {
@@ -152,8 +124,8 @@ fn engine_agrees_with_all_choices_and_all_sets() {
         let either = ErrorFormula::Or(vec![ErrorFormula::Deadlock, errors[1].formula.clone()]);
         errors.push(NamedError { name: "either".to_owned(), formula: either });
         for (turn, error) in (seed as usize..).zip(&errors) {
-            for (kind, dead) in [(kinds[turn % kinds.len()], false), (kinds[turn % 3], turn % 2 == 0)] {
-                let result = compare(&system, error, kind, dead);
+            for kind in [kinds[turn % kinds.len()], kinds[turn % 3]] {
+                let result = compare(&system, error, kind);
                 compared += usize::from(result.unwrap_or_else(|fault| {
                     panic!("seed {seed}, {} by {kind}: {fault}\n{text}", error.name)
                 }));

@@ -165,8 +165,8 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// Φ(X, X′, U), (12): the tuples are the pre- and post-set of some transition.
     pub(crate) fn flow(&mut self, pre: &Places, post: &Places) -> Result<FormulaId, EncodeError> {
         let mut parts = Vec::new();
-        for position in 0..self.encoder.firings.alive.len() {
-            for firing in self.encoder.firings.alive[position].combinations() {
+        for position in 0..self.encoder.firings.plain.len() {
+            for firing in self.encoder.firings.plain[position].combinations() {
                 parts.push(self.psi(&firing, pre, post)?);
             }
         }

@@ -6,10 +6,9 @@
 //! this by a simple rule.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use paramcheck_rewriting_certificate::data::{
-    Certificate, Configuration, DroppedInteraction, ErrorState, PredicateSet, Proof, Refuting,
+    Certificate, Configuration, ErrorState, PredicateSet, Proof, Refuting,
 };
 use paramcheck_rewriting_model::system::System;
 
@@ -27,96 +26,53 @@ const KINDS: [&str; 10] = [
     "modulo:3",
 ];
 
-/// Identifies a proof within a certificate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Which {
-    /// The proof for the error.
-    Main,
-    /// The proof for a dropped interaction.
-    Dropped(usize),
-}
-
 /// One change to a certificate. Positions refer to the unchanged document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Edit {
     /// Changes the format, version, system, error or formula.
     Header(&'static str),
     /// Removes a configuration.
-    RemoveConfiguration(Which, usize),
+    RemoveConfiguration(usize),
     /// Removes all configurations.
-    RemoveAllConfigurations(Which),
+    RemoveAllConfigurations,
     /// Removes a claim, which weakens the configuration.
-    RemoveClaim(Which, usize, usize),
+    RemoveClaim(usize, usize),
     /// Changes the count in a claim.
-    ChangeMarked(Which, usize, usize, i64),
+    ChangeMarked(usize, usize, i64),
     /// Adds a claim to a configuration.
-    AddClaim(Which, usize, Refuting),
+    AddClaim(usize, Refuting),
     /// Changes the state of a place in a configuration.
-    ChangePlace(Which, usize, usize, String),
+    ChangePlace(usize, usize, String),
     /// Changes the error state of a configuration.
-    ChangeError(Which, usize, ErrorState),
+    ChangeError(usize, ErrorState),
     /// Adds or removes a state of a set's parameter.
-    ToggleInSet(Which, usize, usize, String),
+    ToggleInSet(usize, usize, String),
     /// Changes the weight of a state of a set's parameter.
-    ChangeWeightInSet(Which, usize, usize, usize, i64),
+    ChangeWeightInSet(usize, usize, usize, i64),
     /// Changes the initial count of a set.
-    ChangeInitial(Which, usize, u64),
+    ChangeInitial(usize, u64),
     /// Changes the kind of a set.
-    ChangeSetKind(Which, usize, &'static str),
+    ChangeSetKind(usize, &'static str),
     /// Removes a set and all claims about it.
-    RemoveSet(Which, usize),
+    RemoveSet(usize),
     /// Removes a part.
-    RemovePart(Which, usize),
+    RemovePart(usize),
     /// Adds or removes a state of a part.
-    ToggleInPart(Which, usize, String),
+    ToggleInPart(usize, String),
     /// Changes the weight of a state of a part.
-    ChangeWeightInPart(Which, usize, usize, i64),
+    ChangeWeightInPart(usize, usize, i64),
     /// Changes the kind of a part.
-    ChangePartKind(Which, usize, &'static str),
-    /// Removes a dropped interaction.
-    RemoveDropped(usize),
-    /// Swaps a dropped interaction with the next one.
-    SwapDropped(usize),
-    /// Duplicates a dropped interaction.
-    DuplicateDropped(usize),
-    /// Adds a dropped interaction with a bogus proof.
-    ForgeDropped(DroppedInteraction),
-    /// Gives a dropped interaction the proof of another.
-    StealProof(usize, usize),
-}
-
-impl fmt::Display for Edit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            // Its proof would fill the screen.
-            Edit::ForgeDropped(dropped) => {
-                write!(
-                    f,
-                    "ForgeDropped({}, {}, {:?})",
-                    dropped.rule, dropped.interaction, dropped.combination
-                )
-            }
-            edit => write!(f, "{edit:?}"),
-        }
-    }
-}
-
-/// The proofs of a certificate.
-pub(crate) fn proofs(certificate: &Certificate) -> Vec<(Which, &Proof)> {
-    let dropped = certificate.dropped.iter().enumerate();
-    let dropped = dropped.map(|(index, dropped)| (Which::Dropped(index), &dropped.proof));
-    dropped.chain([(Which::Main, &certificate.proof)]).collect()
+    ChangePartKind(usize, &'static str),
 }
 
 /// Every edit of `certificate`.
 pub(crate) fn edits(system: &System, certificate: &Certificate) -> Vec<Edit> {
     let mut edits: Vec<Edit> = ["system", "error", "formula"].into_iter().map(Edit::Header).collect();
-    for (which, proof) in proofs(certificate) {
-        edits_of_configurations(system, which, proof, &mut edits);
-        edits_of_sets(system, which, proof, &mut edits);
-        edits_of_parts(system, which, proof, &mut edits);
-    }
-    edits_of_dropped(system, certificate, &mut edits);
+    let proof = &certificate.proof;
+    edits_of_configurations(system, proof, &mut edits);
+    edits_of_sets(system, proof, &mut edits);
+    edits_of_parts(system, proof, &mut edits);
+
     edits
 }
 
@@ -126,14 +82,13 @@ pub(crate) fn mutations(
     certificate: &Certificate,
 ) -> impl Iterator<Item = (String, Certificate)> {
     let edits = edits(system, certificate);
-    edits.into_iter().map(|edit| (edit.to_string(), edit.apply(system, certificate)))
+    edits.into_iter().map(|edit| (format!("{edit:?}"), edit.apply(system, certificate)))
 }
 
 /// Crude forgeries that work for any system, such as no configurations, no claims, all claims, or no parts.
 pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certificate)> {
     let change = |edit: &dyn Fn(&mut Proof)| {
         let mut forged = certificate.clone();
-        forged.dropped.iter_mut().for_each(|dropped| edit(&mut dropped.proof));
         edit(&mut forged.proof);
         forged
     };
@@ -154,7 +109,6 @@ pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certifi
         ("no parts", change(&|proof| proof.parts.clear())),
         ("no claims", change(&|proof| proof.configurations.iter_mut().for_each(|c| c.refuting.clear()))),
         ("all claims", change(&claim_everything)),
-        ("nothing dropped", Certificate { dropped: Vec::new(), ..certificate.clone() }),
     ]
 }
 
@@ -243,30 +197,30 @@ fn other_weights(weights: Option<&Vec<i64>>) -> Vec<(usize, i64)> {
     weights.into_iter().flatten().enumerate().flat_map(others).collect()
 }
 
-fn edits_of_configurations(system: &System, which: Which, proof: &Proof, edits: &mut Vec<Edit>) {
-    edits.push(Edit::RemoveAllConfigurations(which));
+fn edits_of_configurations(system: &System, proof: &Proof, edits: &mut Vec<Edit>) {
+    edits.push(Edit::RemoveAllConfigurations);
     for (position, configuration) in proof.configurations.iter().enumerate() {
-        edits.push(Edit::RemoveConfiguration(which, position));
+        edits.push(Edit::RemoveConfiguration(position));
         for (entry, claim) in configuration.refuting.iter().enumerate() {
-            edits.push(Edit::RemoveClaim(which, position, entry));
+            edits.push(Edit::RemoveClaim(position, entry));
             let others = (-3..=3).filter(|marked| *marked != claim.marked);
-            edits.extend(others.map(|marked| Edit::ChangeMarked(which, position, entry, marked)));
+            edits.extend(others.map(|marked| Edit::ChangeMarked(position, entry, marked)));
         }
         for (set, description) in proof.sets.iter().enumerate() {
             if fits(configuration, description) {
                 let claims = (0..=2).map(|marked| Refuting { set, marked });
                 let new = claims.filter(|claim| !configuration.refuting.contains(claim));
-                edits.extend(new.map(|claim| Edit::AddClaim(which, position, claim)));
+                edits.extend(new.map(|claim| Edit::AddClaim(position, claim)));
             }
         }
         for (parameter, place) in configuration.places.iter().enumerate() {
             let others = states_of(system, &place.component).filter(|state| **state != place.state);
-            edits.extend(others.map(|state| Edit::ChangePlace(which, position, parameter, state.clone())));
+            edits.extend(others.map(|state| Edit::ChangePlace(position, parameter, state.clone())));
         }
         let change = |change: &dyn Fn(&mut ErrorState)| {
             let mut error = configuration.error.clone();
             change(&mut error);
-            Edit::ChangeError(which, position, error)
+            Edit::ChangeError(position, error)
         };
         edits.push(change(&|error| error.live = !error.live));
         edits.push(change(&|error| error.unfinished = !error.unfinished));
@@ -282,92 +236,34 @@ fn edits_of_configurations(system: &System, which: Which, proof: &Proof, edits: 
     }
 }
 
-fn edits_of_sets(system: &System, which: Which, proof: &Proof, edits: &mut Vec<Edit>) {
+fn edits_of_sets(system: &System, proof: &Proof, edits: &mut Vec<Edit>) {
     for (position, set) in proof.sets.iter().enumerate() {
-        edits.push(Edit::RemoveSet(which, position));
+        edits.push(Edit::RemoveSet(position));
         for (parameter, part) in set.parameters.iter().enumerate() {
             let states = states_of(system, &part.component);
-            edits.extend(states.map(|state| Edit::ToggleInSet(which, position, parameter, state.clone())));
+            edits.extend(states.map(|state| Edit::ToggleInSet(position, parameter, state.clone())));
             let others = other_weights(part.weights.as_ref()).into_iter();
             edits.extend(
-                others.map(|(state, weight)| {
-                    Edit::ChangeWeightInSet(which, position, parameter, state, weight)
-                }),
+                others.map(|(state, weight)| Edit::ChangeWeightInSet(position, parameter, state, weight)),
             );
         }
         let others = (0..=3).filter(|initial| *initial != set.initial);
-        edits.extend(others.map(|initial| Edit::ChangeInitial(which, position, initial)));
+        edits.extend(others.map(|initial| Edit::ChangeInitial(position, initial)));
         let kinds = KINDS.into_iter().filter(|kind| *kind != set.kind);
-        edits.extend(kinds.map(|kind| Edit::ChangeSetKind(which, position, kind)));
+        edits.extend(kinds.map(|kind| Edit::ChangeSetKind(position, kind)));
     }
 }
 
-fn edits_of_parts(system: &System, which: Which, proof: &Proof, edits: &mut Vec<Edit>) {
+fn edits_of_parts(system: &System, proof: &Proof, edits: &mut Vec<Edit>) {
     for (position, part) in proof.parts.iter().enumerate() {
-        edits.push(Edit::RemovePart(which, position));
+        edits.push(Edit::RemovePart(position));
         let states = states_of(system, &part.component);
-        edits.extend(states.map(|state| Edit::ToggleInPart(which, position, state.clone())));
+        edits.extend(states.map(|state| Edit::ToggleInPart(position, state.clone())));
         let others = other_weights(part.weights.as_ref()).into_iter();
-        edits.extend(others.map(|(state, weight)| Edit::ChangeWeightInPart(which, position, state, weight)));
+        edits.extend(others.map(|(state, weight)| Edit::ChangeWeightInPart(position, state, weight)));
         let kinds = KINDS.into_iter().filter(|kind| *kind != part.kind);
-        edits.extend(kinds.map(|kind| Edit::ChangePartKind(which, position, kind)));
+        edits.extend(kinds.map(|kind| Edit::ChangePartKind(position, kind)));
     }
-}
-
-fn edits_of_dropped(system: &System, certificate: &Certificate, edits: &mut Vec<Edit>) {
-    let count = certificate.dropped.len();
-    for index in 0..count {
-        edits.push(Edit::RemoveDropped(index));
-        edits.push(Edit::DuplicateDropped(index));
-        edits.extend((index + 1 < count).then_some(Edit::SwapDropped(index)));
-        edits.extend((0..count).filter(|other| *other != index).map(|other| Edit::StealProof(index, other)));
-    }
-    let nothing = Proof::default();
-    let is_dropped = |forged: &DroppedInteraction| {
-        let key = |d: &DroppedInteraction| (d.rule.clone(), d.interaction, d.combination.clone());
-        certificate.dropped.iter().any(|dropped| key(dropped) == key(forged))
-    };
-    for combination in first_combinations(system) {
-        let mut proofs = vec![nothing.clone(), certificate.proof.clone()];
-        proofs.extend(certificate.dropped.iter().map(|dropped| dropped.proof.clone()));
-        let forged = proofs.into_iter().map(|proof| DroppedInteraction { proof, ..combination.clone() });
-        edits.extend(forged.filter(|forged| !is_dropped(forged)).map(Edit::ForgeDropped));
-    }
-}
-
-/// One net transition for each interaction of each rule, with an empty proof.
-pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
-    let mut combinations = Vec::new();
-    for rule in system.rules.iter() {
-        for (interaction, definition) in rule.interactions.iter().enumerate() {
-            let mut combination = Vec::new();
-            for (port, variable) in &definition.participants {
-                let types = rule.variables[*variable].types.iter().map(|component| &system.types[*component]);
-                let found = types.into_iter().find_map(|component| {
-                    let (_, transition) = component.transitions_on(*port).next()?;
-                    Some(paramcheck_rewriting_certificate::data::Move {
-                        component: component.name.clone(),
-                        from: component.states[transition.from].name.clone(),
-                        to: component.states[transition.to].name.clone(),
-                    })
-                });
-                combination.extend(found);
-            }
-            if combination.len() == definition.participants.len() {
-                let proof = Proof::default();
-                let rule = rule.label.clone();
-                combinations.push(DroppedInteraction {
-                    rule,
-                    interaction,
-                    combination,
-                    picked: vec![],
-                    choice: None,
-                    proof,
-                });
-            }
-        }
-    }
-    combinations
 }
 
 impl Edit {
@@ -378,47 +274,47 @@ impl Edit {
             Edit::Header("system") => corrupted.system.push('x'),
             Edit::Header("error") => corrupted.error.push('x'),
             Edit::Header(_) => corrupted.formula.push('x'),
-            Edit::RemoveConfiguration(which, position) => {
-                proof(&mut corrupted, which).configurations.remove(position);
+            Edit::RemoveConfiguration(position) => {
+                corrupted.proof.configurations.remove(position);
             }
-            Edit::RemoveAllConfigurations(which) => proof(&mut corrupted, which).configurations.clear(),
-            Edit::RemoveClaim(which, position, entry) => {
-                proof(&mut corrupted, which).configurations[position].refuting.remove(entry);
+            Edit::RemoveAllConfigurations => corrupted.proof.configurations.clear(),
+            Edit::RemoveClaim(position, entry) => {
+                corrupted.proof.configurations[position].refuting.remove(entry);
             }
-            Edit::ChangeMarked(which, position, entry, marked) => {
-                proof(&mut corrupted, which).configurations[position].refuting[entry].marked = marked;
+            Edit::ChangeMarked(position, entry, marked) => {
+                corrupted.proof.configurations[position].refuting[entry].marked = marked;
             }
-            Edit::AddClaim(which, position, claim) => {
-                proof(&mut corrupted, which).configurations[position].refuting.push(claim);
+            Edit::AddClaim(position, claim) => {
+                corrupted.proof.configurations[position].refuting.push(claim);
             }
-            Edit::ChangePlace(which, position, parameter, state) => {
-                proof(&mut corrupted, which).configurations[position].places[parameter].state = state;
+            Edit::ChangePlace(position, parameter, state) => {
+                corrupted.proof.configurations[position].places[parameter].state = state;
             }
-            Edit::ChangeError(which, position, error) => {
-                proof(&mut corrupted, which).configurations[position].error = error;
+            Edit::ChangeError(position, error) => {
+                corrupted.proof.configurations[position].error = error;
             }
-            Edit::ToggleInSet(which, position, parameter, state) => {
-                let part = &mut proof(&mut corrupted, which).sets[position].parameters[parameter];
+            Edit::ToggleInSet(position, parameter, state) => {
+                let part = &mut corrupted.proof.sets[position].parameters[parameter];
                 toggle(system, &part.component, &mut part.states, &mut part.weights, &state);
             }
-            Edit::ChangeWeightInSet(which, position, parameter, state, weight) => {
-                let part = &mut proof(&mut corrupted, which).sets[position].parameters[parameter];
+            Edit::ChangeWeightInSet(position, parameter, state, weight) => {
+                let part = &mut corrupted.proof.sets[position].parameters[parameter];
                 part.weights.as_mut().expect("there are weights")[state] = weight;
             }
-            Edit::ChangeWeightInPart(which, position, state, weight) => {
-                let part = &mut proof(&mut corrupted, which).parts[position];
+            Edit::ChangeWeightInPart(position, state, weight) => {
+                let part = &mut corrupted.proof.parts[position];
                 part.weights.as_mut().expect("there are weights")[state] = weight;
             }
-            Edit::ChangeInitial(which, position, initial) => {
-                proof(&mut corrupted, which).sets[position].initial = initial;
+            Edit::ChangeInitial(position, initial) => {
+                corrupted.proof.sets[position].initial = initial;
             }
-            Edit::ChangeSetKind(which, position, kind) => {
-                let set = &mut proof(&mut corrupted, which).sets[position];
+            Edit::ChangeSetKind(position, kind) => {
+                let set = &mut corrupted.proof.sets[position];
                 set.kind = kind.to_owned();
                 set.parameters.iter_mut().for_each(|part| reweigh(kind, &part.states, &mut part.weights));
             }
-            Edit::RemoveSet(which, position) => {
-                let proof = proof(&mut corrupted, which);
+            Edit::RemoveSet(position) => {
+                let proof = &mut corrupted.proof;
                 proof.sets.remove(position);
                 for configuration in &mut proof.configurations {
                     configuration.refuting.retain(|claim| claim.set != position);
@@ -426,38 +322,19 @@ impl Edit {
                     later.for_each(|claim| claim.set -= 1);
                 }
             }
-            Edit::RemovePart(which, position) => {
-                proof(&mut corrupted, which).parts.remove(position);
+            Edit::RemovePart(position) => {
+                corrupted.proof.parts.remove(position);
             }
-            Edit::ToggleInPart(which, position, state) => {
-                let part = &mut proof(&mut corrupted, which).parts[position];
+            Edit::ToggleInPart(position, state) => {
+                let part = &mut corrupted.proof.parts[position];
                 toggle(system, &part.component, &mut part.states, &mut part.weights, &state);
             }
-            Edit::ChangePartKind(which, position, kind) => {
-                let part = &mut proof(&mut corrupted, which).parts[position];
+            Edit::ChangePartKind(position, kind) => {
+                let part = &mut corrupted.proof.parts[position];
                 part.kind = kind.to_owned();
                 reweigh(kind, &part.states, &mut part.weights);
             }
-            Edit::RemoveDropped(index) => {
-                corrupted.dropped.remove(index);
-            }
-            Edit::SwapDropped(index) => corrupted.dropped.swap(index, index + 1),
-            Edit::DuplicateDropped(index) => {
-                let copy = corrupted.dropped[index].clone();
-                corrupted.dropped.push(copy);
-            }
-            Edit::ForgeDropped(dropped) => corrupted.dropped.push(dropped),
-            Edit::StealProof(index, other) => {
-                corrupted.dropped[index].proof = certificate.dropped[other].proof.clone();
-            }
         }
         corrupted
-    }
-}
-
-fn proof(certificate: &mut Certificate, which: Which) -> &mut Proof {
-    match which {
-        Which::Main => &mut certificate.proof,
-        Which::Dropped(index) => &mut certificate.dropped[index].proof,
     }
 }

@@ -10,15 +10,13 @@
 //!
 //! `subsets` is simpler still: it tries all subsets of the places of one net.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::rc::Rc;
 
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::rule::{
-    InteractionId, Pattern, PatternGroupId, PredicateId, Rule, RuleId, VariableId,
-};
+use paramcheck_rewriting_model::rule::{PatternGroupId, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -36,13 +34,6 @@ pub(crate) enum NaiveResult {
     TooBig,
 }
 
-/// One combination of an interaction: the rule, the interaction, and the component type and transition of
-/// each participant.
-pub(crate) type Combination = (RuleId, InteractionId, Vec<(TypeId, TransitionId)>);
-
-/// Interactions left out of the nets, because they never fire.
-pub(crate) type DeadSet = BTreeSet<Combination>;
-
 /// The work limit, in sets θ examined.
 const MAX_WORK: usize = 25_000;
 
@@ -52,15 +43,9 @@ const NODE_WORK: usize = 30;
 /// The maximum number of combinations of child configurations per rule and round.
 const MAX_COMBINATIONS: usize = 3_000;
 
-/// Whether some instance of `system` has a marking in `formula` that is in all invariants of `kinds`,
-/// where the net transitions of `dead` don't exist.
-pub(crate) fn decide(
-    system: &System,
-    formula: &ErrorFormula,
-    kinds: &[InvariantKind],
-    dead: &DeadSet,
-) -> NaiveResult {
-    decide_with(system, formula, kinds, dead, &mut Sets::default())
+/// Whether some instance of `system` has a marking in `formula` that is in all invariants of `kinds`.
+pub(crate) fn decide(system: &System, formula: &ErrorFormula, kinds: &[InvariantKind]) -> NaiveResult {
+    decide_with(system, formula, kinds, &mut Sets::default())
 }
 
 /// Like [`decide`] for several errors of one system, which share the invariants.
@@ -68,22 +53,20 @@ pub(crate) fn decide_all<'a>(
     system: &System,
     formulas: impl IntoIterator<Item = &'a ErrorFormula>,
     kinds: &[InvariantKind],
-    dead: &DeadSet,
 ) -> Vec<NaiveResult> {
     let mut sets = Sets::default();
-    formulas.into_iter().map(|formula| decide_with(system, formula, kinds, dead, &mut sets)).collect()
+    formulas.into_iter().map(|formula| decide_with(system, formula, kinds, &mut sets)).collect()
 }
 
-/// Like [`decide`], but reuses `sets`, which must come from the same rules, `kinds` and `dead`.
+/// Like [`decide`], but reuses `sets`, which must come from the same rules and `kinds`.
 fn decide_with(
     system: &System,
     formula: &ErrorFormula,
     kinds: &[InvariantKind],
-    dead: &DeadSet,
     sets: &mut Sets,
 ) -> NaiveResult {
     let Some(queries) = Queries::new(formula) else { return NaiveResult::TooBig };
-    let reference = Reference { system, kinds, dead, queries };
+    let reference = Reference { system, kinds, queries };
     sets.work = 0;
     let Some(found) = reference.fixpoint(sets) else { return NaiveResult::TooBig };
     let failing = found[system.root].iter().filter(|(configuration, _)| {
@@ -93,64 +76,6 @@ fn decide_with(
         Some(size) => NaiveResult::Fails { size },
         None => NaiveResult::Proved,
     }
-}
-
-/// All combinations that the structural invariants of `kinds` prove never to fire. Each one found is removed
-/// from the nets before the search continues. Returns `None` if the work limit is exceeded.
-///
-/// A marking that enables a dead combination needs no special treatment. It was refuted when the combination
-/// was found, and removing transitions preserves all invariants.
-pub(crate) fn dead_interactions(system: &System, kinds: &[InvariantKind]) -> Option<DeadSet> {
-    let mut dead = DeadSet::new();
-    let mut sets = Sets::default();
-    loop {
-        let before = dead.len();
-        for (rule_id, rule) in
-            system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
-        {
-            for (id, interaction) in rule.interactions.enumerate() {
-                let choices = interaction.participants.iter().map(|&(port, variable)| {
-                    let types = rule.variables[variable].types.iter();
-                    types
-                        .flat_map(|&t| system.types[t].transitions_on(port).map(move |(local, _)| (t, local)))
-                        .collect()
-                });
-                for locals in product(choices.collect()) {
-                    let combination = (rule_id, id, locals);
-                    if !dead.contains(&combination) {
-                        let (asked, formula) = with_pattern(system, &combination);
-                        match decide_with(&asked, &formula, kinds, &dead, &mut sets) {
-                            NaiveResult::Proved => {
-                                dead.insert(combination);
-                                sets = Sets::default();
-                            }
-                            NaiveResult::Fails { .. } => {}
-                            NaiveResult::TooBig => return None,
-                        }
-                    }
-                }
-            }
-        }
-        if dead.len() == before {
-            return Some(dead);
-        }
-    }
-}
-
-/// `system` with the error "all pre-places of `combination` are marked at some node".
-fn with_pattern(system: &System, (rule, interaction, locals): &Combination) -> (System, ErrorFormula) {
-    let mut system = system.clone();
-    let group: PatternGroupId = system.pattern_groups.push("fires".to_owned());
-    let participants = &system.rules[*rule].interactions[*interaction].participants;
-    let conditions = participants
-        .iter()
-        .zip(locals)
-        .map(|(&(_, variable), &(component, local))| {
-            (variable, vec![(component, system.types[component].transitions[local].from)])
-        })
-        .collect();
-    system.rules[*rule].patterns.push(Pattern { group, conditions });
-    (system, ErrorFormula::Pattern(group))
 }
 
 /// The information about a subtree that the error condition needs.
@@ -302,7 +227,6 @@ impl Sets {
 struct Reference<'a> {
     system: &'a System,
     kinds: &'a [InvariantKind],
-    dead: &'a DeadSet,
     queries: Queries<'a>,
 }
 
@@ -435,18 +359,13 @@ impl Reference<'_> {
     /// source state and target state.
     fn transitions(&self, node: &Node<'_>) -> Vec<Vec<(VariableId, StateId, StateId)>> {
         let mut result = Vec::new();
-        for (id, interaction) in node.rule.interactions.enumerate() {
+        for interaction in &node.rule.interactions {
             let locals = interaction.participants.iter().map(|&(port, variable)| {
                 let component = node.places[variable.index()].0;
                 let locals = self.system.types[component].transitions_on(port);
-                locals.map(|(local, transition)| (variable, component, local, transition)).collect()
+                locals.map(|(_, transition)| (variable, transition.from, transition.to)).collect()
             });
-            for combination in product(locals.collect()) {
-                let named = combination.iter().map(|&(_, component, local, _)| (component, local)).collect();
-                if !self.dead.contains(&(node.rule_id, id, named)) {
-                    result.push(combination.iter().map(|&(v, _, _, t)| (v, t.from, t.to)).collect());
-                }
-            }
+            result.extend(product(locals.collect()));
         }
         for atom in node.rule.instance_atoms() {
             for (_, transition) in self.system.types[atom.component].internal_transitions() {

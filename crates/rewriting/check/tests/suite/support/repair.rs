@@ -8,11 +8,10 @@
 
 use std::collections::HashMap;
 
-use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
+use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{self, Rejection};
 use paramcheck_rewriting_certificate::data::{
-    Certificate, Configuration, DroppedInteraction, ErrorState, ParameterSet, Part, Place, PredicateSet,
-    Proof, Refuting,
+    Certificate, Configuration, ErrorState, ParameterSet, Part, Place, PredicateSet, Proof, Refuting,
 };
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::NamedError;
@@ -24,8 +23,8 @@ use paramcheck_text::limits::Budget;
 
 /// The outcome of an attempt.
 pub(crate) enum Outcome {
-    /// The checker accepted this certificate.
-    Accepted(Box<Certificate>),
+    /// The checker accepted a certificate.
+    Accepted,
     /// The checker found the root not refuted.
     NotRefuted,
     /// Too many sets, or too many steps.
@@ -44,15 +43,8 @@ pub(crate) struct Limits {
     pub steps: usize,
 }
 
-/// Tries to get a certificate accepted, using invariants of `kinds`. Ignores the proofs in `dropped`, and
-/// keeps the interactions that it can prove dead.
-pub(crate) fn repair(
-    system: &System,
-    error: &NamedError,
-    kinds: &[Kind<'_>],
-    dropped: Vec<DroppedInteraction>,
-    limits: Limits,
-) -> Outcome {
+/// Tries to get a certificate accepted, using invariants of `kinds`.
+pub(crate) fn repair(system: &System, error: &NamedError, kinds: &[Kind<'_>], limits: Limits) -> Outcome {
     let Some(sets) = all_sets(system, kinds, limits.sets) else { return Outcome::GaveUp };
     let marked: HashMap<&str, (i64, i64)> = kinds.iter().map(|(kind, _, marked)| (*kind, *marked)).collect();
     let start = Proof { parts: all_parts(system, kinds), sets, ..Proof::default() };
@@ -60,34 +52,21 @@ pub(crate) fn repair(
         system: system.name().to_owned(),
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
-        dropped,
-        proof: start.clone(),
+        proof: start,
         cases: Vec::new(),
     };
-    for dropped in &mut certificate.dropped {
-        dropped.proof = start.clone();
-    }
     for _ in 0..limits.steps {
         let rejection = match check::check(system, error, &certificate, &Budget::unlimited()) {
-            Ok(()) => return Outcome::Accepted(Box::new(certificate)),
+            Ok(()) => return Outcome::Accepted,
             Err(rejection) => rejection,
         };
-        let Rejection::Proof { section, fault } = rejection else {
+        let Rejection::Proof { fault, .. } = rejection else {
             panic!("unexpected: {rejection}");
         };
-        let proof = match section {
-            Section::Main => &mut certificate.proof,
-            Section::Dropped(index) => &mut certificate.dropped[index].proof,
-            Section::Case(_) => unreachable!("there are no cases"),
-        };
+        let proof = &mut certificate.proof;
         match *fault {
             Fault::Malformed { item, problem } => panic!("malformed {item}: {problem}"),
-            Fault::NotRefuted { .. } => match section {
-                Section::Main | Section::Case(_) => return Outcome::NotRefuted,
-                Section::Dropped(index) => {
-                    certificate.dropped.remove(index);
-                }
-            },
+            Fault::NotRefuted { .. } => return Outcome::NotRefuted,
             Fault::NotClosed { nearest: Some(nearest), .. } => {
                 let mut position = 0;
                 proof.configurations[nearest.configuration].refuting.retain(|_| {

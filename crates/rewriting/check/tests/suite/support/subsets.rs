@@ -6,29 +6,16 @@ use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_text::index::Idx;
 
-use super::naive::DeadSet;
-
 /// The maximum number of places for which subsets are enumerated.
 pub(crate) const MAX_PLACES: usize = 16;
 
-/// All invariants of `kinds`, as bit sets of places. Ignores the transitions in `dead`, and includes every
-/// choice of a quantified interaction.
-pub(crate) fn all_invariants(
-    net: &Net,
-    kinds: &[InvariantKind],
-    dead: &DeadSet,
-) -> Vec<(InvariantKind, u32)> {
+/// All invariants of `kinds`, as bit sets of places. Includes every choice of a quantified interaction.
+pub(crate) fn all_invariants(net: &Net, kinds: &[InvariantKind]) -> Vec<(InvariantKind, u32)> {
     assert!(net.place_count() <= MAX_PLACES);
     let initial = places(net, &net.initial());
     let transitions: Vec<(u32, u32)> = net
         .transitions()
         .iter()
-        .filter(|transition| {
-            let locals = transition.moves.iter();
-            let locals =
-                locals.map(|m| (net.components()[m.component].component_type, m.transition)).collect();
-            !transition.interaction.is_some_and(|id| dead.contains(&(transition.rule, id, locals)))
-        })
         .map(|transition| transition.moves.clone())
         .chain(
             net.quantified_interactions()
@@ -68,7 +55,7 @@ pub(crate) fn in_all(net: &Net, invariants: &[(InvariantKind, u32)], marking: &M
 
 /// Whether `marking` is in all invariants of `kinds` of the net: by all subsets of its places.
 pub(crate) fn in_all_invariants(net: &Net, marking: &Marking, kinds: &[InvariantKind]) -> bool {
-    in_all(net, &all_invariants(net, kinds, &DeadSet::new()), marking)
+    in_all(net, &all_invariants(net, kinds), marking)
 }
 
 fn places(net: &Net, marking: &Marking) -> u32 {

@@ -104,7 +104,7 @@ impl<'q> Fixpoint<'q> {
         let mut chooser = Chooser { query, outlines: &mut outlines };
         let mut root = vec![vec![Partial::default()]; whole.len()];
         whole.iter().zip(&mut root).try_for_each(|(condition, ways)| chooser.satisfy(condition, ways))?;
-        let sets = Sets::new(engine.system, &engine.grammar, Default::default(), Default::default());
+        let sets = Sets::new(engine.system, &engine.grammar, Default::default());
         let (decisions, found) = Default::default();
         Ok(Fixpoint { query, setting, engine, outlines, junctions, root, decisions, sets, found })
     }

@@ -9,7 +9,6 @@ use super::fixpoint::Fixpoint;
 use super::junction::with_units;
 use super::limit::Failure;
 use super::query::{Query, Setting};
-use crate::direct::dead::DeadInteractions;
 use crate::direct::sets::Sets;
 use crate::direct::{Direct, refute};
 use crate::outcome::Halt;
@@ -60,7 +59,7 @@ fn learn_set(query: &Query<'_>, failure: &Failure<'_>, sets: &mut Sets<'_>) -> R
     let invariants = query.problem.invariants;
     let marking = failure.marking();
     for kind in invariants.kinds().into_iter().chain(invariants.last_resort.iter().copied()) {
-        if let Some(set) = refute::find(net, &joins, &DeadInteractions::default(), kind, &marking, budget)?
+        if let Some(set) = refute::find(net, &joins, kind, &marking, budget)?
             && let Some(states) = derivation.states(system, sets, kind, net, &set, budget)?
         {
             return Ok(Some(states.into_iter().fold(false, |any, (at, state)| sets.learn(at, state) | any)));

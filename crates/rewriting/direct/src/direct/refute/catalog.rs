@@ -12,7 +12,6 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoder;
-use crate::direct::dead::DeadInteractions;
 use crate::kind::InvariantKind;
 
 /// The maximum number of sets in a catalog.
@@ -47,7 +46,7 @@ impl Catalog {
             InvariantKind::AtMost(c) => (0, Some(c)),
             InvariantKind::Parity | InvariantKind::Linear(_) | InvariantKind::Modulo(_) => return Ok(None),
         };
-        let mut encoder = Encoder::of_transitions(net, &DeadInteractions::default(), kind, budget)?;
+        let mut encoder = Encoder::of_transitions(net, kind, budget)?;
         let initial = encoder.marked(net, &net.initial());
         let above = encoder.counter(&initial, usize::from(most.unwrap_or(least)) + 1);
         let bounds = above[..least.into()].iter().copied().chain(most.map(|most| !above[usize::from(most)]));

@@ -41,12 +41,11 @@ impl Options {
 /// For each value, a literal that is true if some choice has it.
 type Achievable = BTreeMap<Value, Lit>;
 
-/// Adds the clauses for `quantified_interactions`. The literals `lacks(place, weight)` are all false if and
+/// Adds the clauses for the interactions of `net`. The literals `lacks(place, weight)` are all false if and
 /// only if the place has that weight.
 pub(super) fn keep(
     encoder: &mut Encoder<'_>,
     net: &Net,
-    quantified_interactions: &[QuantifiedInteraction],
     kind: InvariantKind,
     lacks: impl Fn(usize, i8) -> Vec<Lit>,
 ) -> Result<(), Stop> {
@@ -54,7 +53,7 @@ pub(super) fn keep(
     let mut groups: Vec<Achievable> = Vec::new();
     let mut singles: FxHashMap<Options, usize> = FxHashMap::default();
     let mut products: FxHashMap<(usize, usize), usize> = FxHashMap::default();
-    for quantified_interaction in quantified_interactions {
+    for quantified_interaction in net.quantified_interactions() {
         encoder.check()?;
         let (components, picks) = options(net, quantified_interaction);
         let mut so_far = None;

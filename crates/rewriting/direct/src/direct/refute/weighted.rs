@@ -13,22 +13,20 @@ use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Encoder, Joins, is_dead, quantified_interaction};
-use crate::direct::dead::DeadInteractions;
+use super::{Encoder, Joins, quantified_interaction};
 use crate::kind::InvariantKind;
 
 /// As [`super::find`], for weighted kinds.
 pub(super) fn find(
     net: &Net,
     joins: &Joins<'_>,
-    dead: &DeadInteractions,
     kind: InvariantKind,
     marking: &Marking,
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
     let mut clauses = Weighted::new(net, kind, budget);
     let mut seen = BTreeSet::new();
-    for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
+    for transition in net.transitions() {
         clauses.encoder.check()?;
         // A self-loop does not change the weight.
         let moves = || transition.moves.iter().filter(|m| m.from != m.to);
@@ -54,13 +52,7 @@ pub(super) fn find(
         clauses.grows(kind.cap().into(), joins, change);
     }
     let Weighted { mut encoder, weights } = clauses;
-    quantified_interaction::keep(
-        &mut encoder,
-        net,
-        &dead.quantified_interactions_left(net),
-        kind,
-        |place, weight| lacks(&weights[place], weight),
-    )?;
+    quantified_interaction::keep(&mut encoder, net, kind, |place, weight| lacks(&weights[place], weight))?;
     let found = encoder.minimal()?;
     Ok(found.map(|members| {
         let mut rest = members.into_iter();

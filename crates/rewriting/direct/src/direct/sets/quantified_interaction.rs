@@ -49,7 +49,7 @@ impl Sets<'_> {
 
     /// Whether all quantified interactions that are pending at the root preserve a set with this summary.
     pub(crate) fn is_whole(&self, summary: SummaryId) -> bool {
-        self.summaries.as_ref().is_none_or(|all| all.at_root(summary).next().is_none())
+        self.summaries.as_ref().is_none_or(|all| !all.is_found_at_root(summary))
     }
 }
 
@@ -73,6 +73,6 @@ fn join(
     right: Option<SummaryId>,
 ) -> Option<SummaryId> {
     let mut is_kept = true;
-    let summary = summaries.join(Measure::Set(kind), id, left, right, |_| is_kept = false);
+    let summary = summaries.join(Measure::Set(kind), id, left, right, || is_kept = false);
     is_kept.then_some(summary)
 }

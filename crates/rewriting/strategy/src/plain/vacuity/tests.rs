@@ -35,12 +35,12 @@ fn names(system: &NetModel, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
 }
 
 #[test]
-fn what_never_happens_is_proved_for_every_size() {
+fn only_unreachable_states_are_proved_for_every_size() {
     let system = users("taken", "error exclusion = #crit >= 2;");
     let vacuous = found(&system, "exclusion").expect("nothing ever happens");
     assert_eq!(names(&system, &vacuous), [("User.crit".to_owned(), UpTo::EverySize)]);
     assert_eq!(vacuous.interactions.len(), 4);
-    assert!(vacuous.interactions.iter().all(|&(_, up_to)| up_to == UpTo::EverySize), "{vacuous:?}");
+    assert!(vacuous.interactions.iter().all(|&(_, up_to)| up_to != UpTo::EverySize), "{vacuous:?}");
     assert!(vacuous.all_interactions);
     assert!(vacuous.states.iter().all(|(_, up_to)| *up_to == UpTo::EverySize));
 
