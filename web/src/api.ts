@@ -623,8 +623,6 @@ export type Explanation = {
       /** The local states that the invariant counts, such as `Node#1 busy`. */
       places: Array<string>;
     }>;
-    /** The statements of similar families that have been merged into this one. */
-    similar: Array<string>;
     /** The statement of the invariant. It may have several lines. */
     summary: string;
   }>;

@@ -89,18 +89,6 @@ function InvariantView({
           ))}
         </ul>
       )}
-      {invariant.similar.length > 0 && (
-        <details>
-          <summary>Similar invariants</summary>
-          <ul class="advice small">
-            {invariant.similar.map((text) => (
-              <li>
-                <Prose text={sentence(text)} />
-              </li>
-            ))}
-          </ul>
-        </details>
-      )}
     </div>
   );
 }

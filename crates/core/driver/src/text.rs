@@ -276,7 +276,7 @@ pub fn state_space(space: &StateSpace, style: &Style) -> String {
 }
 
 /// Formats the explanation of a result: first the invariants, then the argument. Unless [`Style::full`] is
-/// set, long lists are cut, and similar invariants and examples are omitted.
+/// set, long lists are cut, and examples are omitted.
 pub fn explanation(explanation: &Explanation, style: &Style) -> String {
     let limit = |most| if style.full { usize::MAX } else { most };
     let omitted = |count, noun| format!("{} omitted; --full shows all", plural(count, noun));
@@ -295,10 +295,7 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
     for (number, invariant) in invariants() {
         let mut lines = vec![invariant.summary.clone()];
         if style.full {
-            lines.extend(invariant.similar.iter().map(|similar| format!("likewise, {similar}")));
             lines.extend(invariant.members.iter().map(|member| format!("example: {}", member.formula)));
-        } else if !invariant.similar.is_empty() {
-            lines.push(format!("({})", omitted(invariant.similar.len(), "similar invariant")));
         }
         text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"), style);
     }

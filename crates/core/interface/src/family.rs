@@ -169,8 +169,6 @@ pub struct Invariant {
     pub kind: String,
     /// The statement of the invariant. It may have several lines.
     pub summary: String,
-    /// The statements of similar families that have been merged into this one.
-    pub similar: Vec<String>,
     /// The reason why the invariant is inductive.
     pub because: String,
     /// The first members of the family in the example instance.

@@ -35,7 +35,7 @@ pub struct Options<'a> {
     pub memory: Option<u64>,
     /// The kinds of invariants to use, as in `trap,mutex`; by default the engine chooses.
     pub invariants: Option<&'a str>,
-    /// The methods for all sizes that get no turn, as in `network,lemmas`. Benchmarks measure what each is worth.
+    /// The methods for all sizes that get no turn, as in `linear,clauses`. Benchmarks measure what each is worth.
     pub skip: Option<&'a str>,
     /// Whether the provers for all sizes go on beyond their default allowances, until the budget's deadline.
     pub uses_all_time: bool,

@@ -49,7 +49,6 @@ impl Explainer<'_> {
             result.invariants.push(Invariant {
                 kind: set.kind.to_string(),
                 summary: set.statement.clone(),
-                similar: Vec::new(),
                 because: with_list(&set.because, &set.steps),
                 members,
             });
