@@ -133,9 +133,16 @@ impl RewritingModel {
         instance::Instance::unfold(system, Product::lift(system, tree), budget).map_err(not_unfolded)
     }
 
+    /// The trivial product, unless it omits a variable that some property reads. An export must have these.
+    pub(super) fn exported_product(&self) -> Option<&TrivialProduct> {
+        let mut conditions = self.goals.iter().flat_map(Goal::conditions);
+        let reads_variable = conditions.any(|condition| condition.mentions(|id| !self.protocol.is_state(id)));
+        self.trivial.as_deref().filter(|_| !reads_variable)
+    }
+
     /// The model with the rules of its trivial product, if each instance is one marked net of that.
     pub(super) fn as_nets(&self) -> Option<Core> {
-        let product = self.trivial.as_ref().filter(|product| product.has_one_start())?;
+        let product = self.exported_product().filter(|product| product.has_one_start())?;
         Some(Core { system: product.system.clone(), ..self.core.clone() })
     }
 

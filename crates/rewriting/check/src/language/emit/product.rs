@@ -9,7 +9,6 @@ use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::Protocol;
-use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::limits::Budget;
 
@@ -25,7 +24,10 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let mut system = exact_product(&model.protocol, budget).map_err(|reason| no_product(format, reason))?;
+    let mut system = match model.exported_product() {
+        Some(product) => System::clone(&product.system),
+        None => exact_product(&model.protocol, budget).map_err(|reason| no_product(format, reason))?,
+    };
     defer_initial_choices(&mut system);
 
     let lifted = Instance::unfold(&system, Product::lift(&system, tree), budget).map_err(not_unfolded)?;
@@ -40,9 +42,6 @@ fn exact_product(protocol: &Protocol, budget: &Budget) -> Result<System, NoProdu
     }
     if !protocol.parameters.variables.is_empty() {
         return Err(NoProduct::Unsupported("it has a `param`".to_owned()));
-    }
-    if let Some(product) = TrivialProduct::new(protocol) {
-        return Ok(Arc::unwrap_or_clone(product.system));
     }
     Ok(Product::new(protocol, &[], Variables::All, budget)?.system)
 }
