@@ -327,7 +327,8 @@ impl<'a> Links<'a> {
         if !arguments.is_empty() {
             collector.add_link(AppliedLink { link: *link, arguments: arguments.clone() }, *span, report);
         }
-        for inner in &self.expanded[*link].links {
+        // A link contains itself only on a cycle, which has been reported.
+        for inner in self.expanded[*link].links.iter().filter(|inner| inner.link != *link) {
             if budget.left < inner.arguments.len() {
                 return self.too_large(link_use, budget, report);
             }
