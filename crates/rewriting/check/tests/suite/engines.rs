@@ -22,6 +22,7 @@ use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Worker};
 use paramcheck_rewriting_wsks::query::{Query, query};
 use paramcheck_rewriting_wsks::tracks::Witness;
@@ -79,7 +80,7 @@ impl Case<'_> {
 }
 
 /// The valid models of `examples/` and of the test cases, with their names.
-fn corpus() -> Vec<(String, System)> {
+fn corpus() -> Vec<(String, NetModel)> {
     let root = root();
     let cases =
         ["table1", "topologies", "classic"].map(|folder| root.join("tests/cases/rewriting").join(folder));
@@ -103,7 +104,7 @@ fn corpus() -> Vec<(String, System)> {
     // Remove duplicates: the paper's models also appear among the examples.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
-    models.retain(|(_, system)| seen.insert(format!("{system:?}")));
+    models.retain(|(_, system)| seen.insert(format!("{:?}", system.product.system)));
     models
 }
 
@@ -305,7 +306,7 @@ fn engines_agree_on_structure() {
 }
 
 /// Compares the engines on the given errors of the small systems. The queries cycle through the kinds.
-fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<NamedError>) {
+fn compare_small(mut systems: Vec<(String, NetModel)>, errors: fn(&System) -> Vec<NamedError>) {
     systems.retain(|(_, system)| support::is_small(system));
     let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
     let mut queries = Vec::new();
@@ -320,7 +321,7 @@ fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<
 }
 
 /// Random systems with quantified interactions. Each name includes the model's text.
-fn random_quantified_interactions(fixed: u64, fresh: u64) -> Vec<(String, System)> {
+fn random_quantified_interactions(fixed: u64, fresh: u64) -> Vec<(String, NetModel)> {
     let systems = seeds(fixed, fresh).map(|seed| (seed, random::quantified_interaction::system(seed)));
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
@@ -347,7 +348,7 @@ fn engines_agree_on_random_formulas_over_components() {
 }
 
 /// Random systems. Each name includes the model's text.
-fn random_systems(fixed: u64, fresh: u64) -> Vec<(String, System)> {
+fn random_systems(fixed: u64, fresh: u64) -> Vec<(String, NetModel)> {
     let named = |seed| random::system(seed).map(|(text, system)| (format!("seed {seed}\n{text}"), system));
     seeds(fixed, fresh).filter_map(named).collect()
 }
