@@ -164,6 +164,20 @@ fn a_program_says_if_it_ignores_runtime_errors() {
 }
 
 #[test]
+fn a_formula_or_a_net_says_if_it_ignores_runtime_errors() {
+    let folder = folder("exports-fault-formulas");
+    for (body, expected) in [("x += 1;", true), ("x := 2;", false)] {
+        let items = "component P { } system many P; var x: 0..2 = 0; invariant low = x <= 2;";
+        let path = file(&folder, "m.rws", format!("{items} action up() {{ {body} }}"));
+        for (format, options) in [("smt", "-p low"), ("mona", "-p low"), ("formula", "-p low"), ("pnml", "")]
+        {
+            let bytes = exported(&path, format, options).unwrap();
+            assert_eq!(String::from_utf8_lossy(&bytes).contains("`-p fault`"), expected, "{format}: {body}");
+        }
+    }
+}
+
+#[test]
 fn a_model_without_an_initial_state_is_not_exported() {
     let folder = folder("exports-start");
     let labs = corpus::read("tests/cases/labs/commands/no-initial-state.labs").text;

@@ -18,6 +18,10 @@ use paramcheck_text::limits::Budget;
 use super::model::RewritingModel;
 use super::{clauses, imported};
 
+/// The line of the header that qualifies the claim of an export without the property `fault`.
+const FAULT_CAVEAT: &str =
+    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
+
 /// Implements [`paramcheck_interface::Model::emit`].
 pub(super) fn emit(
     model: &RewritingModel,
@@ -34,7 +38,7 @@ pub(super) fn emit(
         let message = format!("`--as {format}` does not apply to instances");
         return Err(Failure::unsupported(message, "omit --size and --tree"));
     } else if format != expanded::RWS.name {
-        verification_condition(model, format, about, budget)
+        Ok(fault_comment(model, format, about) + &verification_condition(model, format, about, budget)?)
     } else if settings.fairness.is_some() {
         Err(export::ignored_option(format, "--fairness"))
     } else if let Some((name, value)) = settings.parameters.first_key_value() {
@@ -73,6 +77,21 @@ fn net_errors(model: &RewritingModel, format: &str, about: &About<'_>) -> Option
         (_, Goal::Temporal(_)) => None,
     });
     if export::is_program(format) { errors.collect() } else { Some(errors.flatten().collect()) }
+}
+
+/// Returns [`FAULT_CAVEAT`] as a comment of a verification condition, or nothing if it does not apply.
+fn fault_comment(model: &RewritingModel, format: &str, about: &About<'_>) -> String {
+    let is_about_fault = about.properties.iter().any(|id| model.is_fault(&model.properties[id.index()]));
+    if is_about_fault || !model.protocol.can_fault() {
+        return String::new();
+    }
+
+    let marker = match format {
+        "smt" => ";",
+        "mona" => "#",
+        _ => "//",
+    };
+    format!("{marker} {FAULT_CAVEAT}")
 }
 
 /// Prints the verification condition of the selected safety property, or of `deadlock` if none is selected.

@@ -16,6 +16,9 @@ use super::{net, no_product};
 use crate::language::instance::{Instance, not_unfolded};
 use crate::language::model::{Core, RewritingModel};
 
+/// The comment on a net whose model may have runtime errors.
+const FAULT_COMMENT: &str = "<!-- caution: a step with a runtime error is disabled here, so check the model with `-p fault` too -->\n";
+
 /// Exports the net of the instance with this `tree`.
 pub(super) fn emit(
     model: &RewritingModel,
@@ -32,7 +35,11 @@ pub(super) fn emit(
 
     let lifted = Instance::unfold(&system, Product::lift(&system, tree), budget).map_err(not_unfolded)?;
     let core = Core { system: Arc::new(system), ..model.core.clone() };
-    net::emit(&core, &lifted, &[], format, about, budget)
+    let mut bytes = net::emit(&core, &lifted, &[], format, about, budget)?;
+    if format == "pnml" && model.protocol.can_fault() {
+        bytes.extend(FAULT_COMMENT.bytes());
+    }
+    Ok(bytes)
 }
 
 /// Returns the product of all variables, unless it would only approximate some of them.

@@ -25,7 +25,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::net::not_safety;
-use super::product;
+use super::{FAULT_CAVEAT, product};
 use crate::language::model::{RewritingModel, not_built};
 use crate::language::sizes::of_net;
 
@@ -34,10 +34,6 @@ const MAX_INITIAL_STATES: usize = 10_000;
 
 /// The purpose of the join triple.
 const RENUMBERING: &str = "renumbers the opaque and ordered values";
-
-/// The line of the header that qualifies the claim of a program without the property `fault`.
-const FAULT_CAVEAT: &str =
-    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
 
 /// Exports a balanced selected instance.
 pub(super) fn emit(
