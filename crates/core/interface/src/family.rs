@@ -64,7 +64,7 @@ pub trait Family {
     ) -> Crosscheck;
 }
 
-/// A set of instances. An operation that needs a single instance uses the most balanced instance of the
+/// A set of instances. An operation that needs a single instance uses a balanced instance of the
 /// largest size.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Selection {

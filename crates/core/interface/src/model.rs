@@ -52,7 +52,7 @@ pub trait Model: Send + Sync {
     ) -> Result<(), Failure>;
 
     /// Calls `with` on a simulator of the model's reference [`Semantics`](crate::Semantics). A model with
-    /// several instances uses the most balanced instance of the largest size.
+    /// several instances uses a balanced instance of the largest size.
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure>;
 
     /// Returns the model translated to one of [`Info::formats`](crate::Info::formats), as the contents of a file.
