@@ -165,7 +165,9 @@ impl<'a> Writer<'a> {
         }
         for query in plan.queries.iter().filter(|_| plan.legend.is_none()) {
             let (how, kind) = match query.demand {
-                Demand::Never(_) => ("-bfs -DSAFETY", "the condition is reachable (finds a shortest path)"),
+                Demand::Never(_) => {
+                    ("-bfs -m1000000 -DSAFETY", "the condition is reachable (finds a shortest path)")
+                }
                 Demand::Eventually(_) | Demand::Recoverable { .. } => {
                     ("-a -m1000000", "a run avoids the condition forever")
                 }
