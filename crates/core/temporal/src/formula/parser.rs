@@ -65,7 +65,7 @@ pub trait Notation {
         Ok((input, None))
     }
 
-    /// Whether the next token, a `(`, begins an atom rather than a subformula.
+    /// Whether the next token, which is `(`, `true` or `false`, begins an atom rather than a subformula.
     fn begins_atom(_input: Input<'_, Self::Language>) -> bool {
         false
     }
@@ -210,8 +210,8 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
         "X" => unary(Unary::Next),
         "F" => unary(Unary::Finally),
         "G" => unary(Unary::Globally),
-        "true" => Start::Operand(seen.operand(Formula::True, first, 0)),
-        "false" => Start::Operand(seen.operand(Formula::False, first, 0)),
+        "true" if !N::begins_atom(input) => Start::Operand(seen.operand(Formula::True, first, 0)),
+        "false" if !N::begins_atom(input) => Start::Operand(seen.operand(Formula::False, first, 0)),
         word if is_run_together(input) => {
             let apart = word.chars().map(String::from).collect::<Vec<_>>().join(" ");
             let message = format!("`{word}` is written `{apart}`");

@@ -137,7 +137,7 @@ impl Notation for Conditions {
 
     fn begins_atom(input: Input<'_>) -> bool {
         let is_formula = matches!(input.advance().word(), "forall" | "exists" | "X" | "F" | "G");
-        !is_formula && OF_CONDITIONS.contains(&input.after_bracket().word())
+        input.word() == "(" && !is_formula && OF_CONDITIONS.contains(&input.after_bracket().word())
     }
 
     fn ends(input: Input<'_>) -> bool {
