@@ -163,7 +163,7 @@ impl Product {
 
 /// Adds a vector for the `tau` steps of each component, and sorts them all. The part that is enabled most rarely comes
 /// first.
-pub fn arranged(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Vector> {
+fn arranged(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Vector> {
     let frequencies = components
         .iter()
         .map(|own| own.lts.all_transitions().iter().counts_by(|step| step.label.index()))
