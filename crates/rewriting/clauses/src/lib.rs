@@ -37,7 +37,7 @@ pub use journal::{ATTEMPTS, Progress, Record};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::proof::Proof;
-use paramcheck_rewriting_logic::theory::{Goal, StepId, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, StepId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::ActionId;
@@ -48,9 +48,9 @@ pub use strategy::Prover;
 #[derive(Clone, Debug)]
 pub struct Property<'a> {
     /// The property in terms of the protocol.
-    pub source: goal::Goal<'a>,
+    pub source: goal::SafetyGoal<'a>,
     /// Its translation.
-    pub goal: Goal,
+    pub goal: ErrorStates,
     /// Whether its result is needed. Otherwise, it serves only as a lemma.
     pub is_wanted: bool,
     /// Whether it is a generated proof obligation. That should follow from an invariant, and not become a part of it.
@@ -60,7 +60,7 @@ pub struct Property<'a> {
 impl Property<'_> {
     /// Whether the property is a condition on states that can serve as a lemma.
     fn is_invariant(&self) -> bool {
-        matches!(self.source, goal::Goal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
+        matches!(self.source, goal::SafetyGoal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
     }
 }
 

@@ -11,7 +11,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
 use paramcheck_rewriting_logic::proof::Proof;
-use paramcheck_rewriting_logic::theory::{FieldId, Goal, Range, SortId, Step, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Range, SortId, Step, Theory};
 use paramcheck_text::index::Idx;
 
 use crate::cube::bits;
@@ -233,7 +233,7 @@ impl Writer<'_> {
     }
 
     /// Returns the query that `claims` hold, in a deadlock if `goal` is about deadlocks.
-    fn error(&self, goal: &Goal, mut claims: Vec<String>) -> Query {
+    fn error(&self, goal: &ErrorStates, mut claims: Vec<String>) -> Query {
         for step in self.theory.steps.iter().filter(|_| goal.is_deadlock) {
             let components = step.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
             let components = components.map(|(own, sort)| (*own, Some(*sort))).collect_vec();
@@ -259,7 +259,7 @@ impl Writer<'_> {
 }
 
 /// Returns a script with one query for the initial states, one for each step, and one for the goal.
-pub fn obligations(theory: &Theory, goal: &Goal, proof: &Proof) -> String {
+pub fn obligations(theory: &Theory, goal: &ErrorStates, proof: &Proof) -> String {
     let now = Writer { theory, after: None };
     let mut script =
         "; The proof obligations of a clause invariant. Each query must be unsatisfiable.\n".to_owned();

@@ -9,7 +9,7 @@ mod backward;
 mod relations;
 
 use backward::{Backward, Prospect};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
@@ -77,8 +77,8 @@ impl<'a> Prover<'a> {
         options: Options,
     ) -> Self {
         let conditions = properties.iter().filter_map(|property| match property.source {
-            Goal::Condition(error) => Some(error),
-            Goal::Fault => None,
+            SafetyGoal::Condition(error) => Some(error),
+            SafetyGoal::Fault => None,
         });
         let samples = Samples::new(translation, signature(translation.protocol, conditions), options.seed);
         Prover {

@@ -33,7 +33,7 @@ use self::decoding::Decoder;
 pub use self::exploration::Exploration;
 pub use self::replay::Replay;
 use crate::declarations::Declarations;
-use crate::state::Interpreter;
+use crate::state::SyntaxInterpreter;
 use crate::value::{MAX_CHOICES, canonical};
 use crate::{Halt, Outcome, TOO_LARGE, unless_fault};
 
@@ -257,7 +257,7 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
 
 /// One instance on both sides.
 struct Pair<'a> {
-    written: Interpreter<'a>,
+    written: SyntaxInterpreter<'a>,
     lowered: semantics::Interpreter<'a>,
     decoder: Decoder<'a>,
     budget: &'a Budget,
@@ -271,7 +271,7 @@ impl<'a> Pair<'a> {
     ) -> Compared<Self> {
         let architecture = decoding::architecture(declarations, instance)?;
         let written =
-            Interpreter::new(declarations, architecture, |name| max_parameter(instance, name), budget)?;
+            SyntaxInterpreter::new(declarations, architecture, |name| max_parameter(instance, name), budget)?;
         let decoder = Decoder::new(&written, instance)?;
         let lowered = semantics::Interpreter::new(instance, budget);
         Ok(Pair { written, lowered, decoder, budget })

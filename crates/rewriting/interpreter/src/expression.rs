@@ -10,7 +10,7 @@ use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
 
 use crate::declarations::text;
-use crate::state::{Interpreter, Place, Variable};
+use crate::state::{Place, SyntaxInterpreter, Variable};
 use crate::update::Target;
 use crate::value::{MARGIN, Type, Value, limited};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
@@ -20,7 +20,7 @@ const MAX_DEPTH: usize = 150;
 
 /// A state, with the local names that are visible at one point of the text.
 pub(crate) struct Scope<'a, 's> {
-    pub(crate) interpreter: &'s Interpreter<'a>,
+    pub(crate) interpreter: &'s SyntaxInterpreter<'a>,
     pub(crate) state: &'s [Value<'a>],
     /// The component that `self` denotes.
     owner: Option<usize>,
@@ -57,7 +57,7 @@ pub(crate) enum Role<'a> {
 impl<'a, 's> Scope<'a, 's> {
     /// Creates a scope without local names. An empty `state` hides all variables, as for an initial value.
     pub(crate) fn new(
-        interpreter: &'s Interpreter<'a>,
+        interpreter: &'s SyntaxInterpreter<'a>,
         state: &'s [Value<'a>],
         owner: Option<usize>,
     ) -> Self {

@@ -3,11 +3,11 @@
 use paramcheck_rewriting_syntax::ast::data::Kind;
 
 use crate::expression::Scope;
-use crate::state::{Element, Interpreter, State};
+use crate::state::{Element, State, SyntaxInterpreter};
 use crate::value::Value;
 use crate::{Outcome, undefined, unless_fault};
 
-impl<'a> Interpreter<'a> {
+impl<'a> SyntaxInterpreter<'a> {
     /// Updates the definitions in `state`, which has their previous values unless it `is_initial`.
     pub(crate) fn with_history(&self, mut state: State<'a>, is_initial: bool) -> Outcome<State<'a>> {
         for (position, Element { variable, indices, .. }) in self.elements.iter().enumerate() {

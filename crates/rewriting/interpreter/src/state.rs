@@ -64,7 +64,7 @@ pub(crate) enum Effect<'a> {
 }
 
 /// One instance of a model.
-pub(crate) struct Interpreter<'a> {
+pub(crate) struct SyntaxInterpreter<'a> {
     pub(crate) declarations: &'a Declarations<'a>,
     pub(crate) architecture: Architecture<'a>,
     pub(crate) elements: Vec<Element<'a>>,
@@ -130,7 +130,7 @@ impl<'a> Place<'a> {
     }
 }
 
-impl<'a> Interpreter<'a> {
+impl<'a> SyntaxInterpreter<'a> {
     /// Creates the variables of an instance. Each symbolic parameter ranges up to `max_parameter` of its name.
     pub(crate) fn new(
         declarations: &'a Declarations<'a>,
@@ -138,7 +138,7 @@ impl<'a> Interpreter<'a> {
         max_parameter: impl Fn(&str) -> i64,
         budget: &Budget,
     ) -> Outcome<Self> {
-        let mut interpreter = Interpreter {
+        let mut interpreter = SyntaxInterpreter {
             declarations,
             architecture,
             elements: Vec::new(),
@@ -282,7 +282,7 @@ impl<'a> Interpreter<'a> {
         elements.get(indices).copied().ok_or(Halt::Fault)
     }
 
-    /// Like [`Interpreter::element`], but the indices may exceed their bounds.
+    /// Like [`SyntaxInterpreter::element`], but the indices may exceed their bounds.
     pub(crate) fn place(&self, variable: Variable<'a>, indices: &[Value<'a>]) -> Outcome<Place<'a>> {
         let mut within = indices.to_vec();
         for (ty, index) in self.arrays.get(&variable).into_iter().flatten().zip(&mut within) {

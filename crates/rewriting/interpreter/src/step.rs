@@ -8,7 +8,7 @@ use paramcheck_rewriting_syntax::ast::data::{Action, Arithmetic, Block, Expressi
 use crate::architecture::Participant;
 use crate::declarations::{Transition, text};
 use crate::expression::{Binding, Role, Scope, any, arithmetic, deferred_fault, function};
-use crate::state::{Effect, Interpreter, Place, State, Variable, Write};
+use crate::state::{Effect, Place, State, SyntaxInterpreter, Variable, Write};
 use crate::value::{MARGIN, Type, Value, limited, tuples};
 use crate::{Halt, Outcome, undefined, unless_fault};
 
@@ -36,20 +36,20 @@ pub(crate) struct Label<'a> {
 
 /// The enumeration of the steps from one state.
 struct Steps<'a, 's> {
-    interpreter: &'s Interpreter<'a>,
+    interpreter: &'s SyntaxInterpreter<'a>,
     state: &'s [Value<'a>],
     margin: i64,
     is_wanted: &'s dyn Fn(&Label<'a>) -> bool,
     found: Vec<Step<'a>>,
 }
 
-impl<'a> Interpreter<'a> {
+impl<'a> SyntaxInterpreter<'a> {
     /// Returns the steps that are enabled or have a runtime error. Arguments exceed their bounds by at most `margin`.
     pub(crate) fn steps(&self, state: &[Value<'a>], margin: i64) -> Outcome<Vec<Step<'a>>> {
         self.steps_among(state, margin, &|_| true)
     }
 
-    /// Like [`Interpreter::steps`], but evaluates only the steps whose label satisfies `is_wanted`.
+    /// Like [`SyntaxInterpreter::steps`], but evaluates only the steps whose label satisfies `is_wanted`.
     pub(crate) fn steps_among(
         &self,
         state: &[Value<'a>],

@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 
 use crate::cube::{Cube, element, position};
 use crate::formula::{Atom, FALSE, Formula, Mask, NONE, Name, TRUE, Update, Values};
-use crate::theory::{FieldId, Goal, Meaning, Range, SortId, Step, Theory};
+use crate::theory::{ErrorStates, FieldId, Meaning, Range, SortId, Step, Theory};
 use crate::threshold::{Bound, Count, Pigeonhole, Subject, Time, Weight};
 
 /// The name of the component that a [`Weight`] of an obligation is about.
@@ -34,7 +34,7 @@ pub fn constant(number: usize) -> Name {
     Name::numbered(Name::Constant, number)
 }
 
-impl Goal {
+impl ErrorStates {
     /// Returns formulas whose disjunction is the condition.
     pub fn cases(&self) -> Vec<Formula> {
         let Formula::Or(parts) = &self.condition else { return vec![self.condition.clone()] };
@@ -60,8 +60,8 @@ impl<'a> Obligation<'a> {
         Obligation { theory, step: Some(step), formula: with_constants(step, &formula) }
     }
 
-    /// Says that the state is in one of the [cases](Goal::cases) of `goal`.
-    pub fn error(theory: &'a Theory, goal: &Goal, case: &Formula) -> Self {
+    /// Says that the state is in one of the [cases](ErrorStates::cases) of `goal`.
+    pub fn error(theory: &'a Theory, goal: &ErrorStates, case: &Formula) -> Self {
         let disabled = theory.steps.iter().filter(|_| goal.is_deadlock).map(|step| {
             let components = step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort));
             components.rfold(step.enabled.negated(), |body, &(name, sort)| Formula::forall(name, sort, body))

@@ -167,7 +167,7 @@ pub struct Step {
 
 /// The states that violate a safety property.
 #[derive(Clone, Debug)]
-pub struct Goal {
+pub struct ErrorStates {
     /// A closed formula that these states satisfy.
     pub condition: Formula,
     /// Whether these states are also deadlocks.

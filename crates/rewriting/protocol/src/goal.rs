@@ -6,7 +6,7 @@ use crate::model::{Expr, Response};
 
 /// A safety property, as its error condition.
 #[derive(Clone, Copy, Debug)]
-pub enum Goal<'a> {
+pub enum SafetyGoal<'a> {
     /// The condition is true or has a fault.
     Condition(&'a Expr),
     /// Some step has a fault.

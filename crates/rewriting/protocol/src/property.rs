@@ -116,8 +116,8 @@ impl Violation {
     }
 
     /// Returns the property for the engines for all sizes.
-    pub fn goal(&self) -> goal::Goal<'_> {
-        self.condition().map_or(goal::Goal::Fault, goal::Goal::Condition)
+    pub fn goal(&self) -> goal::SafetyGoal<'_> {
+        self.condition().map_or(goal::SafetyGoal::Fault, goal::SafetyGoal::Condition)
     }
 
     /// Returns the error condition, if there is one.

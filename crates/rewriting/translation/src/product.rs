@@ -37,7 +37,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use rules::Builder;
 pub use trivial::{TrivialProduct, load};
 
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol, Reads};
 
 /// The variables that a product keeps.
@@ -47,7 +47,7 @@ pub enum Variables {
     All,
     /// The cone of influence: those on which a guard, a fault, an `init` condition or a goal depends.
     Cone,
-    /// The states, and the variables that a goal reads. For [`Goal::Fault`], this is the cone of influence.
+    /// The states, and the variables that a goal reads. For [`SafetyGoal::Fault`], this is the cone of influence.
     Control,
 }
 
@@ -97,13 +97,13 @@ impl Product {
     /// The protocol or a goal is not in the finite fragment, the product is too large, or the budget is exhausted.
     pub fn new(
         protocol: &Protocol,
-        goals: &[(&str, Goal<'_>)],
+        goals: &[(&str, SafetyGoal<'_>)],
         variables: Variables,
         budget: &Budget,
     ) -> Result<Product, NoProduct> {
         let conditions: Vec<&Expr> = (goals.iter())
             .filter_map(
-                |(_, goal)| if let Goal::Condition(condition) = goal { Some(*condition) } else { None },
+                |(_, goal)| if let SafetyGoal::Condition(condition) = goal { Some(*condition) } else { None },
             )
             .collect();
         let has_fault = conditions.len() < goals.len();

@@ -39,7 +39,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{
     ActionId, Domain, Initial, LocalId, NONE, Protocol, Relation, Type, VariableId,
 };
@@ -251,12 +251,14 @@ impl<'a> Translation<'a> {
     ///
     /// # Errors
     /// The property has an unsupported construct, or the budget is exhausted.
-    pub fn goal(&mut self, goal: Goal<'_>) -> Translated<theory::Goal> {
+    pub fn goal(&mut self, goal: SafetyGoal<'_>) -> Translated<theory::ErrorStates> {
         let goal = match goal {
-            Goal::Fault => theory::Goal { condition: Formula::any(self.faults.clone()), is_deadlock: false },
-            Goal::Condition(error) => self.error(error)?,
+            SafetyGoal::Fault => {
+                theory::ErrorStates { condition: Formula::any(self.faults.clone()), is_deadlock: false }
+            }
+            SafetyGoal::Condition(error) => self.error(error)?,
         };
-        Ok(theory::Goal { condition: approximated(goal.condition, true), ..goal })
+        Ok(theory::ErrorStates { condition: approximated(goal.condition, true), ..goal })
     }
 
     /// Returns the variables whose values are abstracted by intervals.

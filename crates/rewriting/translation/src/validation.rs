@@ -40,7 +40,7 @@ use crate::monitor::Monitor;
 use crate::product::TrivialProduct;
 use crate::product::{LiveProduct, Product, Variables};
 use crate::theory::Translation;
-use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 
@@ -124,18 +124,18 @@ pub struct Properties<'a> {
 /// A safety property with its products.
 pub struct Safety<'a> {
     name: &'a str,
-    goal: Goal<'a>,
+    goal: SafetyGoal<'a>,
     products: Vec<Product>,
 }
 
 impl<'a> Safety<'a> {
     /// Returns a property that needs no product of its own.
-    pub fn without_products(name: &'a str, goal: Goal<'a>) -> Self {
+    pub fn without_products(name: &'a str, goal: SafetyGoal<'a>) -> Self {
         Safety { name, goal, products: Vec::new() }
     }
 
     /// Builds the products on which the property could be proved, as far as they exist within `budget`.
-    pub fn new(protocol: &Protocol, name: &'a str, goal: Goal<'a>, budget: &Budget) -> Self {
+    pub fn new(protocol: &Protocol, name: &'a str, goal: SafetyGoal<'a>, budget: &Budget) -> Self {
         let product = |variables| Product::new(protocol, &[(name, goal)], variables, budget).ok();
         let mut products = Vec::from_iter(product(Variables::Control));
         if products.iter().all(|control| control.is_coarse) {
@@ -205,7 +205,7 @@ impl<'a> Validator<'a> {
         &mut self,
         protocol: &Protocol,
         product: &TrivialProduct,
-        goals: &[(&str, Goal<'_>)],
+        goals: &[(&str, SafetyGoal<'_>)],
     ) -> Result<(), NotValidated> {
         let system = &*protocol.architecture;
         let states = self.states;
@@ -316,7 +316,7 @@ impl<'a> Validator<'a> {
         for obligation in &reduction.obligations {
             safety.push(Safety {
                 name: &obligation.name,
-                goal: Goal::Condition(&obligation.error),
+                goal: SafetyGoal::Condition(&obligation.error),
                 products: Vec::new(),
             });
         }
@@ -378,8 +378,8 @@ impl<'a> Validator<'a> {
 impl<'a> Properties<'a> {
     fn conditions(&self) -> impl Iterator<Item = &'a Expr> {
         let safety = self.safety.iter().filter_map(|safety| match &safety.goal {
-            Goal::Condition(error) => Some(*error),
-            Goal::Fault => None,
+            SafetyGoal::Condition(error) => Some(*error),
+            SafetyGoal::Fault => None,
         });
         let projected = self.liveness.iter().map(|projected| projected.goal);
         let monitored = self.monitored.iter().map(|monitored| monitored.goal);

@@ -3,7 +3,7 @@
 
 use itertools::iproduct;
 use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::LiveProduct;
@@ -62,7 +62,7 @@ fn a_wrong_trivial_product_is_noticed() {
         Validator::new(30, budget).trivial(
             &protocol,
             &product,
-            &[("deadlock", Goal::Condition(&protocol.deadlock()))],
+            &[("deadlock", SafetyGoal::Condition(&protocol.deadlock()))],
         )
     };
     validate(right).unwrap();
@@ -137,7 +137,7 @@ fn a_count_of_tuples_is_compared_exactly_with_a_small_number() {
 
         let mut safety = Vec::new();
         for property in &protocol.properties {
-            let goal = Goal::Condition(&property.error);
+            let goal = SafetyGoal::Condition(&property.error);
             assert!(Translation::new(&protocol, budget).unwrap().goal(goal).is_ok(), "{condition}");
             safety.push(Safety::new(&protocol, &property.name, goal, budget));
         }

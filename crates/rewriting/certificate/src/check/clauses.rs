@@ -22,7 +22,7 @@ use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
-use paramcheck_rewriting_logic::theory::{Goal, Step, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, Step, Theory};
 use paramcheck_text::limits::Budget;
 use tableau::{Branch, Tableau};
 
@@ -49,7 +49,7 @@ pub struct Invariant {
 pub fn check(
     theory: &Theory,
     name: &str,
-    goal: &Goal,
+    goal: &ErrorStates,
     certificate: &ClauseCertificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
@@ -88,7 +88,7 @@ impl Invariant {
     pub fn excludes(
         &self,
         name: &str,
-        goal: &Goal,
+        goal: &ErrorStates,
         certificate: &ClauseCertificate,
         budget: &Budget,
     ) -> Result<(), Rejection> {
@@ -146,7 +146,7 @@ impl Checker<'_> {
         Ok(clauses)
     }
 
-    fn error(&self, mut clauses: Clauses, goal: &Goal, splits: &[Split]) -> Result<(), Rejection> {
+    fn error(&self, mut clauses: Clauses, goal: &ErrorStates, splits: &[Split]) -> Result<(), Rejection> {
         if !goal.is_deadlock && splits.iter().any(|split| matches!(split.by, Cases::Disabled(..))) {
             return reject("a split assumes that a step is disabled, but the error is not a deadlock");
         }

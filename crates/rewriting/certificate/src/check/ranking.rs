@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::Formula;
-use paramcheck_rewriting_logic::theory::Goal;
+use paramcheck_rewriting_logic::theory::ErrorStates;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
@@ -173,7 +173,7 @@ impl Obligations {
     ///
     /// # Errors
     /// There is no translation, or the budget is exhausted.
-    pub fn translate(&self, budget: &Budget) -> Result<(Translation<'_>, Vec<Goal>), NoTheory> {
+    pub fn translate(&self, budget: &Budget) -> Result<(Translation<'_>, Vec<ErrorStates>), NoTheory> {
         let mut translation = Translation::new(&self.protocol, budget)?;
         // Only the probes prevent a deadlock.
         for (step, action) in translation.theory.steps.iter_mut().zip_eq(&translation.actions) {
@@ -183,7 +183,7 @@ impl Obligations {
         }
         let mut goals = Vec::new();
         for obligation in &self.all {
-            let mut goal = translation.goal(goal::Goal::Condition(&obligation.error))?;
+            let mut goal = translation.goal(goal::SafetyGoal::Condition(&obligation.error))?;
             goal.is_deadlock = obligation.lemma.is_none() && self.protocol.actions.len() > self.first_probe;
             goals.push(goal);
         }

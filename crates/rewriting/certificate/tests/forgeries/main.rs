@@ -12,7 +12,7 @@ mod rankings;
 
 use paramcheck_rewriting_certificate::check::clauses::check;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
-use paramcheck_rewriting_logic::theory::{Goal, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, Theory};
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
@@ -108,7 +108,7 @@ fn certificate(fields: &Value) -> ClauseCertificate {
 /// A model with an error condition.
 struct Problem {
     theory: Theory,
-    goal: Goal,
+    goal: ErrorStates,
 }
 
 impl Problem {
@@ -116,7 +116,7 @@ impl Problem {
     fn new(items: &str, error: &str) -> Problem {
         let protocol = protocol(&format!("{DECLARATIONS} {items} error e = {error};"));
         let mut translation = Translation::new(&protocol, &Budget::unlimited()).unwrap();
-        let goal = translation.goal(goal::Goal::Condition(&protocol.properties[0].error)).unwrap();
+        let goal = translation.goal(goal::SafetyGoal::Condition(&protocol.properties[0].error)).unwrap();
         Problem { theory: translation.theory, goal }
     }
 

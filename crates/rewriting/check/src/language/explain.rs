@@ -20,7 +20,7 @@ use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
 use paramcheck_text::limits::Budget;
 
 use super::evidence::Evidence;
-use super::instance::Instance;
+use super::instance::SelectedInstance;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::{pictures, words};
@@ -37,7 +37,7 @@ pub(super) fn explain(
 ) -> Result<Explanation, Failure> {
     let system = model.shown_system();
     let is_chosen = *shown != Selection::Typical;
-    let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
+    let chosen = is_chosen.then(|| SelectedInstance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
     let Some(evidence) = Evidence::of(result) else { return Ok(Explanation::default()) };
 

@@ -8,7 +8,7 @@ use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_logic::theory::Meaning;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
@@ -142,14 +142,14 @@ impl Reporter<'_> {
                     text: format!("{}, but {}", self.quoted(fault.span), fault.problem),
                 });
             }
-            (Ok(target), Goal::Condition(error)) => {
+            (Ok(target), SafetyGoal::Condition(error)) => {
                 facts.push(Fact { label: "changes", text: rows.iter().flat_map(Row::changes).join(", ") });
                 facts.push(Fact {
                     label: "violated for",
                     text: self.interpreter.witnesses(error, target)?.join(", "),
                 });
             }
-            (Ok(_), Goal::Fault) => unreachable!("a counterexample to `fault` has one"),
+            (Ok(_), SafetyGoal::Fault) => unreachable!("a counterexample to `fault` has one"),
         }
         Ok(facts)
     }
@@ -212,7 +212,7 @@ fn detail(
     budget: &Budget,
 ) -> Option<Detail> {
     let system = &*model.core.system;
-    let unfolded = instance::Instance::unfold(system, tree.clone(), budget).ok()?;
+    let unfolded = instance::SelectedInstance::unfold(system, tree.clone(), budget).ok()?;
     let instance = Subject { protocol, ..model.subject() }.instance(&unfolded.net, budget).ok()?;
     let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
     let rows = rows(model, &instance, state, step.as_ref());

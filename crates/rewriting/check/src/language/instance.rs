@@ -8,4 +8,4 @@ mod select;
 
 pub(super) use marking::parse_marking;
 pub(super) use rules::WrittenRules;
-pub(super) use select::{Instance, Selected, not_unfolded, scope, sizes, too_large};
+pub(super) use select::{Selected, SelectedInstance, not_unfolded, scope, sizes, too_large};

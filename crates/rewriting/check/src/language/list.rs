@@ -19,7 +19,7 @@ use paramcheck_rewriting_strategy::instances::enumeration::not_enumerated;
 use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
 
-use super::instance::{Instance, Selected};
+use super::instance::{Selected, SelectedInstance};
 use super::model::{Core, not_built};
 use super::{sizes, words};
 
@@ -116,7 +116,7 @@ fn net_detail(system: &System, net: &Net) -> Detail {
 /// `data`, has links and interactions instead of transitions.
 fn parts(
     system: &System,
-    instance: &Instance,
+    instance: &SelectedInstance,
     data: Option<&data::Instance<'_>>,
     limit: usize,
     budget: &Budget,

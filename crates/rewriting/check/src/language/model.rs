@@ -128,9 +128,9 @@ impl RewritingModel {
         &self,
         tree: &RewritingTree,
         budget: &Budget,
-    ) -> Result<instance::Instance, Failure> {
+    ) -> Result<instance::SelectedInstance, Failure> {
         let system = self.shown_system();
-        instance::Instance::unfold(system, Product::lift(system, tree), budget).map_err(not_unfolded)
+        instance::SelectedInstance::unfold(system, Product::lift(system, tree), budget).map_err(not_unfolded)
     }
 
     /// The trivial product, unless it omits a variable that some property reads. An export must have these.

@@ -20,7 +20,7 @@ const FURTHER_SIZES: usize = 30;
 
 /// The result of the search for an instance that satisfies the assumptions.
 enum Admitted {
-    Found(Box<instance::Instance>),
+    Found(Box<instance::SelectedInstance>),
     None,
     /// A limit was reached.
     Unknown,
@@ -93,7 +93,7 @@ impl RewritingModel {
     }
 
     /// Returns a balanced selected instance of the largest size or, if the assumptions exclude it, another one.
-    pub(super) fn representative(&self, budget: &Budget) -> Result<instance::Instance, Failure> {
+    pub(super) fn representative(&self, budget: &Budget) -> Result<instance::SelectedInstance, Failure> {
         let selected = self.selection(budget)?;
         let balanced = selected.one(&self.core.system, budget)?.into_owned();
         if self.subject().excludes(&balanced.net, budget)

@@ -103,8 +103,11 @@ impl<'a> Reference<'a> {
 
     /// Names the components, or the values of quantified names, that make an error condition true.
     fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
-        let on_net =
-            self.model.trivial.as_ref().and_then(|product| product.error("", goal::Goal::Condition(error)));
+        let on_net = self
+            .model
+            .trivial
+            .as_ref()
+            .and_then(|product| product.error("", goal::SafetyGoal::Condition(error)));
         let Some(on_net) = on_net else { return self.interpreter.witnesses(error, state) };
 
         let system = self.model.shown_system();

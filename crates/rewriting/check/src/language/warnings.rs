@@ -26,7 +26,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
 
-use super::instance::Instance;
+use super::instance::SelectedInstance;
 use super::model::RewritingModel;
 use super::sizes;
 
@@ -268,7 +268,9 @@ fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic>
 
     let mut starts = Starts::default();
     for size in PROBED_SIZES {
-        let Ok(Instance { net, .. }) = Instance::select(system, &Selection::Sizes(1..=size), budget) else {
+        let Ok(SelectedInstance { net, .. }) =
+            SelectedInstance::select(system, &Selection::Sizes(1..=size), budget)
+        else {
             continue;
         };
         let probed = starts.probe(model.subject(), &net, &budget.with_work(PROBE_WORK));

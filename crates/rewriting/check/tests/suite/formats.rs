@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use paramcheck_emulation::backend::{esbmc, z3};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
-use paramcheck_rewriting_engine::export::emit::Instance;
+use paramcheck_rewriting_engine::export::emit::ExportedInstance;
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
@@ -82,8 +82,8 @@ impl Explored {
         Some(Explored { name, system: system.clone(), tree, net, errors, states: found.states, reached })
     }
 
-    fn instance(&self) -> Instance<'_> {
-        Instance {
+    fn instance(&self) -> ExportedInstance<'_> {
+        ExportedInstance {
             model: &self.name,
             system: &self.system,
             tree: &self.tree,

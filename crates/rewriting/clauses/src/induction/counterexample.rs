@@ -7,7 +7,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_text::limits::Stop;
@@ -211,7 +211,7 @@ impl Prover<'_, '_> {
             .spread(&sampled.concrete(&instance, &encoded.finite.assignment(sampled, Time::Before)));
         let violates = |error, state: &State| interpreter.holds(error, state).map(|holds| holds != Ok(false));
         for (assumed, ending) in properties.iter().zip(self.endings.iter()) {
-            if let Goal::Condition(error) = assumed.source
+            if let SafetyGoal::Condition(error) = assumed.source
                 && assumed.is_invariant()
                 && !matches!(ending, Some(Ending::Violated(_)))
                 && violates(error, &state)?
@@ -221,16 +221,16 @@ impl Prover<'_, '_> {
         }
         let with =
             |step| Counterexample { property, tree: sampled.net.tree().clone(), state: state.clone(), step };
-        if let (Goal::Condition(error), true) =
+        if let (SafetyGoal::Condition(error), true) =
             (properties[property].source, !properties[property].is_invariant())
         {
             return Ok(violates(error, &state)?.then(|| with(None)));
         }
         for step in interpreter.steps(&state, &interpreter.known(&state))? {
             let is_violation = match (properties[property].source, &step.target) {
-                (Goal::Condition(error), Ok(target)) => violates(error, target)?,
-                (Goal::Condition(_), Err(_)) => false,
-                (Goal::Fault, target) => target.is_err(),
+                (SafetyGoal::Condition(error), Ok(target)) => violates(error, target)?,
+                (SafetyGoal::Condition(_), Err(_)) => false,
+                (SafetyGoal::Fault, target) => target.is_err(),
             };
             if is_violation {
                 return Ok(Some(with(Some(step))));

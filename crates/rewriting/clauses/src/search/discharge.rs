@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::{Meaning, StepId};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_text::limits::Stop;
 
@@ -392,8 +392,8 @@ impl Search<'_> {
         let state = own.system.unpack(own.state(hit.sample));
         let interpreter = Interpreter::new(&instance, &self.effort.budget);
         Ok(match self.properties[position].source {
-            Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
-            Goal::Fault => interpreter.enabled_steps(&state)?.iter().any(|step| step.target.is_err()),
+            SafetyGoal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
+            SafetyGoal::Fault => interpreter.enabled_steps(&state)?.iter().any(|step| step.target.is_err()),
         })
     }
 

@@ -6,7 +6,7 @@ use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::obligation::WEIGHED;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Refutation};
-use paramcheck_rewriting_logic::theory::{Goal, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, Pigeonhole, Subject, Time};
 use paramcheck_text::index::Idx;
 
@@ -102,7 +102,12 @@ impl Writer<'_> {
 }
 
 /// Returns the queries of a proof that may assume `clauses`.
-pub(super) fn queries(theory: &Theory, goal: &Goal, clauses: &[Cube], proof: &Induction) -> Vec<Query> {
+pub(super) fn queries(
+    theory: &Theory,
+    goal: &ErrorStates,
+    clauses: &[Cube],
+    proof: &Induction,
+) -> Vec<Query> {
     let now = Writer { theory, after: None };
     let laws = theory.laws();
     let mut queries = Vec::new();

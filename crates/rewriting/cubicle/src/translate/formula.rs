@@ -37,7 +37,7 @@ const MAX_GROWTH: usize = 1_000_000;
 pub(super) struct Predicate<'a> {
     condition: &'a Condition,
     span: Span,
-    instances: Vec<Instance<'a>>,
+    instances: Vec<Specialization<'a>>,
 }
 
 impl<'a> Predicate<'a> {
@@ -48,7 +48,7 @@ impl<'a> Predicate<'a> {
 
 /// A definition that a predicate has become.
 #[derive(Clone)]
-struct Instance<'a> {
+struct Specialization<'a> {
     name: String,
     sorts: Vec<Sort<'a>>,
     reads: BTreeSet<&'a str>,
@@ -368,7 +368,7 @@ impl<'a> Translator<'a> {
         name: &'a Ident,
         sorts: Vec<Sort<'a>>,
         excluded: usize,
-    ) -> Translation<Instance<'a>> {
+    ) -> Translation<Specialization<'a>> {
         let is_earlier = |predicate: &Predicate<'_>| predicate.span.end <= name.span.start;
         let Some(predicate) =
             self.predicates.get(name.text.as_str()).filter(|predicate| is_earlier(predicate))
@@ -379,7 +379,7 @@ impl<'a> Translator<'a> {
         let Condition { parameters, body } = predicate.condition;
         let span = predicate.span;
         check_count(name, "arguments", parameters.len(), sorts.len())?;
-        let fits = |instance: &&Instance<'_>| {
+        let fits = |instance: &&Specialization<'_>| {
             instance.sorts == sorts && instance.excluded.is_none_or(|own| own == excluded)
         };
         if let Some(instance) = predicate.instances.iter().find(fits) {
@@ -409,7 +409,7 @@ impl<'a> Translator<'a> {
         let definition =
             Definition { name: ident(&translated, span), parameters: parameters.collect(), body, span };
         self.items.push((span.start, Item::Definition(definition)));
-        let instance = Instance {
+        let instance = Specialization {
             name: translated,
             sorts,
             reads: scope.reads,

@@ -1,7 +1,7 @@
 //! Exports of an instance as a Petri net ([`pnml`](fn@pnml)), or for Spin ([`promela`]), NuSMV ([`smv`]) or
 //! Graphviz ([`dot`](fn@dot)).
 //!
-//! Each function turns an [`Instance`] into one text, whose length is linear in the net and its error
+//! Each function turns an [`ExportedInstance`] into one text, whose length is linear in the net and its error
 //! conditions. Quantified interactions are the exception: `some` is written once per possible participant,
 //! and Petri nets expand every choice.
 //!
@@ -64,7 +64,7 @@ pub enum NotEmitted {
 ///
 /// # Errors
 /// Promela cannot express the instance.
-pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+pub fn promela(instance: &ExportedInstance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|formula| *formula != ErrorFormula::Deadlock)?;
     let structure = encode(instance.system, instance.net)?;
     let legend = instance.legend();
@@ -75,7 +75,7 @@ pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 ///
 /// # Errors
 /// NuSMV cannot express the instance.
-pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+pub fn smv(instance: &ExportedInstance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|_| true)?;
     let structure = encode(instance.system, instance.net)?;
     let legend = instance.legend();
@@ -84,7 +84,7 @@ pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 
 /// An instance to export.
 #[derive(Clone, Copy, Debug)]
-pub struct Instance<'a> {
+pub struct ExportedInstance<'a> {
     /// The model's name in comments, such as its file name.
     pub model: &'a str,
     /// The system.
@@ -97,7 +97,7 @@ pub struct Instance<'a> {
     pub errors: &'a [NamedError],
 }
 
-impl Instance<'_> {
+impl ExportedInstance<'_> {
     /// The net with a transition for every choice.
     fn expanded(&self) -> Result<Cow<'_, Net>, NotEmitted> {
         self.net
@@ -117,7 +117,7 @@ impl Instance<'_> {
 
     /// Builds the annotations for the net's triple structure.
     fn legend(&self) -> Legend {
-        let Instance { system, net, .. } = *self;
+        let ExportedInstance { system, net, .. } = *self;
         let preorder = self.preorder();
         let quantified_interactions =
             parties(net).map(|(one, _)| self.origin_at(one.rule, preorder[one.node], Some(one.interaction)));

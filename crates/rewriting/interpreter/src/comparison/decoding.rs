@@ -13,7 +13,7 @@ use paramcheck_rewriting_protocol::model::{self, Domain, Initial, NONE};
 use super::{Compared, Exit};
 use crate::architecture::{Architecture, Derivation, Member};
 use crate::declarations::Declarations;
-use crate::state::{Element, Interpreter, State};
+use crate::state::{Element, State, SyntaxInterpreter};
 use crate::value::{NAT, Sort, Type, Value};
 
 /// Builds the interpreter's architecture for the rewriting tree of `instance`.
@@ -161,7 +161,7 @@ pub(super) struct Decoder<'a> {
 }
 
 impl<'a> Decoder<'a> {
-    pub(super) fn new(written: &Interpreter<'a>, instance: &'a Instance<'a>) -> Compared<Self> {
+    pub(super) fn new(written: &SyntaxInterpreter<'a>, instance: &'a Instance<'a>) -> Compared<Self> {
         let mut decoder = Decoder { instance, order: document_order(instance, 0), elements: Vec::new() };
         let mut unused = BTreeMap::new();
         for (id, slot) in instance.slots.enumerate() {

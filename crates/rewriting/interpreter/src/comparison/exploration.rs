@@ -9,7 +9,7 @@ use paramcheck_text::limits::Budget;
 use super::Lowering;
 use crate::Outcome;
 use crate::expression::Scope;
-use crate::state::{Interpreter, State};
+use crate::state::{State, SyntaxInterpreter};
 use crate::value::canonical;
 
 /// The result of a breadth-first search through the states that fit the bounds of an instance.
@@ -37,7 +37,7 @@ impl Lowering<'_> {
 }
 
 fn search<'a>(
-    interpreter: &Interpreter<'a>,
+    interpreter: &SyntaxInterpreter<'a>,
     properties: &BTreeMap<&'a str, &Goal>,
     max_states: usize,
 ) -> Outcome<Exploration> {
@@ -57,7 +57,7 @@ fn search<'a>(
 
 /// Records the properties that `state` violates, and returns its successors.
 fn evaluate<'a>(
-    interpreter: &Interpreter<'a>,
+    interpreter: &SyntaxInterpreter<'a>,
     properties: &BTreeMap<&'a str, &Goal>,
     state: &State<'a>,
     violated: &mut BTreeSet<String>,

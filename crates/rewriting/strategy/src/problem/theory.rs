@@ -42,7 +42,9 @@ impl<'s> TheoryView<'s> {
             let source = violation.goal();
             let is_wanted = wanted.contains(&id);
             match translation.goal(source) {
-                Ok(goal) if is_wanted || !goal.is_deadlock && matches!(source, goal::Goal::Condition(_)) => {
+                Ok(goal)
+                    if is_wanted || !goal.is_deadlock && matches!(source, goal::SafetyGoal::Condition(_)) =>
+                {
                     positions.insert(id, Ok(claims.len()));
                     let property = clauses::Property { source, goal, is_wanted, is_obligation: false };
                     claims.push(Claim { property, name: &subject.properties[id.index()].name });
@@ -53,7 +55,7 @@ impl<'s> TheoryView<'s> {
         }
 
         for source in
-            protocol.passive.lemmas.iter().chain(protocol.history_lemmas()).map(goal::Goal::Condition)
+            protocol.passive.lemmas.iter().chain(protocol.history_lemmas()).map(goal::SafetyGoal::Condition)
         {
             let goal = translation.goal(source)?;
             let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };

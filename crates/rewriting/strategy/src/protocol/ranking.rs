@@ -14,7 +14,7 @@ use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
@@ -238,8 +238,12 @@ impl<'a> RankingProver<'a> {
 
         let mut claims = Vec::new();
         for ((obligation, source), goal) in obligations.all.iter().zip(&sources).zip(goals) {
-            let property =
-                Property { source: Goal::Condition(source), goal, is_wanted: true, is_obligation: true };
+            let property = Property {
+                source: SafetyGoal::Condition(source),
+                goal,
+                is_wanted: true,
+                is_obligation: true,
+            };
             claims.push(Claim { property, name: &obligation.name });
         }
 
@@ -290,7 +294,7 @@ pub(crate) fn lemmas<'a>(
         .map(|invariant| (invariant.name.as_str(), &invariant.error))
         .chain(protocol.history_lemmas().map(|error| (BUILT_IN_LEMMA, error)));
     for (name, error) in declared.chain(generated.map(|error| ("the premise of a wait", error))) {
-        let source = Goal::Condition(error);
+        let source = SafetyGoal::Condition(error);
         if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
             let property = Property { source, goal, is_wanted: false, is_obligation: false };
             claims.push(Claim { property, name });

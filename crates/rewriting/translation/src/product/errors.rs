@@ -23,7 +23,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use super::cases::{Behavior, Case, Moves, PortMoves};
 use super::evaluate::{Purpose, SHARED};
 use super::rules::{Builder, hidden, shifted};
-use super::{Goal, NoProduct};
+use super::{NoProduct, SafetyGoal};
 
 /// The conditions of a local pattern, with its rule.
 type Placed = (RuleId, Vec<(VariableId, Places)>);
@@ -118,10 +118,14 @@ impl Builder<'_> {
     }
 
     /// Returns the error condition for `goal`.
-    pub(super) fn error(&mut self, goal: Goal<'_>, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
+    pub(super) fn error(
+        &mut self,
+        goal: SafetyGoal<'_>,
+        behavior: &Behavior,
+    ) -> Result<ErrorFormula, NoProduct> {
         let error = match goal {
-            Goal::Condition(condition) => self.condition(condition, true, behavior)?,
-            Goal::Fault => {
+            SafetyGoal::Condition(condition) => self.condition(condition, true, behavior)?,
+            SafetyGoal::Fault => {
                 let faults = self.faults(behavior)?;
                 self.finish(faults)
             }

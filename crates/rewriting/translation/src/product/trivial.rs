@@ -17,7 +17,7 @@ use paramcheck_rewriting_model::live::violation::Violation;
 use paramcheck_rewriting_model::lower::Lowered;
 use paramcheck_rewriting_model::rule::{Atom, MAX_COMBINATIONS, Rule};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::{ActionId, Arrow, Initial, PortTransitionId, Protocol, States};
@@ -95,7 +95,7 @@ impl TrivialProduct {
         let mut product = TrivialProduct { system: Arc::new(system), statements, has_overlap };
         Arc::make_mut(&mut product.system).fairness = product.fairness(&protocol.fairness);
         for property in &protocol.properties {
-            if let Some(error) = product.error(&property.name, Goal::Condition(&property.error)) {
+            if let Some(error) = product.error(&property.name, SafetyGoal::Condition(&property.error)) {
                 Arc::make_mut(&mut product.system).errors.push(error);
             }
         }
@@ -108,11 +108,11 @@ impl TrivialProduct {
     }
 
     /// Returns a safety property as an equivalent error condition of the system, if there is one.
-    pub fn error(&self, name: &str, goal: Goal<'_>) -> Option<NamedError> {
+    pub fn error(&self, name: &str, goal: SafetyGoal<'_>) -> Option<NamedError> {
         let formula = match goal {
-            Goal::Condition(error) => condition::formula(error)?,
+            SafetyGoal::Condition(error) => condition::formula(error)?,
             // An arrow has no fault.
-            Goal::Fault => ErrorFormula::Or(Vec::new()),
+            SafetyGoal::Fault => ErrorFormula::Or(Vec::new()),
         };
         Some(NamedError { name: name.to_owned(), formula })
     }

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
-use paramcheck_rewriting_logic::theory::{FieldId, Goal, Meaning};
+use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Meaning};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::{
@@ -39,7 +39,7 @@ pub(super) fn exists(components: &[Typed], body: Formula) -> Formula {
 
 impl Translation<'_> {
     /// Translates an error condition. `deadlock` may be a conjunct.
-    pub(super) fn error(&mut self, error: &Expr) -> Translated<Goal> {
+    pub(super) fn error(&mut self, error: &Expr) -> Translated<ErrorStates> {
         let conjuncts =
             if let ExprKind::And(all) = &error.kind { &all[..] } else { std::slice::from_ref(error) };
         let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
@@ -62,7 +62,7 @@ impl Translation<'_> {
             })?;
             condition = Formula::all([condition, is_running]);
         }
-        Ok(Goal { condition, is_deadlock })
+        Ok(ErrorStates { condition, is_deadlock })
     }
 
     /// Returns the formula that some component of any type satisfies `body`.

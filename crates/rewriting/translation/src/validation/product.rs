@@ -11,7 +11,7 @@ use rustc_hash::FxHashSet;
 use super::sample::{Sample, Samples, Source};
 use super::{Compared, unfold};
 use crate::product::{Encoding, Product, View, originals};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::NONE;
 
@@ -19,7 +19,12 @@ use paramcheck_rewriting_protocol::model::NONE;
 const STEPS_PER_UNIT: usize = 32;
 
 /// Compares the product for a safety property with the samples of one instance.
-pub(super) fn compare(product: &Product, goal: Goal<'_>, samples: &Samples<'_>, budget: &Budget) -> Compared {
+pub(super) fn compare(
+    product: &Product,
+    goal: SafetyGoal<'_>,
+    samples: &Samples<'_>,
+    budget: &Budget,
+) -> Compared {
     let image =
         Image { may_stutter: true, ..Image::new(&product.system, &product.encoding, samples, budget)? };
     let error = ErrorCheck::new(&product.system, &image.net, &product.system.errors.as_slice()[0].formula);

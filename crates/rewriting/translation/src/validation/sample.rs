@@ -17,7 +17,7 @@ use paramcheck_text::random::Random;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Compared, Exit};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step, UNIT, UNSET};
 
@@ -199,10 +199,10 @@ impl<'a> Samples<'a> {
     }
 
     /// Whether a state violates a safety property.
-    pub(super) fn violates(&self, sample: &Sample, goal: Goal<'_>) -> Result<bool, Stop> {
+    pub(super) fn violates(&self, sample: &Sample, goal: SafetyGoal<'_>) -> Result<bool, Stop> {
         Ok(match goal {
-            Goal::Fault => sample.steps.iter().any(|step| step.target.is_err()),
-            Goal::Condition(error) => self.interpreter.holds(error, &sample.state)? != Ok(false),
+            SafetyGoal::Fault => sample.steps.iter().any(|step| step.target.is_err()),
+            SafetyGoal::Condition(error) => self.interpreter.holds(error, &sample.state)? != Ok(false),
         })
     }
 

@@ -17,7 +17,7 @@ use rustc_hash::FxHashSet;
 use super::Compared;
 use super::sample::{Samples, Source};
 use crate::theory::{Translation, argument};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference};
 use paramcheck_rewriting_protocol::model::{Domain, NONE};
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
@@ -28,8 +28,8 @@ const MAX_STEPS: usize = 64;
 /// A safety property with its translation.
 pub(super) struct Property<'a> {
     pub(super) name: &'a str,
-    pub(super) source: Goal<'a>,
-    pub(super) image: theory::Goal,
+    pub(super) source: SafetyGoal<'a>,
+    pub(super) image: theory::ErrorStates,
 }
 
 /// Compares the theory with the samples of one instance.

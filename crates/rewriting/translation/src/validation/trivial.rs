@@ -4,7 +4,7 @@
 use paramcheck_rewriting_instance::action::FairAction;
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::temporal::action_of;
 use paramcheck_text::limits::Budget;
@@ -18,7 +18,7 @@ use crate::product::{Product, TrivialProduct};
 /// Compares the product, and those `goals` that it can express, with the samples of one instance.
 pub(super) fn compare(
     product: &TrivialProduct,
-    goals: &[(&str, Goal<'_>)],
+    goals: &[(&str, SafetyGoal<'_>)],
     samples: &Samples<'_>,
     budget: &Budget,
 ) -> Compared {

@@ -7,7 +7,7 @@ use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
-use paramcheck_rewriting_logic::theory::{Goal, MAX_ARITY, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::theory::{ErrorStates, MAX_ARITY, Meaning, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{
     Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
 };
@@ -24,7 +24,7 @@ const MAX_TARGETS: usize = 12;
 pub(super) fn check(
     theory: &Theory,
     clauses: &[Cube],
-    goal: &Goal,
+    goal: &ErrorStates,
     proof: &data::Induction,
     budget: &Budget,
 ) -> Read<()> {

@@ -14,7 +14,7 @@ use paramcheck_rewriting_model::quantified_interaction::print::print_interaction
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::limits::Budget;
 
-use crate::language::instance::{Instance, too_large};
+use crate::language::instance::{SelectedInstance, too_large};
 use crate::language::model::Core;
 
 /// The maximum number of transitions of an exported instance. No tool would read a larger one.
@@ -43,7 +43,7 @@ pub(in crate::language) const GRAPHS: [Output; 3] = [
 /// Implements [`paramcheck_interface::Model::emit`] for one instance.
 pub(in crate::language) fn emit(
     core: &Core,
-    instance: &Instance,
+    instance: &SelectedInstance,
     errors: &[NamedError],
     format: &str,
     about: &About<'_>,
@@ -51,11 +51,11 @@ pub(in crate::language) fn emit(
 ) -> Result<Vec<u8>, Failure> {
     let system = &*core.system;
     let model = core.source.name.as_str();
-    let Instance { tree, net, .. } = instance;
+    let SelectedInstance { tree, net, .. } = instance;
     if net.transition_count() > MAX_WRITTEN {
         return Err(too_large(MAX_WRITTEN));
     }
-    let subject = emit::Instance { model, system, tree, net, errors };
+    let subject = emit::ExportedInstance { model, system, tree, net, errors };
     let explain = |reason| not_emitted(&subject, reason);
     let structure = || encode(system, net).map_err(export::not_encoded);
     let text = match format {
@@ -87,7 +87,7 @@ pub(in crate::language) fn not_safety(property: &Property) -> Failure {
     Failure::input(&NOT_WRITABLE, message, "select an error condition with --error")
 }
 
-fn not_emitted(subject: &emit::Instance<'_>, reason: NotEmitted) -> Failure {
+fn not_emitted(subject: &emit::ExportedInstance<'_>, reason: NotEmitted) -> Failure {
     match reason {
         NotEmitted::Error(position, reason) => {
             let name = subject.errors.get(position).map_or("", |error| error.name.as_str());

@@ -13,7 +13,7 @@ use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::limits::Budget;
 
 use super::{net, no_product};
-use crate::language::instance::{Instance, not_unfolded};
+use crate::language::instance::{SelectedInstance, not_unfolded};
 use crate::language::model::{Core, RewritingModel};
 
 /// The comment on a net whose model may have runtime errors.
@@ -33,7 +33,8 @@ pub(super) fn emit(
     };
     defer_initial_choices(&mut system);
 
-    let lifted = Instance::unfold(&system, Product::lift(&system, tree), budget).map_err(not_unfolded)?;
+    let lifted =
+        SelectedInstance::unfold(&system, Product::lift(&system, tree), budget).map_err(not_unfolded)?;
     let core = Core { system: Arc::new(system), ..model.core.clone() };
     let mut bytes = net::emit(&core, &lifted, &[], format, about, budget)?;
     if format == "pnml" && model.protocol.can_fault() {

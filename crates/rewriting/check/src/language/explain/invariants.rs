@@ -10,7 +10,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::Proved;
 
 use super::{Explainer, with_list};
-use crate::language::instance::Instance;
+use crate::language::instance::SelectedInstance;
 use crate::language::{sizes, words};
 
 /// The maximum number of families that are drawn.
@@ -25,7 +25,7 @@ impl Explainer<'_> {
         &self,
         explained: &Explained,
         proved: &Proved,
-        chosen: Option<Instance>,
+        chosen: Option<SelectedInstance>,
     ) -> Result<Explanation, Failure> {
         let net = chosen.as_ref().map_or(&explained.net, |instance| &instance.net);
         let mut result = self.within(net.tree(), vec![conclusion(self.system, explained, proved)]);

@@ -10,7 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::shortened;
 
 use super::select::parse_tree;
-use super::{Instance, Selected, not_unfolded};
+use super::{Selected, SelectedInstance, not_unfolded};
 
 /// Instances of the user's components, all with the same bounds.
 #[derive(Clone, Debug)]
@@ -62,7 +62,7 @@ pub(super) fn select(
             let tree = parse_tree(system, term)?;
             bounds = system.bounds(&tree);
             let tree = system.strip_bounds(&tree).into_owned();
-            Selected::One(Box::new(Instance::unfold(&written, tree, budget).map_err(not_unfolded)?))
+            Selected::One(Box::new(SelectedInstance::unfold(&written, tree, budget).map_err(not_unfolded)?))
         }
         None | Some(Selection::Typical | Selection::Numbered { size: 1, number: 1 })
             if written.types.is_empty() =>
@@ -91,7 +91,7 @@ pub(super) fn select(
         return Ok(Selected::Bounded(Box::new(Bounded { system: written, instances, bounds })));
     };
     let tree = system.with_bounds(instance.tree, &bounds);
-    Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
+    Ok(Selected::One(Box::new(SelectedInstance::unfold(system, tree, budget).map_err(not_unfolded)?)))
 }
 
 /// Selects all instances of a system, if they have the same size.

@@ -38,21 +38,21 @@ const MAX_SKIPPED: usize = 1_000_000;
 
 /// One instance of a system.
 #[derive(Clone, Debug)]
-pub(in crate::language) struct Instance {
+pub(in crate::language) struct SelectedInstance {
     pub tree: RewritingTree,
     pub net: Net,
     /// The state that the user has selected, which need not be reachable.
     pub marking: Option<Marking>,
 }
 
-impl Instance {
+impl SelectedInstance {
     /// Returns the selected instance. If several are selected, returns a balanced one of the largest
     /// size.
     pub(in crate::language) fn select(
         system: &System,
         selection: &Selection,
         budget: &Budget,
-    ) -> Result<Instance, Failure> {
+    ) -> Result<SelectedInstance, Failure> {
         Ok(Selected::new(system, selection, budget)?.one(system, budget)?.into_owned())
     }
 
@@ -61,18 +61,18 @@ impl Instance {
         system: &System,
         tree: RewritingTree,
         budget: &Budget,
-    ) -> Result<Instance, NotUnfolded> {
+    ) -> Result<SelectedInstance, NotUnfolded> {
         let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget)?;
-        Ok(Instance { tree, net, marking: None })
+        Ok(SelectedInstance { tree, net, marking: None })
     }
 }
 
 /// A nonempty set of instances.
 #[derive(Clone, Debug)]
 pub(in crate::language) enum Selected {
-    One(Box<Instance>),
+    One(Box<SelectedInstance>),
     /// The instances that have as many components of each type as this one, which is the first.
-    Alike(Box<Instance>),
+    Alike(Box<SelectedInstance>),
     Sizes(RangeInclusive<usize>),
     Bounded(Box<Bounded>),
 }
@@ -100,7 +100,7 @@ impl Selected {
             Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,
             Selection::Tree(term) => parse_tree(system, term)?,
         };
-        Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
+        Ok(Selected::One(Box::new(SelectedInstance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
 
     fn per_type(
@@ -116,7 +116,7 @@ impl Selected {
             let tree = trees.next_within(budget)?.ok_or_else(|| per_type::no_instance(system, given))?;
             if counts_of(system, &tree) == counts {
                 return Ok(Selected::Alike(Box::new(
-                    Instance::unfold(system, tree, budget).map_err(not_unfolded)?,
+                    SelectedInstance::unfold(system, tree, budget).map_err(not_unfolded)?,
                 )));
             }
         }
@@ -196,7 +196,7 @@ impl Selected {
         &self,
         system: &System,
         budget: &Budget,
-    ) -> Result<Cow<'_, Instance>, Failure> {
+    ) -> Result<Cow<'_, SelectedInstance>, Failure> {
         match self {
             Selected::One(instance) | Selected::Alike(instance) => Ok(Cow::Borrowed(instance)),
             Selected::Bounded(bounded) => {
@@ -204,13 +204,13 @@ impl Selected {
                     Some(tree) => system.strip_bounds(&tree).into_owned(),
                     None => bounded.instances.one(&bounded.system, budget)?.tree.clone(),
                 };
-                Instance::unfold(system, system.with_bounds(tree, &bounded.bounds), budget)
+                SelectedInstance::unfold(system, system.with_bounds(tree, &bounded.bounds), budget)
                     .map(Cow::Owned)
                     .map_err(not_unfolded)
             }
             Selected::Sizes(sizes) => {
                 let tree = balanced(system, largest_size(system, sizes, budget)?, budget)?;
-                Instance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
+                SelectedInstance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
             }
         }
     }
@@ -233,9 +233,9 @@ impl Selected {
     }
 }
 
-impl From<Net> for Instance {
+impl From<Net> for SelectedInstance {
     fn from(net: Net) -> Self {
-        Instance { tree: net.tree().clone(), net, marking: None }
+        SelectedInstance { tree: net.tree().clone(), net, marking: None }
     }
 }
 

@@ -4,7 +4,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::SafetyKind;
 use paramcheck_rewriting_strategy::NetModel;
@@ -29,7 +29,7 @@ fn lower_definition(system: &NetModel, definition: &str) -> (Option<ErrorFormula
         (Some(parsed), diagnostics) if diagnostics.is_empty() => {
             match lower_safety(&system.protocol, &parsed) {
                 Ok((safety, warnings)) => {
-                    let error = system.product.error(&safety.name, Goal::Condition(&safety.error));
+                    let error = system.product.error(&safety.name, SafetyGoal::Condition(&safety.error));
                     (error.map(|error| error.formula), warnings)
                 }
                 Err(error) => (None, vec![error]),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::Liveness;
-use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_syntax::ast::data::{
@@ -190,7 +190,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
                 let declined = protocol
                     .properties
                     .iter()
-                    .filter_map(|property| translation.goal(Goal::Condition(&property.error)).err());
+                    .filter_map(|property| translation.goal(SafetyGoal::Condition(&property.error)).err());
                 reasons.extend(declined.map(|reason| reason.to_string()));
             }
             Err(reason) => _ = reasons.insert(reason.to_string()),

@@ -6,7 +6,7 @@ use paramcheck_interface::{About, Certified, CheckResult, Model, Options, Proper
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
 use paramcheck_rewriting_clauses::{Depth, Property};
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, search};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -384,7 +384,7 @@ pub(super) fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
     let protocol = lower::load(text).protocol.unwrap();
     let mut translation = Translation::new(&protocol, budget).unwrap();
     let claims = protocol.properties.iter().map(|property| {
-        let source = Goal::Condition(&property.error);
+        let source = SafetyGoal::Condition(&property.error);
         let goal = translation.goal(source).unwrap();
         Claim {
             property: Property { source, goal, is_wanted: true, is_obligation: false },

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_clauses::{Depth, Options, Outcome, Property};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, ClauseProver, Searched};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -18,7 +18,7 @@ fn with_prover<T>(text: &str, options: Options, task: impl FnOnce(&mut ClausePro
     let mut translation = Translation::new(&protocol, &Budget::unlimited()).unwrap();
     let mut claims = Vec::new();
     for declared in &protocol.properties {
-        let source = Goal::Condition(&declared.error);
+        let source = SafetyGoal::Condition(&declared.error);
         let goal = translation.goal(source).unwrap();
         let property = Property { source, goal, is_wanted: true, is_obligation: false };
         claims.push(Claim { property, name: &declared.name });

@@ -14,7 +14,7 @@ use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::Rule;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -38,12 +38,19 @@ static DEADLOCK: std::sync::LazyLock<Expr> =
     std::sync::LazyLock::new(|| Expr::condition(ExprKind::Deadlock, Span::default()));
 
 /// All safety properties, in the order of the model's.
-fn goals(protocol: &Protocol) -> Vec<(&str, Goal<'_>)> {
-    let declared = protocol.properties.iter().map(|it| (it.name.as_str(), Goal::Condition(&it.error)));
-    [("deadlock", Goal::Condition(&DEADLOCK)), ("fault", Goal::Fault)].into_iter().chain(declared).collect()
+fn goals(protocol: &Protocol) -> Vec<(&str, SafetyGoal<'_>)> {
+    let declared = protocol.properties.iter().map(|it| (it.name.as_str(), SafetyGoal::Condition(&it.error)));
+    [("deadlock", SafetyGoal::Condition(&DEADLOCK)), ("fault", SafetyGoal::Fault)]
+        .into_iter()
+        .chain(declared)
+        .collect()
 }
 
-fn product(protocol: &Protocol, goal: (&str, Goal<'_>), variables: Variables) -> Result<Product, NoProduct> {
+fn product(
+    protocol: &Protocol,
+    goal: (&str, SafetyGoal<'_>),
+    variables: Variables,
+) -> Result<Product, NoProduct> {
     Product::new(protocol, &[goal], variables, &Budget::unlimited())
 }
 
@@ -88,7 +95,7 @@ fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally>
 }
 
 /// Whether a shortest trace to the error of the product, which must exist, gives a counterexample of the protocol.
-fn maps_back(protocol: &Protocol, product: &Product, goal: Goal<'_>, architecture: &Net) -> bool {
+fn maps_back(protocol: &Protocol, product: &Product, goal: SafetyGoal<'_>, architecture: &Net) -> bool {
     let system = &product.system;
     let tree = Product::lift(system, architecture.tree());
     let net = unfold(system, &tree);
@@ -108,7 +115,7 @@ fn maps_back(protocol: &Protocol, product: &Product, goal: Goal<'_>, architectur
         open.extend(new.map(|next| [&path[..], &[next]].concat()));
     };
 
-    let violation = if let Goal::Condition(error) = goal {
+    let violation = if let SafetyGoal::Condition(error) = goal {
         Violation::Condition(error.clone())
     } else {
         Violation::Fault
@@ -146,8 +153,8 @@ fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
     let states = closure((initial.len() <= MAX_STATES).then_some(initial)?, MAX_STATES, next)?;
     let tally = |(_, goal)| {
         let violates = |state: &&_| match goal {
-            Goal::Fault => steps(state).iter().any(|step| step.target.is_err()),
-            Goal::Condition(error) => {
+            SafetyGoal::Fault => steps(state).iter().any(|step| step.target.is_err()),
+            SafetyGoal::Condition(error) => {
                 interpreter.holds(error, &interpreter.spread(state)).unwrap() != Ok(false)
             }
         };
@@ -304,7 +311,7 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
     for (name, protocol, expected) in cases() {
         let states = expected.states.into_iter();
         let states: Vec<(usize, u64)> = states.filter(|(_, states)| *states <= limit).collect();
-        let whole = product(&protocol, ("fault", Goal::Fault), Variables::All);
+        let whole = product(&protocol, ("fault", SafetyGoal::Fault), Variables::All);
         let is_relational = matches!(whole, Err(NoProduct::Unsupported(_)));
         assert_eq!(is_relational, expected.is_relational, "{name}: {:?}", whole.err());
         let total = |product: &Product, size| {

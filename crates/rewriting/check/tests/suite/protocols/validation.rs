@@ -1,7 +1,7 @@
 //! Translation validation accepts the translations of random models and of the cases.
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Response};
 use paramcheck_rewriting_translation::product::LiveProduct;
@@ -30,9 +30,12 @@ fn validator(budget: &Budget) -> Validator<'_> {
 pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u64) -> Coverage {
     let budget = &Budget::unlimited();
     let deadlock = Expr::condition(ExprKind::Deadlock, Default::default());
-    let declared =
-        protocol.properties.iter().map(|property| (property.name.as_str(), Goal::Condition(&property.error)));
-    let safety = declared.chain([("deadlock", Goal::Condition(&deadlock)), ("fault", Goal::Fault)]);
+    let declared = protocol
+        .properties
+        .iter()
+        .map(|property| (property.name.as_str(), SafetyGoal::Condition(&property.error)));
+    let safety =
+        declared.chain([("deadlock", SafetyGoal::Condition(&deadlock)), ("fault", SafetyGoal::Fault)]);
     let safety = safety
         .map(|(name, goal)| Safety::new(protocol, name, goal, &budget.with_work(product_work)))
         .collect();
@@ -173,8 +176,8 @@ fn the_trivial_products_of_random_systems_are_valid() {
             let declared = protocol
                 .properties
                 .iter()
-                .map(|property| (&*property.name, Goal::Condition(&property.error)));
-            let goals = declared.chain([("deadlock", Goal::Condition(&deadlock))]).collect::<Vec<_>>();
+                .map(|property| (&*property.name, SafetyGoal::Condition(&property.error)));
+            let goals = declared.chain([("deadlock", SafetyGoal::Condition(&deadlock))]).collect::<Vec<_>>();
 
             let mut validator = validator(budget);
             validator

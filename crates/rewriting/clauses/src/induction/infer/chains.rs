@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::Inference;
-use paramcheck_rewriting_logic::theory::{Goal, Meaning};
+use paramcheck_rewriting_logic::theory::{ErrorStates, Meaning};
 use paramcheck_text::limits::Stop;
 
 use super::{Prover, Refuted};
@@ -120,7 +120,8 @@ impl Prover<'_, '_> {
 
     fn refute_by(&mut self, task: Task, aim: Aim, law: &Least, may_guess: bool) -> Result<Refuted, Stop> {
         let search = &*self.search;
-        let violation = Goal { condition: self.claims.all[task.claim].formula.negated(), is_deadlock: false };
+        let violation =
+            ErrorStates { condition: self.claims.all[task.claim].formula.negated(), is_deadlock: false };
         let obligation = match aim {
             Aim::Refute => self.claims.obligation(search, task),
             Aim::Derive => Obligation::error(&search.theory, &violation, &violation.condition),

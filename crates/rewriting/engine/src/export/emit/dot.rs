@@ -7,19 +7,19 @@ use paramcheck_rewriting_instance::net::NetTransitionId;
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::Idx;
 
-use crate::export::emit::{Instance, NotEmitted};
+use crate::export::emit::{ExportedInstance, NotEmitted};
 
 /// Writes the net in DOT.
 ///
 /// # Errors
 /// The quantified interactions have too many choices.
-pub fn dot(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+pub fn dot(instance: &ExportedInstance<'_>) -> Result<String, NotEmitted> {
     let net = instance.expanded()?;
-    Ok(write(&Instance { net: &net, ..*instance }))
+    Ok(write(&ExportedInstance { net: &net, ..*instance }))
 }
 
-fn write(instance: &Instance<'_>) -> String {
-    let Instance { system, net, .. } = *instance;
+fn write(instance: &ExportedInstance<'_>) -> String {
+    let ExportedInstance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let heading = instance.heading()
         + "\nCircles are component states, dots mark the initial states, and boxes are transitions.\n  \
@@ -92,8 +92,8 @@ fn write(instance: &Instance<'_>) -> String {
 }
 
 /// Lists the ports of a transition; the edges show their components. Internal transitions have no ports.
-fn label(instance: &Instance<'_>, transition: NetTransitionId) -> String {
-    let Instance { system, net, .. } = *instance;
+fn label(instance: &ExportedInstance<'_>, transition: NetTransitionId) -> String {
+    let ExportedInstance { system, net, .. } = *instance;
     let ports = net.transitions()[transition].moves.iter().filter_map(|m| {
         let component_type = &system.types[net.components()[m.component].component_type];
         Some(system.ports[component_type.transitions[m.transition].port?].as_str())

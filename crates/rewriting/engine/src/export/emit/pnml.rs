@@ -11,19 +11,19 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::names::Names;
 use quick_xml::escape::escape;
 
-use crate::export::emit::{Instance, NotEmitted};
+use crate::export::emit::{ExportedInstance, NotEmitted};
 
 /// Writes the net in PNML.
 ///
 /// # Errors
 /// The quantified interactions have too many choices.
-pub fn pnml(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+pub fn pnml(instance: &ExportedInstance<'_>) -> Result<String, NotEmitted> {
     let net = instance.expanded()?;
-    Ok(write(&Instance { net: &net, ..*instance }))
+    Ok(write(&ExportedInstance { net: &net, ..*instance }))
 }
 
-fn write(instance: &Instance<'_>) -> String {
-    let Instance { system, net, .. } = *instance;
+fn write(instance: &ExportedInstance<'_>) -> String {
+    let ExportedInstance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let mut names = Names::new(&[]);
     // The id of each place, in the net's order: component by component.

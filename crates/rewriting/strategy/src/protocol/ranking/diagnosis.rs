@@ -6,7 +6,7 @@ use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::{Options, Outcome, Property};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_ranking::examples::{Example, Examples, Role, confirm};
 use paramcheck_rewriting_ranking::{Gap, Samples};
@@ -49,7 +49,7 @@ fn counterexample(
     }
     let error = all(conjuncts);
 
-    let source = Goal::Condition(&error);
+    let source = SafetyGoal::Condition(&error);
     let property =
         Property { source, goal: translation.goal(source).ok()?, is_wanted: true, is_obligation: true };
     let generated = RankingProver::new(monitor).without_premise();
