@@ -11,7 +11,7 @@
 //! | the methods | `methods`, [`counters`] for their equations, and [`remarks`] for facts that change no verdict |
 //! | their input and output | [`subject`], [`problem`], [`task`], [`Tuning`] |
 //! | many instances | [`instances`], which also serves fixed sizes |
-//! | one engine, and the recheck of its evidence | [`plain`], [`live`], [`protocol`], [`net`] |
+//! | one engine, and the recheck of its evidence | [`systems`], [`live`], [`protocol`], [`net`] |
 //!
 //! This crate reads no file and starts no process. Other verifiers run on the host that the caller provides.
 
@@ -20,7 +20,6 @@ pub mod instances;
 pub mod live;
 mod methods;
 mod net;
-pub mod plain;
 pub mod problem;
 pub mod protocol;
 mod recheck;
@@ -28,17 +27,18 @@ pub mod remarks;
 pub mod schedule;
 mod shortcut;
 pub mod subject;
+pub mod systems;
 pub mod task;
 mod tuning;
 mod verdict;
 
 pub use paramcheck_rewriting_direct::strategy::InvariantChoice;
 pub use paramcheck_rewriting_engine::nets::system::Reach;
-pub use plain::decider::Decider;
-pub use plain::mona_program::MonaProgram;
-pub use plain::reconcile::reconcile;
 pub use recheck::recheck;
 pub use shortcut::{NetModel, decide, decide_all};
+pub use systems::decider::Decider;
+pub use systems::mona_program::MonaProgram;
+pub use systems::reconcile::reconcile;
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
 pub use verdict::{
     ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, UpTo, Vacuous, Verdict,

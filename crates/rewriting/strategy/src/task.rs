@@ -28,8 +28,8 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::instances::encoded::Violated;
 use crate::instances::sweep::{Query, Tally, Totals, Unsearched, only_on_instances};
-use crate::plain::sets::not_proved;
 use crate::subject::{Invalid, Subject};
+use crate::systems::sets::not_proved;
 use crate::{Explored, Proved, Unresolved};
 
 /// The progress on one property.

@@ -14,7 +14,7 @@ use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_strategy::plain::nearest::nearest;
+use paramcheck_rewriting_strategy::systems::nearest::nearest;
 use paramcheck_rewriting_strategy::task::Proof;
 use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
 use paramcheck_text::limits::Budget;

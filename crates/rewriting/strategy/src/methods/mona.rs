@@ -7,9 +7,9 @@ use paramcheck_rewriting_wsks::mona::Means;
 
 use super::sets::conclude;
 use crate::methods::{Method, Turn};
-use crate::plain::bounded_exploration::Explorer;
-use crate::plain::mona_program::ProgramSolver;
 use crate::problem::{Problem, SystemView};
+use crate::systems::bounded_exploration::Explorer;
+use crate::systems::mona_program::ProgramSolver;
 use crate::task::{Ending, Obstacle};
 use crate::{EngineChoice, Status, Unresolved};
 

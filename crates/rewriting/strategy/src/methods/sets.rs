@@ -10,8 +10,8 @@ use paramcheck_text::limits::Budget;
 
 use self::assuming::Assuming;
 use crate::methods::Method;
-use crate::plain::bounded_exploration::Explorer;
 use crate::problem::{Problem, SystemView};
+use crate::systems::bounded_exploration::Explorer;
 use crate::task::{Attempt, Ending, Obstacle, Task, require};
 use crate::{EngineChoice, Status};
 

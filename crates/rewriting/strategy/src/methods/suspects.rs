@@ -6,10 +6,10 @@ use paramcheck_rewriting_engine::nets::system::Reach;
 use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 
 use crate::methods::{Method, Turn};
-use crate::plain::bounded_exploration::Explorer;
-use crate::plain::potential_counterexamples::further;
 use crate::problem::{Problem, SystemView};
 use crate::recheck::recheck;
+use crate::systems::bounded_exploration::Explorer;
+use crate::systems::potential_counterexamples::further;
 use crate::task::{Ending, Obstacle};
 use crate::{EngineChoice, Tuning, Unresolved};
 

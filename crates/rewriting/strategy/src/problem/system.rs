@@ -16,10 +16,10 @@ use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::net::ProductNet;
-use crate::plain::sets::not_proved;
 use crate::problem::Problem;
 use crate::protocol::projected;
 use crate::subject::Subject;
+use crate::systems::sets::not_proved;
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Task, require};
 use crate::{Decider, Proved, Status, Unresolved, Verdict};
 
@@ -206,7 +206,7 @@ impl<'s> Problem<'s> {
         let status = match task.decision.clone().transpose()? {
             Some(Decision::Proved(proof)) => {
                 let Proof::Invariant(proved, _) = *proof else { return Ok(None) };
-                let vacuous = crate::plain::vacuity::vacuous(decider, &error, budget)?;
+                let vacuous = crate::systems::vacuity::vacuous(decider, &error, budget)?;
                 Status::Proved(Proved { vacuous, ..*proved })
             }
             Some(Decision::Violated(_)) => return Ok(None),

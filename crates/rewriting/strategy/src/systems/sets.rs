@@ -8,8 +8,8 @@ use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use crate::plain::bounded_exploration::Explorer;
 use crate::recheck::{accepted, recheck};
+use crate::systems::bounded_exploration::Explorer;
 use crate::{Decider, Proved, Status, Tuning, Unresolved, Verdict};
 
 impl Decider<'_> {
