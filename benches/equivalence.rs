@@ -11,13 +11,13 @@
 use std::process::Command;
 
 use merc_lts::LTS;
+use paramcheck_base::limits::Budget;
 use paramcheck_bench::measure;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_equivalence::refine::minimize;
 use paramcheck_reference::Lts;
 use paramcheck_reference::bisimulation::Bisimulation;
-use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
 
 #[path = "../crates/ccs/check/tests/suite/equivalence/models.rs"]

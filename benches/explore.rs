@@ -21,6 +21,8 @@ use std::fs;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_engine::nets::system::search::{NetExploration, Reduction, Until, explore_net};
@@ -30,8 +32,6 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
 use stateright::{Checker, Model, Property};
 

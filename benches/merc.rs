@@ -5,12 +5,12 @@ mod graphs;
 
 use graphs::{are_related, pair, relations};
 use merc_lts::LTS;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_equivalence::Meter;
 use paramcheck_equivalence::compare::reduce;
 use paramcheck_reference::lts::Lts;
 use paramcheck_reference::relation::{Equivalence, Relation};
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 #[test]
 fn merc_agrees_on_larger_graphs() {

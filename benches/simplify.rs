@@ -15,6 +15,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use paramcheck_base::limits::Budget;
 use paramcheck_bench::{families, measure};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
@@ -26,7 +27,6 @@ use paramcheck_rewriting_wsks::normalize::normalize;
 use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
 use paramcheck_rewriting_wsks::simplify::{Effort, pays, simplify};
-use paramcheck_text::limits::Budget;
 
 #[allow(dead_code, reason = "tests use the rest of it")]
 #[path = "../crates/rewriting/check/tests/suite/support/flow.rs"]

@@ -10,6 +10,7 @@
 use std::ops::ControlFlow;
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::automaton::Automaton;
 use paramcheck_explicit::automaton::normal::Arena;
 use paramcheck_explicit::labeled::{Labeled, Step, Strength};
@@ -18,7 +19,6 @@ use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::{Fairness, Kind};
-use paramcheck_text::limits::Budget;
 
 /// Four-bit counters packed into one word. The atoms state that the first counter is 0 (atom 0), moves
 /// (atom 1) and has just moved (atom 2).

@@ -52,8 +52,8 @@ use std::{panic, thread};
 
 use clap::FromArgMatches;
 use clap::error::ErrorKind;
+use paramcheck_base::limits::STACK_BYTES;
 use paramcheck_interface::Language;
-use paramcheck_text::limits::STACK_BYTES;
 
 pub use self::command::definition;
 use self::command::{Command, Invocation};

@@ -36,6 +36,7 @@ pub mod languages;
 pub mod page;
 mod shell;
 
+pub use paramcheck_base::limits::{Budget, Stop};
 pub use paramcheck_driver::{
     CheckEvent, Order, Plan, Request, Selected, check, check_all, language_of, load, select,
 };
@@ -44,5 +45,4 @@ pub use paramcheck_interface::{
     Property, PropertyId, Schedule, Scope, Selection, Settings, Status, Trace, Unknown, Verdict,
 };
 pub use paramcheck_text::diagnostic::Diagnostic;
-pub use paramcheck_text::limits::{Budget, Stop};
 pub use paramcheck_text::source::SourceFile;

@@ -15,6 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Walk, record};
 use paramcheck_interface::{
     About, CheckResult, CheckedBy, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Halt,
@@ -23,8 +25,6 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_syntax::codes::UNEXPECTED;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
 fn main() -> ExitCode {

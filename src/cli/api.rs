@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 use clap::{Args, ValueHint};
+use paramcheck_base::limits::Stop;
 use paramcheck_driver::language_of;
 use paramcheck_interface::{CheckResult, Extent, Failure, Property, Scope, Unknown};
 use paramcheck_language_server::analyze_and_format;
-use paramcheck_text::limits::Stop;
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use serde::Serialize;

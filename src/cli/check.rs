@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
+use paramcheck_base::cluster::Cluster;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::{
     Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Selection, Verdict,
 };
-use paramcheck_text::cluster::Cluster;
 use paramcheck_text::diagnostic::Severity;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
 use super::annotation::Annotation;

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, ValueHint};
-use paramcheck_text::cluster::Cluster;
+use paramcheck_base::cluster::Cluster;
 use schemars::JsonSchema;
 use serde::Serialize;
 

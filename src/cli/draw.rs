@@ -2,11 +2,11 @@
 
 use clap::Args;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Info, Needs, Options, Output, PropertyId, Selection, Truth};
 use paramcheck_picture::{ChartStyle, chart};
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
-use paramcheck_text::index::Idx;
 
 use super::command::{Command, Run};
 use super::error::Error;

@@ -2,9 +2,9 @@
 
 use std::io;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Bug, Failure};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Stop;
 use paramcheck_text::source::SourceFile;
 
 /// An error. The first three variants abort the command; after the others, the session continues with the

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_interface::Verdict;
-use paramcheck_text::limits::Stop;
 
 /// The exit status, in order of increasing severity. If several apply, the most severe wins. The codes are
 /// stable.

@@ -1,10 +1,10 @@
 //! `paramcheck explore`: counts reachable states without checking any property.
 
 use clap::Args;
+use paramcheck_base::cluster::Cluster;
+use paramcheck_base::limits::Stop;
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::Options;
-use paramcheck_text::cluster::Cluster;
-use paramcheck_text::limits::Stop;
 
 use super::cluster::ClusterOptions;
 use super::command::{Command, Run};

@@ -6,9 +6,9 @@ mod child;
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
+use paramcheck_base::limits::Budget;
 use paramcheck_files::Mode;
 use paramcheck_interface::host::{Finished, Host, HostError, Scratch};
-use paramcheck_text::limits::Budget;
 
 use super::files;
 use super::supervisor::leftovers::{self, Leftover, Registration};

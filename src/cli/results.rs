@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::{self as driver, CheckEvent, Plan};
 use paramcheck_interface::{Bug, CheckResult, Options, PropertyId};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::error::Error;
 use super::model::Subject;

@@ -7,11 +7,11 @@ use std::io::{self, BufRead, IsTerminal, Read};
 use std::path::Path;
 
 use clap::Args;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::interpreter::{Effect, Interpreter};
 use paramcheck_driver::{self as driver};
 use paramcheck_interface::{Bug, Mismatch, Trace};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};

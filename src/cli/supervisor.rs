@@ -26,9 +26,9 @@ use std::time::{Duration, Instant};
 
 #[cfg(unix)]
 use nix::sys::signal::{SigSet, SigmaskHow};
+use paramcheck_base::limits::{Budget, Progress, Stop, StopSwitch};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
-use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
 use signal_hook::consts::{SIGINT, SIGTERM};
 
 use self::memory::{Resident, Virtual};

@@ -11,6 +11,8 @@ use std::time::Instant;
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::{self, plural};
 use paramcheck_driver::{self as driver, Request};
 use paramcheck_expected::{self as expected, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
@@ -20,8 +22,6 @@ use paramcheck_interface::{
 };
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use toml_edit::DocumentMut;

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Failure};
-use paramcheck_text::limits::Budget;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

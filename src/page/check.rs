@@ -13,13 +13,13 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Progress, STACK_BYTES};
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
     CheckResult, CheckedBy, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
     Settings, Status, Trace, Verdict,
 };
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Progress, STACK_BYTES};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -3,10 +3,10 @@
 //! For a parameterized model, the method is exhaustive exploration and sequential emulation of small instances. For
 //! a single system, it is the reference semantics of the language. A disagreement is a bug in paramcheck.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, ReplayError};
 use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
-use paramcheck_text::limits::Budget;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

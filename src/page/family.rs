@@ -1,9 +1,9 @@
 //! The calls for parameterized models: `explain`, `formula` and `certify`.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Options, Picture};
 use paramcheck_picture::MAX_COMPONENTS;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -5,9 +5,9 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Crosscheck, Explanation, Failure, Selection};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
-use paramcheck_text::limits::Budget;
 use schemars::JsonSchema;
 use serde::Serialize;
 

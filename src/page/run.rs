@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
     About, Bound, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step,
     Trace,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

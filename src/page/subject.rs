@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver as driver;
 use paramcheck_interface::{
     About, Bound, Bounds, Extent, Failure, Family, Inclusion, Info, Loaded, Model, Needs, Picture, Property,
@@ -10,7 +11,6 @@ use paramcheck_interface::{
 };
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

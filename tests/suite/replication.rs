@@ -5,15 +5,15 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck::languages::ALL;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_driver::{check_one, check_with_defaults, language_of};
 use paramcheck_interface::{
     Certified, CheckResult, Crosscheck, Extent, Model, Options, PropertyId, Settings, Unknown, Verdict,
 };
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::{load, root, traces};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 

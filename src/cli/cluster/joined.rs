@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use clap::ArgMatches;
 use itertools::Itertools;
+use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Summary};
 use paramcheck_interface::Failure;
-use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{ClusterOptions, ClusterReport, OPTIONS, Work};
 use crate::cli::error::{Error, Rejected};

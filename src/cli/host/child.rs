@@ -12,8 +12,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::host::{Finished, HostError};
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
 use crate::cli::supervisor::memory::number_in;

@@ -5,12 +5,12 @@ use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Outcome, Stop};
 use paramcheck_driver::text;
 use paramcheck_interface::{
     CheckResult, CheckedBy, Kind, Proof, Property, Scope, Status, Trace, Unknown, Verdict,
 };
 use paramcheck_text::diagnostic::Severity;
-use paramcheck_text::limits::{Outcome, Stop};
 use paramcheck_text::printable;
 
 use crate::cli::document::{Checked, Document, FileReport, InFile};

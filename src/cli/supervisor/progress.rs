@@ -9,8 +9,8 @@ use std::sync::{Mutex, Once};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use paramcheck_base::limits::{Phase, Progress};
 use paramcheck_driver::text;
-use paramcheck_text::limits::{Phase, Progress};
 use paramcheck_text::printable;
 
 use super::{PROGRESS, lock};

@@ -1,4 +1,4 @@
-use paramcheck_text::limits::Phase;
+use paramcheck_base::limits::Phase;
 
 use super::*;
 

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::semantics::explore::{after, with_interpreter};
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::{Language, load};
@@ -14,7 +15,6 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 use super::run;

@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use itertools::Itertools;
+use paramcheck_base::random::Random;
 use paramcheck_ccs_model::Language::Ccs;
 use paramcheck_ccs_model::parser::parse;
 use paramcheck_ccs_model::print::print;
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::{Session, output, program};
-use paramcheck_text::random::Random;
 
 use super::{Run, file, folder, run};
 

@@ -6,9 +6,9 @@ use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
+use paramcheck_base::random::Random;
 use paramcheck_test_support::process::{Process, Watched};
 use paramcheck_test_support::scale;
-use paramcheck_text::random::Random;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{MUX, command, file, folder};

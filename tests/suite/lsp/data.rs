@@ -4,9 +4,9 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Settings;
 use paramcheck_rewriting_syntax::vocabulary::{Rewriting, TokenKind};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::lex;
 use paramcheck_text::source::SourceFile;
 use serde_json::{Value, json};

@@ -4,6 +4,7 @@ use std::collections::{HashMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use paramcheck_base::limits::{Budget, Outcome, Stop};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_emulation::backend::{
     About, Backend, BackendResult, Command, Counterexample, Next, Output, Unknown, spin,
@@ -16,7 +17,6 @@ use paramcheck_emulation::{Structure, backend};
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Options, host};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::{Budget, Outcome, Stop};
 
 use super::tools::{Limits, Session};
 

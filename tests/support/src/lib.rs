@@ -17,10 +17,10 @@ pub mod traces;
 use std::path::Path;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 #[cfg(feature = "cluster")]
 pub use paramcheck_explicit::cluster::simulate;
 use paramcheck_interface::{Language, Model, Settings};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// The root of the repository.

@@ -5,11 +5,11 @@ use std::fs;
 use std::path::Path;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{About, Failure, Form, Model, Trace};
 use paramcheck_picture::ChartStyle;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use roxmltree::{Document, Node};
 
 use crate::root;

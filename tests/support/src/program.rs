@@ -8,13 +8,13 @@ pub mod standalone;
 use std::collections::{BTreeMap, VecDeque};
 use std::fs;
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_reference::{LabelId, Schedule};
-use paramcheck_text::index::Idx;
 
 use crate::root;
 

@@ -3,7 +3,7 @@
 //! A test always tries the same *fixed* cases, on which its thresholds must hold. The long mode adds *fresh* cases,
 //! from another seed each day.
 
-use paramcheck_text::random::Random;
+use paramcheck_base::random::Random;
 
 /// A tier of tests, which includes the tiers before it. `CONTRIBUTING.md` says what belongs in each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,6 +1,7 @@
 //! Runs every search on a system, and compares each with the textbook algorithm of `reference`.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::closed::closed_set;
 use paramcheck_explicit::labeled::{Labeled, Strength};
@@ -16,7 +17,6 @@ use paramcheck_reference::ltl::lasso;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::{Letter, holds, words};
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::limits::Budget;
 
 /// A system's state space for the textbook checker. A label has the letter and the units of a step.
 type Stored<U> = Graph<Packed, (Letter, Vec<U>)>;

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, check_all, language_of, load, select};
 use paramcheck_interface::{
     CheckResult, Fairness, Inclusion, Language, Model, Options, PropertyId, Schedule, Selection, Settings,
     Status, Verdict,
 };
 use paramcheck_symbolic::order::Order;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use crate::scale;

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
 use paramcheck_interface::{Change, End, Failure, Kind, Language, Model, Participant, Trace, Truth, Value};
 use paramcheck_picture::{ChartStyle, chart};
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 /// Replays, steps through and draws a counterexample of the model in `source`. Returns the model of its instance.

@@ -14,6 +14,7 @@ mod text;
 use std::path::Path;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::codes::meaning::GUESSED_PRECEDENCE;
 use paramcheck_ccs_model::{Language as Notation, workbench};
 use paramcheck_dispatch::export;
@@ -21,7 +22,6 @@ use paramcheck_dispatch::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// A process language: CCS or choreographies.

@@ -9,7 +9,7 @@
 //! use paramcheck_interface::Options;
 //! use paramcheck_reference::Schedule;
 //! use paramcheck_ccs_model::{Language, load};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //! use paramcheck_dispatch::Status;
 //! use paramcheck_ccs_check::verdict::{ProcessChecker, ProcessChecks};
 //!

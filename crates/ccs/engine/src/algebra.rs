@@ -5,9 +5,9 @@
 //! most one partner: its co-action for `|`, and otherwise itself. Synchronizing triples can therefore be
 //! looked up by label.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_ccs_model::model::{Label, LabelId, Synchronization, System, tau};
 use paramcheck_emulation::triple::Action;
-use paramcheck_text::index::IndexVec;
 
 #[cfg(test)]
 mod tests;

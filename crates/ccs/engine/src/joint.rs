@@ -1,9 +1,9 @@
 //! Builds the triples of an agent scope by scope: from its positions, joint steps of operands, restrictions
 //! and relabelings.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{LabelId, RelabelingId, RestrictionId, SynchronizationId, System, tau};
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{Kind, Operator, PositionId, Positions, ScopeId};

@@ -14,7 +14,7 @@
 //! use paramcheck_emulation::table::table;
 //! use paramcheck_ccs_engine::encode;
 //! use paramcheck_ccs_model::{Language, load};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let text = "system a.b.0 | 'a.0;";
 //! let system = load(text, Language::Ccs).system.expect("the process is valid");
@@ -25,10 +25,10 @@
 //! # Ok::<(), paramcheck_emulation::triple::NotEncoded>(())
 //! ```
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{System, terminated};
 use paramcheck_ccs_model::show;
 use paramcheck_emulation::triple::{NotEncoded, Structure};
-use paramcheck_text::limits::Budget;
 
 use crate::work::Work;
 

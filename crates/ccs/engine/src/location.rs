@@ -1,11 +1,11 @@
 //! From positions to locations: exit conditions, counters, names.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{System, TermId};
 use paramcheck_ccs_model::show::{self, Level};
 use paramcheck_emulation::triple::{
     Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple, counter_name,
 };
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::agents::Drafts;

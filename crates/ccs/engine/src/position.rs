@@ -4,16 +4,16 @@
 //! continuation. Equal positions are shared, so tail recursion returns to an existing position. The
 //! traversals do not recurse, so constants, sequences and restrictions may be nested to any depth.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{
     LabelId, RelabelingId, RestrictionId, SynchronizationId, System, Term, TermId, tau,
 };
 use paramcheck_emulation::triple::{CounterId, NotEncoded, OfferId};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::work::Work;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A position, a control point of an agent or operand.
     pub(crate) struct PositionId;
     /// A scope.

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::dot::dot;
-use paramcheck_text::limits::{Budget, Stop};
 
 mod backends;
 mod packed;

@@ -19,7 +19,7 @@
 //! use paramcheck_ccs_model::semantics::check::{Outcome, Schedule, decide};
 //! use paramcheck_ccs_model::semantics::explore::explore;
 //! use paramcheck_ccs_model::{Language, load};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let text = "PING = a.'b.PING; PONG = 'a.b.PONG; system (PING | PONG) \\ {a, b}; check deadlock;";
 //! let system = load(text, Language::Ccs).system.expect("the model is valid");

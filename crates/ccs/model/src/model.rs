@@ -13,13 +13,13 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::{Idx, IndexVec};
 pub use paramcheck_reference::LabelId;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::Language;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// The id of a term.
     pub struct TermId;
     /// The id of a constant.

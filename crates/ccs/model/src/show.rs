@@ -6,8 +6,8 @@
 use std::convert::Infallible;
 
 use itertools::Itertools;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::model::{

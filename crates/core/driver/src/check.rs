@@ -14,12 +14,12 @@ use std::time::Duration;
 
 use engines::Engines;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Instant, Outcome, Stop};
 use paramcheck_interface::{
     Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, Verdict,
 };
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Instant, Outcome, Stop};
 
 use crate::select::property;
 

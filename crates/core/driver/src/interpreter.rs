@@ -4,12 +4,12 @@
 //! read or write a file. The caller performs all I/O.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_interface::{End, Halt, Inclusion, Mismatch, Property, PropertyId, Simulator, Trace, Truth};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
-use paramcheck_text::random::Random;
 
 use crate::select::find;
 use crate::text::{self, DEFAULT_WIDTH, Margins, plural};

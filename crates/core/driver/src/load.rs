@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Failure, Info, Language, Loaded, Options, Settings};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// Returns the language that has `explicit` as its name or extension. Without `explicit`, the file's

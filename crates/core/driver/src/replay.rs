@@ -4,11 +4,11 @@
 //! follows all matching steps, and returns one run that ends as the trace does.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     End, Failure, Halt, Mismatch, Model, Property, Run, Selection, Semantics, Start, Step, Trace, Truth,
 };
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use rustc_hash::FxHashSet;
 

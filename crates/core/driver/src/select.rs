@@ -1,10 +1,10 @@
 //! Selects properties by name, or defines them from declarations given by the user.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_interface::{Bug, Inclusion, Kind, Model, Property, PropertyId};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_SUCH_ERROR;
-use paramcheck_text::index::Idx;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::{SourceFile, Span};
 

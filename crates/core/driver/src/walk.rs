@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     Bug, Enabled, End, Event, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Semantics,
     Simulator, Start, Step, Trace, Truth, Value, Variable,
 };
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::replay::{end_in, mismatch, record, replay};
 

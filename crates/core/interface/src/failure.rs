@@ -2,9 +2,9 @@
 
 use std::fmt;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_text::diagnostic::codes::input::{INVALID_VALUE, UNSUPPORTED};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::limits::Stop;
 
 /// The reason why an operation failed.
 #[derive(Clone, Debug, PartialEq, Eq)]

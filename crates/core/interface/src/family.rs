@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::result::milliseconds;
 use crate::{Bug, CheckResult, Detail, Failure, Family, Options, Scope, Simulator, Trace, Unknown};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// An index into [`Model::properties`].
     pub struct PropertyId;
 }

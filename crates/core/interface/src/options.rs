@@ -1,6 +1,6 @@
 //! The options of a search. Unlike [`Settings`](crate::Settings), they never turn a proof into a violation.
 
-use paramcheck_text::cluster::Cluster;
+use paramcheck_base::cluster::Cluster;
 
 use crate::host::Host;
 

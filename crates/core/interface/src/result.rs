@@ -6,8 +6,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Stop;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 

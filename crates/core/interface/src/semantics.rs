@@ -5,7 +5,7 @@ use std::fmt;
 use std::hash::Hash;
 use std::ops::Range;
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::{Change, End, Event, Failure, Property, PropertyId, Step, Trace, Value, Variable};
 

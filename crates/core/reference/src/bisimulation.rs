@@ -6,8 +6,8 @@
 //! [`saturated`] system.
 
 use itertools::Itertools;
-use paramcheck_text::graph::Lists;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::graph::Lists;
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::lts::{Lts, TAU, Transition};
 use crate::traces::{after, closure};

@@ -7,8 +7,8 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_text::graph::components;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::graph::components;
+use paramcheck_base::limits::Stop;
 
 use crate::graph::{Graph, Numbering};
 use crate::incomplete::Meter;

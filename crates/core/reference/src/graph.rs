@@ -162,7 +162,7 @@ impl<S, L> Graph<S, L> {
         let edges = (0..)
             .zip(&self.transitions)
             .flat_map(|(source, own)| own.iter().map(move |(_, to)| (source, *to as u32)));
-        paramcheck_text::graph::reaching(is_goal.to_vec(), edges)
+        paramcheck_base::graph::reaching(is_goal.to_vec(), edges)
     }
 
     /// Returns the states and labels of a run given by state numbers and transition indices, or `None` if it

@@ -1,6 +1,6 @@
 //! The limits at which a search stops.
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 /// The maximum number of parallel processes in a system that is explored.
 pub const MAX_PROCESSES: usize = 1 << 20;

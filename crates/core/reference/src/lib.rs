@@ -20,7 +20,7 @@
 //! use paramcheck_reference::ltl::lasso;
 //! use paramcheck_temporal::formula::{Atom, Formula};
 //! use paramcheck_temporal::system::{Fairness, Kind};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let turns_green = |fairness| {
 //!     let mut light = Kripke::new(Alphabet::new(&[Kind::State]), 1, vec![fairness]);

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::Letter;
 use paramcheck_temporal::system::{End, Fairness, Run};
-use paramcheck_text::limits::Budget;
 
 use crate::fair::{Edge, FairSearch, Mark};
 use crate::graph::{Graph, Numbering};

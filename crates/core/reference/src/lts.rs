@@ -4,16 +4,16 @@
 //! transition has a label and a set of participating agents. A state may be marked as terminated.
 
 use itertools::Itertools;
+use paramcheck_base::graph::{Lists, components, reaching};
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::dot::Graph;
-use paramcheck_text::graph::{Lists, components, reaching};
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::graph::Numbering;
 use crate::incomplete::Incomplete;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A label of steps: an action of the model, or `tau`.
     pub struct LabelId;
     /// A set of agents.

@@ -4,12 +4,12 @@
 //! Glabbeek, Luttik and Trčka (Fundamenta Informaticae 2009).
 
 use itertools::Itertools;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::lts::{LabelId, Lts, TAU, Transition};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A subformula.
     pub struct PartId;
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::lts::{LabelId, Lts};
 

@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::{Letter, holds};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use crate::fair::Mark;
@@ -25,7 +25,7 @@ const MAX_WORK: usize = 1 << 24;
 /// The number of subformulas whose evaluation is one unit of work.
 const VALUES_PER_UNIT: usize = 16;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A subformula. Its operands have smaller indices.
     pub(crate) struct NodeId;
 }

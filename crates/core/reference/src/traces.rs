@@ -3,8 +3,8 @@
 //! Both systems are parts of one [`Lts`]. Sets of states are in ascending order. With `is_weak`, traces omit `tau`.
 
 use itertools::Itertools;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::graph::reachable;
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::graph::Numbering;
 use crate::lts::{LabelId, Lts, TAU};

@@ -1,13 +1,11 @@
-//! The foundation of all other crates: source texts, diagnostics, parsing support and general utilities.
+//! Source texts, diagnostics, and the support for parsing and printing that all languages share.
 //!
 //! - Input: [`source`] and [`line`](mod@line) locate positions in a text. [`reading`] has the lexer, tokens
 //!   and parser input that all languages share; each language provides a [`Vocabulary`](reading::Vocabulary).
 //! - Messages: [`diagnostic`] defines and renders messages with stable codes. [`printable`] makes untrusted
 //!   text safe to print.
 //! - Output: [`document`] is a pretty printer that keeps comments. [`names`], [`comment`] and [`dot`] help to
-//!   generate text in other languages.
-//! - Utilities: typed indices ([`index`]), resource limits ([`limits`]), seeded random numbers ([`random`]),
-//!   bit sets ([`bits`]), and small algorithms on graphs and columns of text.
+//!   generate text in other languages, and [`columns`] aligns tables.
 //!
 //! This crate defines no language or model. It takes text as strings and returns tokens, diagnostics and
 //! rendered messages; it never reads files or prints.
@@ -29,22 +27,14 @@
 //! assert!(shown.contains("^^^ unknown") && shown.ends_with("= help: did you mean `two`?"));
 //! ```
 
-pub mod bits;
-pub mod cluster;
 pub mod columns;
 pub mod comment;
-pub mod comparison;
 pub mod diagnostic;
 pub mod document;
 pub mod dot;
-pub mod graph;
-pub mod index;
-pub mod join;
-pub mod limits;
 pub mod line;
 pub mod names;
 pub mod nearest;
 pub mod printable;
-pub mod random;
 pub mod reading;
 pub mod source;

@@ -1,7 +1,7 @@
 //! The budgets of several searches in a row, and of the processes of a cluster.
 
+use paramcheck_base::limits::{Budget, Instant, Stop};
 use paramcheck_explicit::cluster::Job;
-use paramcheck_text::limits::{Budget, Instant, Stop};
 
 /// The budget for the first of `remaining` searches that divide the time evenly.
 pub fn share(budget: &Budget, remaining: usize) -> Budget {

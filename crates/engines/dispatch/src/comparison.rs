@@ -3,12 +3,12 @@
 use std::borrow::Cow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_equivalence::compare::{Outcome, compare};
 use paramcheck_equivalence::{Error, Meter, Size};
 use paramcheck_interface::{Bug, Detail, Failure, Reason, Unknown};
 use paramcheck_reference::Lts;
 use paramcheck_reference::relation::{Equivalence, Relation};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 use serde_json::json;
 

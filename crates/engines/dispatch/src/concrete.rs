@@ -1,13 +1,13 @@
 //! Shared code for checking concrete systems and instances, with the built-in search or with another
 //! verifier.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope, Trace,
     Truth,
 };
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
 use crate::verifiers::Verifier;

@@ -2,13 +2,13 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::{Budget, Instant, Stop};
 use paramcheck_driver::schedule::{Method, Turn, take_turns};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_interface::{Detail, Failure, Options, Reason, StateSpace};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use crate::verifiers::{
     Counts, {self},

@@ -2,6 +2,8 @@
 
 use std::fmt::Display;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
@@ -21,8 +23,6 @@ use paramcheck_reference::lts::Lts;
 use paramcheck_symbolic::{Circuit, Sequential};
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::nearest::nearest;
 
 use crate::comparison;

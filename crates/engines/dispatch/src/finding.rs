@@ -3,10 +3,10 @@
 use std::fmt::Display;
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::{Budget, Outcome};
 
 /// The three verdicts, each with its evidence.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ impl<P, V, U> Status<P, V, U> {
     }
 
     /// Records a final verdict on `property` in the progress of `budget`; see
-    /// [`Progress::record`](paramcheck_text::limits::Progress::record). If verifiers disagree, a replayed
+    /// [`Progress::record`](paramcheck_base::limits::Progress::record). If verifiers disagree, a replayed
     /// counterexample takes precedence over a proof.
     pub fn record(&self, property: &str, budget: &Budget) {
         match self {

@@ -10,6 +10,7 @@ mod symbolic;
 
 use std::path::PathBuf;
 
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_emulation::backend::{
     Backend, Command, Next, Output, {self},
 };
@@ -19,7 +20,6 @@ use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
-use paramcheck_text::limits::{Budget, Phase};
 use symbolic::Symbolic;
 pub use symbolic::{Counts, count};
 

@@ -1,7 +1,7 @@
 //! Verdicts are recorded in the budget, so that the supervisor can print them.
 
+use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_dispatch::Status;
-use paramcheck_text::limits::{Budget, Outcome};
 
 #[test]
 fn a_proof_does_not_replace_a_recorded_counterexample() {

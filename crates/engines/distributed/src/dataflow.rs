@@ -14,8 +14,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use std::{fmt, io, thread};
 
-use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop, StopSwitch, Work};
+use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_base::limits::{Budget, Stop, StopSwitch, Work};
 use timely::WorkerConfig;
 use timely::communication::allocator::ProcessBuilder;
 use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;

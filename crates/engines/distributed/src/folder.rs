@@ -11,9 +11,9 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use paramcheck_base::cluster::{Checkpoints, Shape};
+use paramcheck_base::limits::Stop;
 use paramcheck_files::Mode;
-use paramcheck_text::cluster::{Checkpoints, Shape};
-use paramcheck_text::limits::Stop;
 use xxhash_rust::xxh3::Xxh3;
 
 use crate::words::{self, BLOCK, WORD};

@@ -1,4 +1,4 @@
-//! Exploration on several machines: the sockets and files that implement [`paramcheck_text::cluster`].
+//! Exploration on several machines: the sockets and files that implement [`paramcheck_base::cluster`].
 //!
 //! The processes listed in [`Hosts`] connect in a [`Meeting`], where they compare their [`Identity`]. A
 //! [`Dataflow`] then takes over the connections and runs the rounds of each search on timely dataflow (Murray

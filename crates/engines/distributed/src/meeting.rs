@@ -13,7 +13,7 @@ use std::sync::{Arc, Weak};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use paramcheck_text::cluster::Shape;
+use paramcheck_base::cluster::Shape;
 use serde::{Deserialize, Serialize};
 
 use crate::{Dataflow, Folder, Hosts, Identity, Problem};

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::sync::mpsc::{Receiver, Sender, TryRecvError};
 
-use paramcheck_text::cluster::Parcel;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::cluster::Parcel;
+use paramcheck_base::limits::Stop;
 use timely::Accountable;
 use timely::bytes::arc::Bytes;
 use timely::communication::Push;

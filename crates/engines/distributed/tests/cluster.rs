@@ -9,9 +9,9 @@ use std::net::Ipv4Addr;
 use std::path::Path;
 use std::time::Duration;
 
+use paramcheck_base::cluster::{Checkpoints, Cluster, Shape, Stamp};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, Problem};
-use paramcheck_text::cluster::{Checkpoints, Cluster, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop};
 
 /// Runs `work` in three processes with two workers each, on consecutive ports from `port`.
 fn in_three(port: u16, work: impl Fn(usize, Dataflow) + Sync) {

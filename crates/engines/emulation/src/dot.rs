@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::dot::Graph;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use quick_xml::escape::escape;
 use rustc_hash::FxHashMap;
 

@@ -6,11 +6,11 @@ use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_reference::graph::{Cut, Graph};
 use paramcheck_reference::lts::{TAU, Transition};
 use paramcheck_reference::{Incomplete, LabelId, Lts};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
 
 use super::expression::{Expression, Reference, Variable};

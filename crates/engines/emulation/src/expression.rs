@@ -9,12 +9,12 @@ pub mod define;
 pub mod terms;
 mod tree;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 pub use tree::{Expr, Operator};
 
 use super::triple::{CounterId, LocationId};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A variable of a triple structure.
     pub struct VariableId;
     /// A named expression.

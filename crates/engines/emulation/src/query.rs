@@ -3,8 +3,8 @@
 //! Every language translates its properties to these few conditions. The writers print them, and the searches
 //! and [`replay`](super::replay) evaluate them.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_reference::LabelId;
-use paramcheck_text::comparison::Comparison;
 
 use super::evolution::State;
 use super::expression::Expression;

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::{LabelId, Schedule};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::evolution::{Evolution, State};
 use super::program::Program;

@@ -7,9 +7,9 @@
 use std::fmt::Write as _;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::columns::width;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::expression::{Assignment, Reference};
 use super::triple::{Action, Cases, CounterId, Location, LocationId, OfferId, Structure, Triple};

@@ -7,15 +7,15 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Stop;
 use paramcheck_reference::LabelId;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Stop;
 
 use super::expression::{
     Array, Assignment, Definition, DefinitionId, Expression, Reference, Variable, VariableId,
 };
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// An element of the program counter.
     pub struct CounterId;
     /// A location, among those of one counter.

@@ -10,9 +10,9 @@
 //! for comments. Spin and NuSMV also share the order of evaluation (`plan`) and their names (`terms`).
 
 use notation::Syntax;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Stop;
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
 use paramcheck_text::names::Names;
 
 use super::expression::bounds::{BOOLEAN, Bounds, hull};

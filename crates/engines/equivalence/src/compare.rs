@@ -3,12 +3,12 @@
 use std::collections::VecDeque;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::bisimulation::{Bisimulation, saturated};
 use paramcheck_reference::lts::{TAU, Transition};
 use paramcheck_reference::relation::{Equivalence, Relation};
 use paramcheck_reference::traces::{Simulation, after, closure, has_trace};
 use paramcheck_reference::{LabelId, Lts};
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::refine::{Minimized, minimize};
 use crate::{Error, Meter, Size, distinguish};

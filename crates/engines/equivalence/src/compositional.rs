@@ -16,6 +16,8 @@ use hierarchy::Hierarchy;
 use itertools::Itertools;
 use network::Network;
 use observer::Observer;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Phase;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand};
@@ -23,8 +25,6 @@ use paramcheck_emulation::replay::Counterexample;
 use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_reference::lts::{Filter, TAU, Transition};
 use paramcheck_reference::{LabelId, Lts, Schedule};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Phase;
 use rustc_hash::FxHashMap;
 use slots::Slots;
 

@@ -6,14 +6,14 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Stop;
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{TAU, Transition};
 use paramcheck_reference::modal::{Formula, Part, PartId};
 use paramcheck_reference::relation::Equivalence;
 use paramcheck_reference::{LabelId, Lts};
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use crate::{Error, Meter, Size};

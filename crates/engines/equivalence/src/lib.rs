@@ -14,8 +14,8 @@ mod distinguish;
 pub mod product;
 pub mod refine;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::Lts;
-use paramcheck_text::limits::{Budget, Stop};
 
 /// The reason why there is no result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! The product of labeled transition systems under synchronization vectors (Arnold and Nivat, 1982).
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{TAU, Transition};
 use paramcheck_reference::product::has_steps;
 pub use paramcheck_reference::product::{Part, Vector};
 use paramcheck_reference::{LabelId, Lts};
-use paramcheck_text::index::Idx;
 
 use crate::{Error, Meter, Size};
 

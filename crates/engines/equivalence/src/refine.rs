@@ -8,13 +8,13 @@ use std::hash::BuildHasher;
 
 use hashbrown::HashTable;
 use itertools::Itertools;
+use paramcheck_base::graph::Lists;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::Lts;
 use paramcheck_reference::bisimulation::{Bisimulation, quotient};
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{TAU, Transition};
-use paramcheck_text::graph::Lists;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxBuildHasher;
 
 use crate::Error;

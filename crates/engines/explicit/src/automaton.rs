@@ -16,7 +16,7 @@ mod tableau;
 #[cfg(test)]
 mod tests;
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::automaton::cube::Cube;
 use crate::automaton::normal::{Arena, NormalId};

@@ -8,7 +8,7 @@ use std::collections::BinaryHeap;
 use std::iter::successors;
 use std::ops::ControlFlow;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::breadth_first::Step;
 use crate::result::{Incomplete, Limits};

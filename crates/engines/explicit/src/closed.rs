@@ -4,10 +4,10 @@
 //! the goal, as soon as it is complete, and the first hopeless one is a bottom component. A fault, and whatever lies
 //! beyond a limit, might lead to the goal.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::holds;
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
 use crate::components::{CHOSEN, Component, DONE, Visitor, visit};

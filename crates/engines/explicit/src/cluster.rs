@@ -10,7 +10,7 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use self::support::{SUPPORTED, Supported};
 use super::system::State;
@@ -19,7 +19,7 @@ use super::system::State;
 mod simulated;
 mod support;
 
-pub use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+pub use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 #[cfg(any(test, feature = "cluster"))]
 pub use simulated::simulate;
 

@@ -6,7 +6,7 @@
 //! completed in reverse topological order. There is no recursion.
 
 use indexmap::IndexSet;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use rustc_hash::FxBuildHasher;
 
 use crate::graph::Graph;

@@ -1,6 +1,6 @@
 //! Counts distinct states across processes whose sets may overlap.
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::cluster::Job;
 use crate::system::State;

@@ -5,7 +5,7 @@
 //! enable it: they are banned, and the rest is split into components again (Emerson and Lei, *Modalities for model
 //! checking*, Science of Computer Programming 8, 1987, section 4).
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use rustc_hash::FxHashSet;
 
 use crate::components::{Component, NEW, Visitor, visit};

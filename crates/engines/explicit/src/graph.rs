@@ -5,9 +5,9 @@
 
 use std::collections::VecDeque;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_temporal::system::End;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::product::{Cursor, Product};
 use crate::result::{Fault, Incomplete, Limits, Order, Report, Run, SearchResult};

@@ -4,7 +4,7 @@
 //! starved unit, again and again, and home when nothing is missing (Couvreur, Duret-Lutz and Poitrenaud, SPIN 2005,
 //! section 4). What has been served once is never missing again, so this ends.
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use crate::components::CHOSEN;
 use crate::graph::{Graph, Leg};

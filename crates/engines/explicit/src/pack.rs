@@ -13,10 +13,10 @@
 
 use std::ops::Range;
 
-use paramcheck_text::bits::ones;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::bits::ones;
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 
 use crate::system::{Packed, State};
 

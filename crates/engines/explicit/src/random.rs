@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_temporal::system::{End, Run};
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use crate::system::{Action, TransitionSystem};
 

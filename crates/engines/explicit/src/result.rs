@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::cluster::Job;
 use crate::system::{Action, FaultId, Packed};

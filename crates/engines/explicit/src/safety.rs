@@ -6,8 +6,8 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::Stop;
 
 use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;

@@ -5,7 +5,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 pub use crate::state::{Packed, State, Wide};
 

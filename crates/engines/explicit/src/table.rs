@@ -4,11 +4,11 @@
 //! is handwritten, with open addressing, so that the slots of all successors of a state can be prefetched
 //! together.
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::state::hash;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// The number of a state in a [`Table`].
     pub(crate) struct RowId;
 }

@@ -11,9 +11,9 @@ mod trace;
 use diagrams::{Direction, Node, Relation, with_diagrams};
 use itertools::Itertools;
 use num_bigint::BigUint;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::expression::VariableId;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 use space::Space;
 

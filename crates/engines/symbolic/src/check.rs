@@ -8,9 +8,9 @@ mod clauses;
 mod diagram;
 mod runs;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::Demand;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::bdd::Diagram;
 use crate::ic3::Cube;

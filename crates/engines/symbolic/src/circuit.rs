@@ -7,6 +7,9 @@
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::expression::{DefinitionId, Expression, Operator, Reference};
@@ -15,9 +18,6 @@ use paramcheck_emulation::query::{Condition, Term};
 use paramcheck_emulation::replay::Counterexample;
 use paramcheck_emulation::triple::{CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_reference::{LabelId, Schedule};
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::Run;

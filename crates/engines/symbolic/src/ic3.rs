@@ -10,7 +10,7 @@ use std::collections::BinaryHeap;
 
 use batsat::{BasicSolver, Lit, SolverInterface, lbool};
 use itertools::Itertools;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use crate::graph::{Gate, Literal};

@@ -20,8 +20,8 @@ mod word;
 mod tests;
 
 pub use circuit::Circuit;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::replay::Counterexample;
-use paramcheck_text::limits::{Budget, Stop};
 pub use sequential::Sequential;
 pub use solve::solve;
 

@@ -2,10 +2,10 @@
 //! all programs.
 
 use itertools::Itertools;
+use paramcheck_base::graph::components;
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Reference, VariableId};
-use paramcheck_text::graph::components;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use crate::Circuit;

@@ -1,10 +1,10 @@
 //! Random runs. They find shallow counterexamples in systems of any size, and prove nothing.
 
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::{Counterexample, Walk};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use crate::{Meter, Run};
 

@@ -4,8 +4,8 @@
 //! and the first one that is selected and enabled is taken.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_emulation::triple::TripleId;
-use paramcheck_text::index::IndexVec;
 
 use crate::graph::{Gate, Graph, Literal};
 use crate::{Circuit, Run};

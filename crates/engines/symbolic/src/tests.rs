@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::expression::{Array, Expression, Operator, Reference, Variable, VariableId};
@@ -11,9 +14,6 @@ use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::replay::replay_from;
 use paramcheck_emulation::triple::{Action, Triple};
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use crate::bdd::{self, Goal};
 use crate::order::Order;

@@ -3,12 +3,12 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::load;
 use paramcheck_interface::editor::{Category, Index};
 use paramcheck_interface::{Inclusion, Language, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::TOO_LARGE;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use rustc_hash::{FxHashMap, FxHashSet};
 

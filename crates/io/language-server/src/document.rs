@@ -4,9 +4,9 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
+use paramcheck_base::limits::Stop;
 use paramcheck_driver::matches_extension;
 use paramcheck_interface::Language;
-use paramcheck_text::limits::Stop;
 use paramcheck_text::source::{SourceFile, Span};
 
 use crate::Configuration;

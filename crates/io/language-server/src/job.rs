@@ -14,8 +14,8 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Language, Verdict};
-use paramcheck_text::limits::Stop;
 use paramcheck_text::source::SourceFile;
 use serde::Deserialize;
 use serde_json::{Deserializer, Value, json};

@@ -16,6 +16,8 @@ mod undefined;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::{ENGINES, engine_names};
 use paramcheck_dispatch::{counting, export, option};
 use paramcheck_driver::Walk;
@@ -29,8 +31,6 @@ use paramcheck_labs_model::model::{
     System, {self},
 };
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use semantics::Reference;
 

@@ -10,6 +10,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use engine::Claim;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
@@ -18,7 +19,6 @@ use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs_model::semantics::step::{Label, Rules};
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::Span;
 use recheck::confirm;
 use recheck::proof::Rechecks;

@@ -8,12 +8,12 @@
 use std::error::Error;
 use std::time::Instant;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
 use paramcheck_labs_engine::engine::{Engine, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_model::Parameters;
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
-use paramcheck_text::limits::Budget;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);

@@ -8,10 +8,10 @@
 //!
 //! The result is an overapproximation. Packing nevertheless checks every value.
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_labs_model::model::{Initial, KindId, System};
 use paramcheck_labs_model::number::Width;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 use variables::Variables;
 
 use super::triples::Structure;

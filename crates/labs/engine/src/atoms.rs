@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::{FieldId, Layout};
 use paramcheck_labs_model::model::{AgentId, Expr, Modality, Property};
 use paramcheck_labs_model::number::{Fault, Width};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
-use paramcheck_text::limits::Budget;
 
 use super::Unsupported;
 use super::code::{Cells, Code};

@@ -4,11 +4,11 @@
 //! Evaluation reads cells ([`Cells`], unpacked or packed), locals and choices, and returns a word. It follows
 //! `paramcheck_labs_model::semantics::evaluate`.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::random::Random;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_labs_model::ast::Operator;
 use paramcheck_labs_model::number::Width;
-use paramcheck_text::index::Idx;
-use paramcheck_text::random::Random;
 
 use super::tabulate::Table;
 use super::word::{

@@ -5,14 +5,14 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_labs_model::ast::Operator;
 use paramcheck_labs_model::model::{
     Action, AgentId, AgentRef, Expr, NameId, Place, Statement, System, Target, Variable,
 };
 use paramcheck_labs_model::number::Width;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::Unsupported;

@@ -5,14 +5,14 @@
 //! `paramcheck_explicit`. A violation comes with a counterexample ([`Evidence`]). A search that reaches a
 //! limit proves nothing.
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_explicit::labeled::Labeled;
 use paramcheck_explicit::result::{Incomplete, Limits, SearchResult};
 use paramcheck_explicit::system::Packed;
 use paramcheck_labs_model::model::{Expr, KindId, Modality, Property, System};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Phase};
 use search::Found;
 
 use super::atoms::Atoms;

@@ -1,9 +1,9 @@
 //! Counterexamples: the steps and stores of a run, in the terms of the reference semantics.
 
+use paramcheck_base::index::Idx;
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_text::index::Idx;
 
 use crate::machine::Machine;
 use crate::word::{UNDEFINED, index};

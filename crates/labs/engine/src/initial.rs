@@ -5,12 +5,12 @@
 
 use std::cell::Cell;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::system::State;
 use paramcheck_labs_model::model::Initial;
 use paramcheck_labs_model::semantics::explore::{Summand, deciding_prefix};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::Unsupported;
 use crate::code::{Cells, Code};

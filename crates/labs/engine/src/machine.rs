@@ -6,13 +6,13 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::{FieldId, Layout, ValueSet};
 use paramcheck_labs_model::model::{self, AgentId, KindId, System, TupleId};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Rules, Schedule};
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::code::Code;
 use super::compile::{ActionCode, Compiler, MAX_CODE};

@@ -21,12 +21,12 @@
 //! Expressions are translated from compiled code (`super::code`) and reimplement its semantics. Tests compare
 //! the resulting states with the reference semantics.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{variable, within};
 use paramcheck_labs_model::model::{KindId, System};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::limits::Budget;
 
 use super::machine::Tuple;
 use super::triples::{self, Texts};

@@ -9,13 +9,13 @@ use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
 use begin::InitialSampler;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_labs_model::model::{Modality, Property};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_temporal::letter::holds;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 pub use walk::End;
 use walk::Walker;
 

@@ -7,10 +7,10 @@
 //! dropped only if its value is always defined; otherwise it affects whether the step is enabled.
 //! [`unfold`](crate::reduce::unfold) restores the removed cells in a counterexample.
 
+use paramcheck_base::index::Idx;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_labs_model::ast::Operator;
 use paramcheck_labs_model::number::Width;
-use paramcheck_text::index::Idx;
 
 use super::code::Code;
 use super::compile::{ActionCode, PlaceCode, StatementCode};

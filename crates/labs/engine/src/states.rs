@@ -4,6 +4,8 @@
 //! initial states, an extra first state has a transition to each. A step that causes a runtime error leads to
 //! a special state.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_labs_model::model::{AgentId, System};
 use paramcheck_labs_model::semantics::evaluate::Value;
 use paramcheck_labs_model::semantics::explore::{NoSpace, initial_values};
@@ -12,8 +14,6 @@ use paramcheck_labs_model::semantics::step::{Label, Outcome, Rules, State, Stepp
 use paramcheck_reference::graph::{Cut, Graph, Numbering};
 use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_reference::{Incomplete, LabelId};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::Unsupported;
 

@@ -3,14 +3,14 @@
 //! A step updates the fields in place and logs their old values, so its cost is proportional to the number of
 //! changes. The semantics is that of `paramcheck_labs_model::semantics::step`.
 
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::{FieldId, Layout};
 use paramcheck_explicit::system::{Packed, State};
 use paramcheck_labs_model::model::AgentId;
 use paramcheck_labs_model::number::{Fault, Width};
 use paramcheck_labs_model::semantics::step::{Schedule, Semantics};
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};

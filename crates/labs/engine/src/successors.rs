@@ -4,6 +4,9 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_labs_model::model::{AgentId, TupleId};
@@ -11,9 +14,6 @@ use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::{Fairness, Label, Schedule};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::Unsupported;
 use super::atoms::{Atoms, PackedCells};

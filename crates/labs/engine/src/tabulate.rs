@@ -4,9 +4,9 @@
 //! values. Such an expression is precomputed for each combination of values. Values outside the table, which
 //! can occur inside a block, fall back to ordinary evaluation.
 
+use paramcheck_base::index::Idx;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_labs_model::number::Width;
-use paramcheck_text::index::Idx;
 
 use super::code::{Cells, Code};
 use super::values::Values;

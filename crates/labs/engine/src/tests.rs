@@ -1,5 +1,7 @@
 //! Unit tests of the engine.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::{FieldId, Layout};
 use paramcheck_explicit::result::{Incomplete, Limits};
 use paramcheck_explicit::system::State;
@@ -7,8 +9,6 @@ use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_labs_model::{Parameters, load};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use pretty_assertions::assert_eq;
 
 use super::Unsupported;

@@ -17,12 +17,12 @@
 use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_labs_model::model::{ActionId, GuardId, KindId, Process, ProcessId, System, TupleId};
 use paramcheck_labs_model::semantics::control::MAX_DEPTH;
 use paramcheck_labs_model::semantics::step::Semantics;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::Unsupported;

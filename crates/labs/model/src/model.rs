@@ -14,8 +14,8 @@ mod temporal;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 pub(crate) use temporal::BoundCondition;

@@ -12,12 +12,12 @@ mod semantics;
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_dispatch::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Settings};
 use paramcheck_rcheck_model::parser;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// The R-CHECK language.

@@ -5,6 +5,7 @@
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
 //! the overflow of an `int` that grows without bound: a proof that does not depend on it states that assumption.
 
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_dispatch::budget::roll_call;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::is_safety;
@@ -18,7 +19,6 @@ use paramcheck_rcheck_model::semantics::check as reference;
 use paramcheck_rcheck_model::semantics::explore::{Space, explore};
 use paramcheck_rcheck_model::semantics::step::Fault;
 use paramcheck_temporal::system::{End, Fairness};
-use paramcheck_text::limits::{Budget, Instant};
 
 use paramcheck_dispatch::{Finding, Proof, Rechecked, Status};
 

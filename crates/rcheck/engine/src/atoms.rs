@@ -5,6 +5,7 @@
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
@@ -14,7 +15,6 @@ use paramcheck_rcheck_model::model::{
 use paramcheck_temporal::formula::{self, Atom};
 use paramcheck_temporal::letter::{self, Letter, set};
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::index::IndexVec;
 
 use super::code::{Code, compile};
 use super::engine::{Engine, Space};

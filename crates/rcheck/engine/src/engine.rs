@@ -5,13 +5,13 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State as _, TransitionSystem};
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::semantics::initial::{NoStart, initial_states};
 use paramcheck_rcheck_model::semantics::step::{Executed, State};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::machine::{CommandId, Machine, Unit, number};
 use crate::successors::{Scratch, Steps, successors};

@@ -8,17 +8,17 @@
 use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_emulation::expression::Operator;
 use paramcheck_explicit::pack::{FieldId, Layout, ValueSet};
 use paramcheck_rcheck_model::model::{
     Action, Agent, AgentId, Atom, Command, Expr, InstanceId, LocalId, MessageId, PropertyId, System, Type,
 };
 use paramcheck_rcheck_model::semantics::step::Executed;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::code::{ANY, Bounds, Code, compile};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A command of an instance, numbered among those of all instances.
     pub(super) struct CommandId;
 }

@@ -5,18 +5,18 @@
 //! addressees of a send guard. A quantifier is evaluated by enumerating all values of the property variables,
 //! and cached by the fields that it reads.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_explicit::pack::{FieldId, Layout};
 use paramcheck_rcheck_model::model::{
     Action, Atom, Command, Expr, InstanceId, MessageAtom, MessageId, Observation, PropertyId, System, Term,
 };
 use paramcheck_rcheck_model::semantics::observe::MAX_ASSIGNMENTS;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::code::{ANY, Bounds, Code, compile};
 use super::machine::{CommandId, Machine, Unit, number, property};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A quantifier over property variables, among those of an [`Observer`].
     pub(super) struct AddressedId;
 }

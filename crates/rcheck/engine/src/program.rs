@@ -12,6 +12,8 @@
 //! - Every goal becomes a reachability query. After each step, the automaton of the property reads that step
 //!   ([`claim`]).
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, is, not, variable, within};
@@ -24,8 +26,6 @@ use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::State as _;
 use paramcheck_rcheck_model::model::{InstanceId, Spec};
 use paramcheck_temporal::system::{End, Fairness};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::machine::CommandId;
 use super::{Engine, Space};

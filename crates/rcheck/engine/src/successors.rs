@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::system::{Action, FaultId, Halt};
 use paramcheck_rcheck_model::model::{BROADCAST, InstanceId, MessageId};
 use paramcheck_rcheck_model::semantics::step::MAX_STEPS;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::code::Code;
 use crate::machine::{

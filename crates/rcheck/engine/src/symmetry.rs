@@ -9,9 +9,9 @@
 //! [`Classes`] are computed from a system and its compiled form. [`reduce`](super::reduce) handles the
 //! instances that a property distinguishes.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rcheck_model::model::{Action, Agent, Atom, Expr, InstanceId, System};
 use paramcheck_rcheck_model::semantics::initial::InitialStates;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::machine::Machine;
 

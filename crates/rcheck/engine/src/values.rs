@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rcheck_model::model::{Atom, Expr, InstanceId, LocalId, MessageId, System, Term, Type};
-use paramcheck_text::index::IndexVec;
 
 /// The maximum size of a set. Larger sets are replaced by the whole type.
 const MAX_VALUES: usize = 64;

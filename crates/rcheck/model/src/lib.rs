@@ -17,7 +17,7 @@
 //!
 //! ```
 //! use paramcheck_rcheck_model::{load, parser::Options, semantics::{check, explore}};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let text = "message-structure: N : bool
 //!     agent A local: x : bool init: !x repeat: ( on: {!x} *! (true)(N := true)[x := true] )

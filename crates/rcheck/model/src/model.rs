@@ -9,8 +9,8 @@
 //! - A channel is 0 for `*`, followed by the declared channels.
 //! - A value of type `location` is the index of an instance.
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::vocabulary::Syntax;

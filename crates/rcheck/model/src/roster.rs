@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::ast::{Expr, ExprKind, File, ItemKind, Word};

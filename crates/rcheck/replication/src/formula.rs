@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rcheck_model::ast::{self, ExprKind, Level, Operator, Temporal};
 use paramcheck_rcheck_model::lower::Resolver;
 use paramcheck_rcheck_model::model::{InstanceId, Moment, Observation, StateAtom, Term};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

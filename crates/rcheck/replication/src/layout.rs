@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rcheck_model::ast;
 use paramcheck_rcheck_model::codes::meaning::NO_START;
 use paramcheck_rcheck_model::model::{
@@ -15,7 +16,6 @@ use paramcheck_rcheck_model::roster::{groups, mentions};
 use paramcheck_rcheck_model::semantics::evaluate::{NoValue, evaluate};
 use paramcheck_rcheck_model::semantics::initial::{NoStart, Quota, initial_values};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::Problem;
@@ -32,7 +32,7 @@ const MAX_LISTED: u64 = 256;
 /// The maximum number of values to try when searching for an initial state of an instance.
 const MAX_TRIES: usize = 10_000;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A group, or an instance that is not replicated.
     pub struct UnitId;
 }

@@ -4,8 +4,8 @@
 use std::cell::{Cell, RefCell};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rcheck_model::model::{Arithmetic, Comparison, InstanceId, Term, Type};
-use paramcheck_text::index::Idx;
 
 use crate::Problem;
 use crate::expression::{Expr, Operation, all, any, compare, compute, equal, iff, not};

@@ -50,11 +50,11 @@ mod table;
 mod terms;
 mod unobserved;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashSet;
 
 use self::base::Names;

@@ -4,6 +4,7 @@
 
 use std::fmt::Display;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::FAULT;
@@ -15,7 +16,6 @@ use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::printable::blank_json;
 use serde::Deserialize;
 

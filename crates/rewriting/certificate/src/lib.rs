@@ -10,7 +10,7 @@
 //! ```
 //! use paramcheck_rewriting_certificate::check::{Rejection, check};
 //! use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let loaded = paramcheck_rewriting_translation::product::load(
 //!     "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }

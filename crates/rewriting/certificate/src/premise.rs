@@ -5,12 +5,12 @@
 
 mod uniform;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::term::{parse_term, print_term};
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State, signature};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
-use paramcheck_text::limits::Budget;
 pub use uniform::every_instance_starts;
 
 use crate::check::Rejection;

@@ -53,6 +53,7 @@ mod words;
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
@@ -60,7 +61,6 @@ use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::{ast, parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use self::emit::{expanded, formula, net};

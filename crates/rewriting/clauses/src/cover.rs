@@ -3,10 +3,10 @@
 //! This is the DPLL procedure on bit masks, with backjumping. It reports the clauses that its refutation needs.
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
 use paramcheck_rewriting_logic::theory::{Meaning, Theory};
-use paramcheck_text::define_index;
-use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;
 
 use crate::cube::{Cube, Elements, Literal, Pattern, Place};

@@ -4,10 +4,10 @@
 //! bit that stands for no element of the right sort equals the highest, so adding an element changes no mask.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube as logic;
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, Meaning, SortId, Theory};
-use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
 /// The position of an element in a cube. In a sample, it is the number of a component or the rank of a value.

@@ -6,7 +6,7 @@
 
 use std::cell::Cell;
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 /// The number of units that count as one check of a budget.
 pub(crate) const UNITS_PER_CHECK: u64 = 1 << 14;

@@ -34,6 +34,7 @@ mod tests;
 mod witnesses;
 
 pub use journal::{ATTEMPTS, Progress, Record};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::proof::Proof;
@@ -41,7 +42,6 @@ use paramcheck_rewriting_logic::theory::{ErrorStates, StepId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::ActionId;
-use paramcheck_text::limits::{Budget, Stop};
 pub use strategy::Prover;
 
 /// A safety property.

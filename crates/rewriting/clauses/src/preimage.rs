@@ -4,11 +4,11 @@
 //! formula. They remember it, and require it of each witness that is added later.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube as logic;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name, Update, Values};
 use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
-use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;
 
 use crate::cube::{Cube, Element, ElementSet, Literal, set_of, target};

@@ -12,6 +12,7 @@ use std::ops::RangeFrom;
 
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
@@ -19,7 +20,6 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_protocol::model::{Domain, Relation};
 use paramcheck_rewriting_translation::theory::{Source, Translation};
-use paramcheck_text::comparison::Comparison;
 
 /// The names of components, in the order in which they are used. A name that the model uses gets a prime.
 const NAMES: [&str; 8] = ["x", "y", "z", "u", "v", "w", "s", "t"];

@@ -17,6 +17,8 @@ pub(crate) use instance::walks::Focus;
 pub(crate) use instance::{SampleId, Sampled};
 use itertools::Itertools;
 pub(crate) use matching::Among;
+use paramcheck_base::limits::Stop;
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
@@ -24,8 +26,6 @@ use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_model::error::structure::Relation;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Stop;
-use paramcheck_text::random::Random;
 
 use crate::cube::{Cube, Elements, Pattern, bits};
 use crate::effort::Effort;

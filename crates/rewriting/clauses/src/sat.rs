@@ -2,7 +2,7 @@
 
 pub(crate) use batsat::Lit;
 use batsat::{Callbacks, ClauseKind, Solver, SolverInterface, SolverOpts, lbool};
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use crate::effort::Effort;
 

@@ -13,15 +13,15 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, StepId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::define_index;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Stop;
 use reliability::Reliability;
 use smallvec::SmallVec;
 

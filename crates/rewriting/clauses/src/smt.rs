@@ -8,11 +8,11 @@ mod induction;
 use std::fmt::Write;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Range, SortId, Step, Theory};
-use paramcheck_text::index::Idx;
 
 use crate::cube::bits;
 

@@ -9,10 +9,10 @@ mod backward;
 mod relations;
 
 use backward::{Backward, Prospect};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::effort::Effort;
 use crate::induction::{Diagnosis, Inferrer, Written};

@@ -1,6 +1,9 @@
 //! Compares pre-images and covers of random cubes with an enumeration of states by the reference semantics.
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_instance::unfold::unfold;
@@ -11,9 +14,6 @@ use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use crate::cover::{ClauseId, Cover};
 use crate::cube::{Cube, Element, Literal, OTHER, Pattern, target};

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
@@ -11,7 +12,6 @@ use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_translation::theory::{Source, Translation};
-use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, bits, is_static};
 use crate::effort::Effort;

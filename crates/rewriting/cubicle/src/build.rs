@@ -1,8 +1,8 @@
 //! Builds the nodes of the translated tree, with the parentheses that its printed form needs.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{Binder, Expression, Kind, Operator, Quantifier, Type};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -3,9 +3,9 @@
 //! As in Cubicle, the names of variables and constructors start with an uppercase letter, and those of types,
 //! predicates and parameters with a lowercase letter.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::numbers::Number;
 use paramcheck_rewriting_syntax::ast::data::{Operator, Quantifier};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{self, Ident, TokenKind, items};
 use paramcheck_text::source::Span;

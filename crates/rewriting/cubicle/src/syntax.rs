@@ -1,8 +1,8 @@
 //! The syntax tree of Cubicle files. Names are unresolved, and parentheses are dropped.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::numbers::Number;
 use paramcheck_rewriting_syntax::ast::data::{Operator, Quantifier};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

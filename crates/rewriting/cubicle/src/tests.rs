@@ -3,12 +3,12 @@ use std::path::Path;
 use std::{fs, thread};
 
 use itertools::Itertools;
+use paramcheck_base::random::Random;
 use paramcheck_driver::codes::explanation;
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_syntax::{parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::{EXTENSION, Imported, import};

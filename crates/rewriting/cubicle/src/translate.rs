@@ -11,11 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formula::{Predicate, within_limit};
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::numbers::{Number, NumberType, Numbers};
 use paramcheck_rewriting_syntax::ast::data::{self, Quantifier, SafetyKind, Topology, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::vocabulary::Keyword;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::names::Names;
 use paramcheck_text::nearest::nearest;

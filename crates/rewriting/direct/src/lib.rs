@@ -18,7 +18,7 @@
 //! use paramcheck_rewriting_direct::kind::InvariantKind;
 //! use paramcheck_rewriting_direct::outcome::NoExplorer;
 //! use paramcheck_rewriting_direct::strategy::InvariantChoice;
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let loaded = paramcheck_rewriting_translation::product::load(
 //!     "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }

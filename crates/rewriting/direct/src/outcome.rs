@@ -7,8 +7,8 @@
 //! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for every proof;
 //! - crate `wsks`: the paper's formulas, decided by MONA.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_text::limits::Stop;
 
 use crate::kind::InvariantKind;
 

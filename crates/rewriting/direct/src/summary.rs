@@ -21,10 +21,10 @@ mod document;
 mod plan;
 pub(crate) mod values;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 pub use plan::Plan;
 use plan::{Key, Role};
 use values::Value;

@@ -12,6 +12,8 @@ mod terms;
 
 use itertools::Itertools;
 pub use logic::{all, any, not};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
 use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -24,8 +26,6 @@ use paramcheck_rewriting_protocol::model::{
     Type,
 };
 use paramcheck_rewriting_protocol::semantics::Origin;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use terms::{Grounder, Term};
 
 /// The maximum depth of the value of a `let`, in which earlier ones are expanded. It bounds the recursion.

@@ -11,7 +11,7 @@
 //! use paramcheck_explicit::{result::Limits, breadth_first::End};
 //! use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 //! use paramcheck_rewriting_instance::{enumerate::trees, unfold::unfold};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_base::limits::Budget;
 //!
 //! let text = "component Cell { states off, on; init off; off -set-> on; on -reset-> off; }
 //!             Row() <- new x . <set(x) + reset(x)> (Cell(x), Row());

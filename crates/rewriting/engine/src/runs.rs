@@ -7,6 +7,7 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::labeled::{AtomKind, Labeled, OnStep, Step, Strength};
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::state::State;
@@ -19,7 +20,6 @@ use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Label};
 use paramcheck_temporal::formula::Atom as Number;
 use paramcheck_temporal::letter::{Letter, holds, set, words};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::ground::{ErrorCondition, error_condition};

@@ -15,6 +15,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use itertools::Itertools;
 pub use outcomes::Scratch;
 pub use outcomes::draw::{Drawn, Draws};
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE};
 use paramcheck_emulation::expression::{Expression, Reference};
 use paramcheck_explicit::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
@@ -24,8 +26,6 @@ use paramcheck_explicit::system::{
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State};
 use paramcheck_rewriting_protocol::model::{NONE, SortId};
 use paramcheck_rewriting_protocol::semantics::UNIT;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use pruning::Pruning;
 
 use crate::ground::{

@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use numbering::Numbering;
 use numerals::Numerals;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, choose, is, number, variable};
 use paramcheck_emulation::expression::{Expression, Reference, Variable};
@@ -21,8 +23,6 @@ use paramcheck_reference::LabelId;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, reference};
 use paramcheck_rewriting_protocol::model::{Initial, NONE, SortId};
 use paramcheck_rewriting_protocol::semantics::{Origin, UNIT};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use crate::ground::{

@@ -2,6 +2,7 @@
 #![cfg(test)]
 
 use itertools::{Itertools, iproduct};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::system::TransitionSystem;
 use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -9,7 +10,6 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
-use paramcheck_text::limits::{Budget, Stop};
 
 fn with_instance(items: &str, size: usize, test: impl FnOnce(&Instance<'_>)) {
     let loaded = load(&format!("system many P; {items}"));

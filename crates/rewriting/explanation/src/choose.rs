@@ -8,11 +8,11 @@ mod case;
 mod cover;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 
 use self::case::Case;
 use crate::group::GroupSearch;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use crate::set::{Weights, saturate};
 

@@ -11,14 +11,14 @@ mod quantified_interaction;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::direct::refuting_set;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::rule::{Atom, Rule};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use self::quantified_interaction::QuantifiedInteractions;
 use crate::NotExplained;

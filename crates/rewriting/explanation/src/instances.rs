@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold_within;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_translation::validation;
-use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 use crate::search::Search;

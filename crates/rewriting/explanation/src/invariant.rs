@@ -1,12 +1,12 @@
 //! The three forms of invariants that an explanation states.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::direct::refuting_set;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::Budget;
 
 use crate::grammar::{Production, starts};
 use crate::group::SymmetricGroup;

@@ -24,11 +24,11 @@ mod validate;
 
 use choose::{Choice, choose};
 pub use local::Links;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::{Budget, Stop};
 use sentence::Claim;
 pub use set::Set;
 pub use shown::ShownSet;

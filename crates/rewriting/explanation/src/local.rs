@@ -14,10 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use neighborhood::{Neighborhood, Sum};
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 pub use scope::Links;
 use scope::Site;
 pub(crate) use scope::{Scope, ScopeKind};

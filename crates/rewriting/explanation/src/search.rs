@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::set::{Set, saturate, weight};
 use crate::{Claim, NotExplained};

@@ -1,10 +1,10 @@
 //! Weighted sets of places.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_model::component::{ComponentType, TypeId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 /// A weighted set of places of an instance, indexed by component and then by state.
 pub type Set = Vec<Vec<i64>>;

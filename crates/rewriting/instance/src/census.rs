@@ -2,9 +2,9 @@
 
 use std::ops::RangeInclusive;
 
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::{Budget, Phase};
 
 use crate::enumerate::Guide;
 use crate::unfold::NotUnfolded;
@@ -50,7 +50,7 @@ pub fn census(
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_text::limits::Stop;
+    use paramcheck_base::limits::Stop;
 
     use super::*;
     use crate::tests::token_ring;

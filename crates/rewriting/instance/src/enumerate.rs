@@ -18,14 +18,14 @@
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::quantified_interaction::Region;
 use paramcheck_rewriting_model::rule::{PredicateId, Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::smallest::cheapest;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::structure::Signature;

@@ -3,11 +3,11 @@
 //! Structural formulas are left to [`structure`](super::structure). If one is too expensive, it is *undecided*, as
 //! is any result that depends on it.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::TreeMarking;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::net::{Net, NetPlaceId};
 use crate::structure::{StructureCheck, ground};

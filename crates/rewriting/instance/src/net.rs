@@ -14,14 +14,14 @@ use std::borrow::Cow;
 use std::marker::PhantomData;
 use std::sync::OnceLock;
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::rule::VariableId;
 use paramcheck_rewriting_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::choices::Roles;
 use crate::quantified_interaction::QuantifiedInteraction;

@@ -10,12 +10,12 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::{Relation, Set, StructuralFormula};
 use paramcheck_rewriting_model::rule::PredicateId;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashSet;
 
 use crate::net::{ComponentId, Marking, Net};

@@ -1,12 +1,12 @@
 //! Small systems built by hand, for the tests of this layer and those above.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
 use paramcheck_rewriting_model::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, PatternGroupId, Predicate, PredicateAtom,
     PredicateId, Rule, RuleId, Variable, VariableId,
 };
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// A component type; a state is final if its name starts with a capital letter. Transitions: from,
 /// port (or internal), to.

@@ -7,12 +7,12 @@
 
 use std::convert::Infallible;
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::rule::{Atom, Interaction, InteractionId, Pattern, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use thiserror::Error;
 
 use crate::net::{Component, ComponentId, Move, Net, NetTransition, NetTransitionId, PatternOccurrence};

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Side};
 use paramcheck_rewriting_syntax::ast::data::{NamedValue, Shape, Topology};
 use paramcheck_rewriting_syntax::ast::structure::Relation;
 use paramcheck_rewriting_syntax::ast::{
     Atom, Body, Forbid, Interaction, Link, PortAtom, Quantified, Region, StateSet,
 };
-use paramcheck_text::graph::reachable;
 
 use crate::declarations::{ComponentType, Declarations, group, text};
 use crate::value::extended;

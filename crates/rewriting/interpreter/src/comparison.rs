@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
@@ -26,8 +28,6 @@ use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinitio
 use paramcheck_rewriting_syntax::ast::{self, Item};
 use paramcheck_rewriting_syntax::parser;
 use paramcheck_rewriting_translation::validation::{initial_state, trees};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use self::decoding::Decoder;
 pub use self::exploration::Exploration;

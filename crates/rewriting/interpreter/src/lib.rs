@@ -34,7 +34,7 @@ mod step;
 mod update;
 mod value;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 /// The reason why an evaluation has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]

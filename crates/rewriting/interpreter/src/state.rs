@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_syntax::ast::data::{self, Expression, Kind, Variables};
-use paramcheck_text::limits::Budget;
 
 use crate::architecture::Architecture;
 use crate::declarations::{Declarations, text};

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::cube::{Cube, element, position};
 use crate::formula::{Atom, FALSE, Formula, Mask, NONE, Name, TRUE, Update, Values};

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 
 use crate::cube::Cube;
 use crate::formula::{Formula, Mask, NONE, Name, Update};

@@ -1,6 +1,6 @@
 //! Comparisons of counts, and the arithmetic of the pigeonhole principle.
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::formula::{Atom, Formula, Name};
 use crate::theory::{Field, FieldId, Meaning, Range, SortId, Theory};

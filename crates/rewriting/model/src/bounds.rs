@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::component::TypeId;
 use crate::rule::{PredicateId, RuleId};

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 
 define_index! {
     /// The index of a component type in a system.

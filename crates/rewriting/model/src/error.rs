@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use paramcheck_text::define_index;
+use paramcheck_base::define_index;
 
 use crate::component::{StateId, TypeId};
 use crate::rule::PatternGroupId;

@@ -9,8 +9,8 @@
 //!   atom, or a predicate atom that has the variable at an owned position.
 //! - Every participant has a possible type that has its port.
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_base::define_index;
+use paramcheck_base::index::IndexVec;
 
 use crate::component::{PortId, StateId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier};

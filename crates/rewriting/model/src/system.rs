@@ -1,6 +1,6 @@
 //! Rewriting systems, which combine component types, predicates, rules and properties.
 
-use paramcheck_text::index::IndexVec;
+use paramcheck_base::index::IndexVec;
 
 use crate::bounds::BoundedType;
 use crate::component::{ComponentType, PortId, StateId, TypeId};

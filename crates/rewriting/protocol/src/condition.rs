@@ -7,7 +7,7 @@ mod precondition;
 
 use std::collections::BTreeSet;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 pub use precondition::{Rewriter, Time};
 
 use self::precondition::{Binding, Bindings, bindings};

@@ -8,14 +8,14 @@ mod parameters;
 use std::sync::OnceLock;
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, Net};
 use paramcheck_rewriting_instance::structure::{Relations, Signature};
 use paramcheck_rewriting_instance::unfold::bound_components;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
-use paramcheck_text::define_index;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::model::{

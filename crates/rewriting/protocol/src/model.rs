@@ -18,6 +18,8 @@ use std::sync::Arc;
 
 pub(crate) use expression::is_same;
 pub use expression::{Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement};
+use paramcheck_base::define_index;
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::linear::Inequality;
 use paramcheck_rewriting_model::live::Fairness;
@@ -25,8 +27,6 @@ pub use paramcheck_rewriting_model::rule::LinkId;
 use paramcheck_rewriting_model::rule::{self, RuleId};
 use paramcheck_rewriting_model::system::System;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
-use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, subset_members};
 

@@ -18,9 +18,9 @@ pub use disabled::Unmet;
 pub use entries::Entry;
 use evaluate::{Evaluator, Write};
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use crate::instance::{Instance, InteractionId, Participant, SlotId, State, component, reference};

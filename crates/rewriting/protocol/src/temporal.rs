@@ -4,6 +4,7 @@
 //! actions, like WF and SF in TLA+. In a model without declarations, LTL can be fair to components instead.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::live::fairness::{Grouping, Subject};
@@ -12,7 +13,6 @@ use paramcheck_rewriting_model::property::{Component, Owner};
 use paramcheck_rewriting_model::rule::InteractionId;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
-use paramcheck_text::index::Idx;
 
 use crate::instance::{Instance, NotBuilt, Participant, component, reference};
 use crate::model::build::{any, constant, equal, read, truth};

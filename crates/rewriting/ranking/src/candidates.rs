@@ -3,6 +3,8 @@
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_certificate::data::ranking::Set;
 use paramcheck_rewriting_protocol::model::build::{
     all, any, compare, constant, equal, exists, fits, having, none, not, read, value,
@@ -12,8 +14,6 @@ use paramcheck_rewriting_protocol::model::{
     Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
 };
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 
 use crate::print::{Level, Printer, name};
 

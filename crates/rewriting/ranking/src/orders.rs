@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::Liveness;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
@@ -18,8 +20,6 @@ use paramcheck_rewriting_protocol::model::build::{all, compare, equal, fits, not
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Protocol, Type};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::candidates::{Template, add_name, elements, subset_tests, value_tests};

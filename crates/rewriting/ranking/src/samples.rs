@@ -2,6 +2,9 @@
 
 use indexmap::IndexSet;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -11,9 +14,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::validation::initial_state;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 use rustc_hash::FxBuildHasher;
 use std::ops::Range;
 

@@ -10,14 +10,14 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check::ranking::read_set;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Lemma, Premise, Set};
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::FairAction;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use self::examples::Examples;

@@ -3,12 +3,12 @@
 use std::cell::{Cell, RefCell};
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::{Initial, Local};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 use rustc_hash::FxHashMap;
 
 use crate::samples::Samples;

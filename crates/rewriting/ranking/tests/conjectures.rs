@@ -1,12 +1,12 @@
 //! The search conjectures an argument for a property that holds, and none if a sampled instance violates it.
 #![cfg(test)]
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_text::limits::Budget;
 
 /// Each process counts down, while a light keeps blinking.
 const COUNTDOWN: &str = "var light: bool = false; system many P;

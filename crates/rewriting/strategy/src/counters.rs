@@ -9,13 +9,13 @@ mod walks;
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_translation::counters::Equation;
 use paramcheck_rewriting_translation::theory::MAX_VALUES;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::subject::Subject;
 

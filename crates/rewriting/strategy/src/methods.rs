@@ -3,8 +3,8 @@
 //! A method is a file in this folder and a row of [`TABLE`]. It asks the [`Problem`] for a view, works until the budget
 //! of its [`Turn`] is exhausted, and keeps what it has learned for its next turn. It returns only checked evidence.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_text::limits::Budget;
 
 use crate::problem::Problem;
 use crate::task::{Attempt, Ending, Task};

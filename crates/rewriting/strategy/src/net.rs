@@ -4,6 +4,7 @@
 //! times as fast. Every firing sequence is rechecked.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, not_encoded};
 use paramcheck_emulation::program::Program;
@@ -22,7 +23,6 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::TrivialProduct;
-use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Run, Violated, Wanted};
 use crate::protocol::Searched;

@@ -27,11 +27,11 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::index::Idx;
 
 use crate::instances::sizes::searched_sizes;
 use crate::instances::sweep::Observations;

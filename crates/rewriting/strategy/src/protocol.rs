@@ -16,6 +16,7 @@ pub mod temporal;
 pub mod walk;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
 use paramcheck_explicit::system::{Goal, Halt, Packed};
@@ -31,7 +32,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{NONE, SortId};
 pub use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Known, Origin, Step, UNIT};
-use paramcheck_text::limits::Stop;
 
 use crate::Status;
 

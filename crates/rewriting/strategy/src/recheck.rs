@@ -4,6 +4,7 @@
 //! Every trace, whether from bounded exploration, exhaustive exploration or another verifier, goes through
 //! [`recheck`] before it is reported. The recheck uses no code of the search.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
@@ -11,7 +12,6 @@ use paramcheck_rewriting_instance::marking::evaluate;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Stop;
 
 /// Checks that `trace` is a firing sequence of `net`, an instance of `system`, to a marking in `error`.
 ///

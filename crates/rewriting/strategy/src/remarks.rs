@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::temporal::Assumption;
-use paramcheck_text::limits::Budget;
 
 use crate::Status;
 use crate::instances::sweep::Query;

@@ -7,11 +7,11 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::schedule::{self, take_turns};
 use paramcheck_driver::share;
 use paramcheck_interface::PropertyId;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::limits::{Budget, Instant};
 
 use crate::methods::{FULL, JointMethod, Method, ROUNDS, Role, Row, Start, TABLE, Turn};
 use crate::problem::Problem;

@@ -3,6 +3,8 @@
 use std::ops::Deref;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
 use paramcheck_rewriting_instance::unfold::unfold;
@@ -15,8 +17,6 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::TrivialProduct;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::problem::{Problem, Storage};

@@ -1,5 +1,6 @@
 //! A lowered model with its properties, and the meaning that the settings give them.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Fairness as Level, Property};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -14,7 +15,6 @@ use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
 use paramcheck_rewriting_translation::product::TrivialProduct;
-use paramcheck_text::limits::Budget;
 
 use crate::live::{below, granted, ltl_assumption};
 
@@ -107,7 +107,7 @@ impl<'a> Subject<'a> {
     /// Records for the progress display that a counterexample was found, unless it may still turn out to be spurious.
     pub fn announce_violation(self, property: &Property, budget: &Budget) {
         if !self.protocol.numbers.are_approximated() {
-            budget.progress.record(&property.name, paramcheck_text::limits::Outcome::Violated);
+            budget.progress.record(&property.name, paramcheck_base::limits::Outcome::Violated);
         }
     }
 }

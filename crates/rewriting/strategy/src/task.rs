@@ -5,6 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Bug, Property, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Extension};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
@@ -23,8 +25,6 @@ use paramcheck_rewriting_translation::counters::NoReduction;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product};
 use paramcheck_rewriting_translation::theory::NoTheory;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::instances::encoded::Violated;
 use crate::instances::sweep::{Query, Tally, Totals, Unsearched, only_on_instances};

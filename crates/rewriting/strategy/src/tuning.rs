@@ -1,9 +1,9 @@
 //! The parameters of the engines for all sizes, derived from the user's [`Options`].
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Choice, Failure, Options};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::nearest::nearest;
 
 /// The default of [`Tuning::max_states`]. It is below that of an exhaustive search, because the instance of a

@@ -2,7 +2,7 @@
 //!
 //! Comparing trees with `==` is rarely useful, because spans change when a text is formatted.
 
-pub use paramcheck_text::comparison::Comparison;
+pub use paramcheck_base::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -10,11 +10,11 @@ mod lemma;
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, Strength};
 pub use paramcheck_rewriting_protocol::condition::{Inexpressible, Rewriter, StepKind, Time};
 pub use paramcheck_rewriting_protocol::model::Condition;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 pub use self::lemma::LivenessLemma;

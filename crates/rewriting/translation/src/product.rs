@@ -30,10 +30,10 @@ use cone::Cone;
 pub(crate) use encoding::{Encoding, View, originals};
 use layout::Layout;
 pub use live::LiveProduct;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
-use paramcheck_text::limits::{Budget, Stop};
 use rules::Builder;
 pub use trivial::{TrivialProduct, load};
 

@@ -27,6 +27,8 @@ use expression::Cases;
 pub use hints::HintedFormula;
 use intervals::{Interval, approximated};
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name};
 use paramcheck_rewriting_logic::theory::{
     self, Field, FieldId, MAX_ARITY, Meaning, Range, Sort, StepId, Theory,
@@ -34,8 +36,6 @@ use paramcheck_rewriting_logic::theory::{
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::rule::{self, RuleId};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 

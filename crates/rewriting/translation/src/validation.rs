@@ -22,6 +22,7 @@ mod trivial;
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
@@ -31,7 +32,6 @@ use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::property;
-use paramcheck_text::limits::{Budget, Stop};
 
 use self::sample::Samples;
 pub use self::sample::{initial_state, trees};

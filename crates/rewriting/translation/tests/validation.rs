@@ -2,6 +2,7 @@
 #![cfg(test)]
 
 use itertools::iproduct;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety, Validator};
-use paramcheck_text::limits::Budget;
 
 /// The product of a slightly different model simulates a faulty translation.
 #[test]

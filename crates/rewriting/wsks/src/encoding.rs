@@ -14,11 +14,11 @@
 //! Quantified interactions are not in the paper. `cast` encodes their participants, and `quantified_interaction`
 //! their moves.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, InteractionId, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use crate::flow::{Firing, Firings, firings};

@@ -10,13 +10,13 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Instant, Phase};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_direct::record::{Automaton, Finding, QueryRecord};
 use paramcheck_rewriting_direct::strategy::{Findings, InvariantChoice, Prover, QueryResult, run};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::{Budget, Instant, Phase};
 
 use crate::encoding::EncodeError;
 use crate::mona::{self, Means, Undecided};

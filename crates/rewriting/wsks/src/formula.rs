@@ -19,8 +19,8 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 use itertools::Itertools;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::{define_index, graph};
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::{define_index, graph};
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 mod substitute;

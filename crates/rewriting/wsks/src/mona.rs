@@ -12,8 +12,8 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use paramcheck_base::limits::Budget;
 pub use paramcheck_rewriting_direct::outcome::MonaFailure;
-use paramcheck_text::limits::Budget;
 
 use crate::formula::{FormulaId, SetVariable, Store, Variable};
 

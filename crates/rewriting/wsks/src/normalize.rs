@@ -10,12 +10,12 @@
 //! therefore keep referring to the original atoms, and `Normalized::seats` gives the new location of each.
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::rule::{
     Atom, Ownership, Parameter, Predicate, PredicateAtom, PredicateId, Rule, RuleId, Variable, VariableId,
 };
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking, TreeNode};
-use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::tracks::NodePath;
 

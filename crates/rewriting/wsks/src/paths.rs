@@ -8,10 +8,10 @@
 //! determines the direction of each state, so the automata are deterministic on a given tree, and every run accepts.
 
 use indexmap::IndexSet;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::rule::{Ownership, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 /// The paper's q_{r,z}: at a node with the rule r, the automaton tracks the variable z.

@@ -10,11 +10,11 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking, TreeNode};
-use paramcheck_text::index::Idx;
 use thiserror::Error;
 
 use crate::formula::{SetVariable, Store, Variable};

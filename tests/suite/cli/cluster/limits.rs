@@ -4,6 +4,8 @@ use std::sync::atomic::{AtomicIsize, Ordering};
 use std::time::Duration;
 
 use itertools::iproduct;
+use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::Status;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
@@ -11,8 +13,6 @@ use paramcheck_labs_check::verdict as labs;
 use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_test_support::scale;
-use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Hosts, checked, wait};
 

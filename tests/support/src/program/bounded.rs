@@ -1,10 +1,10 @@
 //! Bounded model checking: ESBMC finds each error at exactly the depth at which the reference search finds
 //! it.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use crate::program::{Plain, Subject};
 use crate::tools::Session;

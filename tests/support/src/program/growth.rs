@@ -1,10 +1,10 @@
 //! The size of a generated program is linear in the size of its structure.
 
 use itertools::iproduct;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_emulation::writers::chc::{Encoding, Options as ClauseOptions, chc};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use crate::program::Subject;
 

@@ -1,10 +1,10 @@
 //! ESBMC and Z3 prove the properties that hold, and their counterexamples replay.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::backend::{Backend, BackendResult};
 use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::replay;
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use crate::dialogue::said_within;
 use crate::program::Subject;

@@ -3,10 +3,10 @@
 use std::fs;
 use std::process::Command;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::query::Demand;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, c};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use super::nothing;
 use crate::process::Watched;

@@ -1,6 +1,8 @@
 //! The engines for processes: the built-in search, and other verifiers.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::check::Execution;
 use paramcheck_ccs_model::show;
@@ -10,8 +12,6 @@ use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Checker, Decided, Detail, Extent, Failure, Options, PropertyId, Scope, Settings};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
 use super::semantics::{empty_trace, trace};

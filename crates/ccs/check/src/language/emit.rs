@@ -1,5 +1,6 @@
 //! The output formats of processes and choreographies.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::model::System;
@@ -10,7 +11,6 @@ use paramcheck_emulation::program::Program;
 use paramcheck_interface::{About, Failure, Needs, Output, Schedule};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
-use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
 

@@ -1,6 +1,7 @@
 //! Transition graphs whose states are terms: their picture, and the bisimulation between two of them.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Comparison, System};
 use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_ccs_model::show;
@@ -12,7 +13,6 @@ use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::{MAX_STATES, undrawable};
 use paramcheck_reference::Incomplete;
 use paramcheck_reference::lts::Lts;
-use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
 use super::pictures::edge_label;

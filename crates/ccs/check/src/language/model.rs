@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::lower::Lowered;
 use paramcheck_ccs_model::model::{Check, Comparison, Goal, Satisfaction, System};
@@ -19,8 +21,6 @@ use paramcheck_interface::{
 use paramcheck_reference::{Incomplete, Schedule};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::semantics::Rules;

@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 
 pub(super) use atlas::Atlas;
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
@@ -25,7 +26,6 @@ use paramcheck_picture::automata::{
 };
 use paramcheck_picture::{MAX_STATES, undrawable};
 use paramcheck_reference::Incomplete;
-use paramcheck_text::limits::Budget;
 
 /// The pictures of processes.
 pub(super) const PICTURES: &[Output] = &[automata::OUTPUT, super::graph::PICTURE];

@@ -6,6 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Goal, LabelId};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
 use paramcheck_ccs_model::semantics::check::{Execution, RunEnd, holds};
@@ -20,7 +21,6 @@ use paramcheck_interface::{
     Start, Step, Trace, Truth, Value, Variable,
 };
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use super::judge;
 use super::model::{ProcessModel, Requirement};

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Instant, Stop};
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::Goal;
 use paramcheck_ccs_model::semantics::check::Execution;
@@ -12,7 +13,6 @@ use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_interface::Options;
 use paramcheck_reference::{Incomplete, Schedule};
-use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::offered::{Unseen, never_offered};
 use super::{Explored, Findings, MAX_LTS_STATES, ProcessChecks, unknown};

@@ -1,5 +1,6 @@
 //! Equivalences and preorders between two processes.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::{Comparison, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::explore;
@@ -10,7 +11,6 @@ use paramcheck_equivalence::compare::finer;
 use paramcheck_equivalence::{Error, Size, compositional};
 use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_reference::Incomplete;
-use paramcheck_text::limits::Budget;
 
 /// Compares two processes, whose graphs are built by `engine`. It is absent for another verifier.
 pub fn of_processes(

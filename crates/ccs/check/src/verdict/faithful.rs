@@ -17,6 +17,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::model::{LabelId, tau};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
 use paramcheck_ccs_model::semantics::lts::Transition;
@@ -30,8 +32,6 @@ use paramcheck_equivalence::compare::are_bisimilar;
 use paramcheck_equivalence::{self as equivalence};
 use paramcheck_reference::Incomplete;
 use paramcheck_reference::lts::Lts;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Whether the triples are bisimilar to the interpreter's process. Also false if an agent has more than
@@ -83,7 +83,7 @@ struct Parts<'a> {
     silent: Vec<Vec<TripleId>>,
 }
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// The index of a part within its agent.
     pub struct PartId;
 }

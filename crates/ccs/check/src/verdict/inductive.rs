@@ -18,6 +18,8 @@ use std::convert::Infallible;
 use std::hash::{Hash, Hasher};
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_ccs_model::model::LabelId;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, Scratch, State};
@@ -29,8 +31,6 @@ use paramcheck_explicit::system::{
     Packed, TransitionSystem, {self},
 };
 use paramcheck_explicit::with_width;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 use rustc_hash::FxHashSet;
 
 /// The reason why a set of states is not a proof.

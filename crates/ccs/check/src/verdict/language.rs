@@ -1,5 +1,6 @@
 //! The properties of a process on its reference semantics, and their translation for other verifiers.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::model::{Check, Goal, System};
@@ -13,7 +14,6 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_interface::Bug;
 use paramcheck_reference::{Incomplete, Schedule};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::faithful::is_faithful;
 use super::not_encoded;

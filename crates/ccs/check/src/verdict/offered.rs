@@ -7,13 +7,13 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId};
 use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::system::{Packed, State};
 use paramcheck_reference::lts::Lts;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 #[cfg(test)]
 mod tests;

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::limits::{Phase, Stop};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::query::Condition;
@@ -13,7 +14,6 @@ use paramcheck_explicit::result::{
 };
 use paramcheck_explicit::system::Goal;
 use paramcheck_reference::{Incomplete, Schedule};
-use paramcheck_text::limits::{Phase, Stop};
 
 use super::Explored;
 use super::inductive::{Fault, Recheck, Steps};

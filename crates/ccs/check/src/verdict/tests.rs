@@ -1,6 +1,8 @@
 //! Tests of verdicts on processes: faults injected into triples and state sets are detected, and large models
 //! are decided.
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::Language::Ccs;
 use paramcheck_ccs_model::model::System;
@@ -12,8 +14,6 @@ use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::cluster::Cluster;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Options;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::inductive::{Fault, Recheck, Steps};
 use super::*;

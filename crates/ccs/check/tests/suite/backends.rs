@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
@@ -18,7 +19,6 @@ use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, every, is_sampled, seeds};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::processes::random::Generator;
 use crate::suite::support::{BARREN, barren};

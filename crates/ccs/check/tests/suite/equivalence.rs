@@ -4,11 +4,11 @@ pub(super) mod models;
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_interface::{CheckResult, Options, Settings, Status, Verdict};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::symbolic::{method, model};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::support::ALL;

@@ -1,12 +1,12 @@
 //! The automata of processes and choreographies.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_interface::{About, Settings};
 use paramcheck_test_support::picture::{
     check_frame, draw, example_paths, groups, read, try_draw, walk, words,
 };
-use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 
 use crate::suite::support::ALL;

@@ -12,6 +12,7 @@ pub(super) mod triples;
 
 use std::path::Path;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Check, Goal, System};
 use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
 use paramcheck_ccs_model::semantics::explore::{explore, explore_with, with_interpreter};
@@ -21,7 +22,6 @@ use paramcheck_expected::{Case, Expectation};
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::Lts;
 use paramcheck_test_support::corpus;
-use paramcheck_text::limits::Budget;
 
 fn language_of(path: &Path) -> Language {
     Language::of_extension(path.extension().unwrap().to_str().unwrap()).unwrap()

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::{Language, load};
@@ -19,7 +20,6 @@ use paramcheck_test_support::program::{Subject, examples};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, is_sampled};
 use paramcheck_test_support::tools::Limits;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::{BARREN, barren};
 

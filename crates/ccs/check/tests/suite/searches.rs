@@ -1,5 +1,6 @@
 //! The generic searches on the triples of a CCS process.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::TemporalProperties;
 use paramcheck_ccs_model::{Language, load};
@@ -8,7 +9,6 @@ use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::Limits;
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::searches::exercise;
-use paramcheck_text::limits::Budget;
 
 /// Three agents compete for a lock. Each has a start location and four others, so the last needs the top bit.
 const LOCK: &str = r"

@@ -1,5 +1,6 @@
 //! The text of the programs generated for Spin and NuSMV.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::{Language, load};
@@ -8,7 +9,6 @@ use paramcheck_emulation::writers::NotWritable;
 use paramcheck_emulation::writers::promela::promela;
 use paramcheck_emulation::writers::smv::smv;
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::RoundRobin, Schedule::WeaklyFair, Schedule::StronglyFair];

@@ -1,5 +1,7 @@
 //! Tests of the back ends on canned tool output. Only a complete report with the expected exit status counts.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{
@@ -7,8 +9,6 @@ use paramcheck_emulation::backend::{
 };
 use paramcheck_emulation::program::Program;
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::encode;
 use crate::query::query_of_check;

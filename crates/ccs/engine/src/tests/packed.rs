@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::packed::{Linked, PackedTriples};
 use paramcheck_emulation::query::Condition;
 use paramcheck_explicit::system::{Expanded, TransitionSystem};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::structure;
 

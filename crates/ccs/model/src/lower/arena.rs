@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use indexmap::IndexSet;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 use rustc_hash::FxBuildHasher;
 
 use crate::model::{Label, LabelId, Synchronization, Term, TermId};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_reference::lts::TAU;
 use paramcheck_reference::modal::{Formula, Part, PartId};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::IndexVec;
 
 use super::property::Resolution;
 use super::report::Report;

@@ -8,8 +8,8 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::arena::{Arena, intern};
 use super::reach::Reach;

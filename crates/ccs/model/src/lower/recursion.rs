@@ -9,10 +9,10 @@ use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::graph::components;
+use paramcheck_base::index::Idx;
 use paramcheck_reference::tree::Tree;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::graph::components;
-use paramcheck_text::index::Idx;
 
 use super::report::Report;
 use super::terms::{Construct, Reference, Terms};

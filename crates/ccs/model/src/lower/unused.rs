@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 

@@ -7,9 +7,9 @@
 
 use std::rc::Rc;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::graph::Numbering;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::combine::Algebra;
 use crate::model::{
@@ -17,7 +17,7 @@ use crate::model::{
 };
 use crate::show::{self, Level, Todo};
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// The id of a behavior.
     pub struct BehaviorId;
 }

@@ -8,7 +8,7 @@
 //! If the state space was only partly explored, a counterexample in the explored part is still valid. Without
 //! one, the result is unknown.
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::explore::Space;
 use super::lts::Lts;

@@ -1,8 +1,8 @@
 //! Computes the steps of a parallel composition from the steps of its operands.
 
 use itertools::Itertools;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::model::{Label, LabelId, Synchronization, System, tau};

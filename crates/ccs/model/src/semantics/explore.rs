@@ -3,8 +3,8 @@
 //! A state consists of one behavior per agent. Under round-robin, the state also includes the turn. The
 //! search then visits only the states that this scheduler can reach, which may be far fewer.
 
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_reference::graph::{Graph, Numbering};
-use paramcheck_text::limits::{Budget, Phase};
 
 use super::behavior::BehaviorId;
 use super::combine::Algebra;

@@ -3,7 +3,7 @@
 //! The [`Inner`] structure of a behavior lets a caller, such as the drawing code, examine the operands one by
 //! one without exploring their interleavings.
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 use rustc_hash::FxHashSet;
 
 use super::behavior::{Behavior, BehaviorId, Behaviors};

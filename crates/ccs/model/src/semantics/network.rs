@@ -10,8 +10,8 @@
 
 use std::rc::Rc;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::MAX_PROCESSES;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::behavior::{BehaviorId, Behaviors, Move};

@@ -3,11 +3,11 @@
 use std::thread;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Instant, STACK_BYTES};
 use paramcheck_interface::{
     Assumption, Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options,
     PropertyId, Reason, Status, Unknown, Verdict,
 };
-use paramcheck_text::limits::{Budget, Instant, STACK_BYTES};
 
 use super::Report;
 use super::{ALL_ENGINES, strategy};
@@ -127,7 +127,7 @@ impl<'a> Engines<'a> {
             let threads = others.iter().map(spawn).collect_vec();
             let mut by_engine = vec![first.decide(model, group, budget, &mut |_, _| {})?];
             for thread in threads {
-                let thread = thread.map_err(|_| Failure::Stopped(paramcheck_text::limits::Stop::Memory))?;
+                let thread = thread.map_err(|_| Failure::Stopped(paramcheck_base::limits::Stop::Memory))?;
                 by_engine.push(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
             }
             Ok(by_engine)

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use paramcheck_text::limits::{Budget, Instant, Stop};
+use paramcheck_base::limits::{Budget, Instant, Stop};
 
 /// Runs `work`. Returns `None` if it takes longer than `length` or if `budget` is interrupted.
 pub(super) fn run<T>(budget: &Budget, length: Duration, work: impl FnOnce(&Budget) -> T) -> Option<T> {

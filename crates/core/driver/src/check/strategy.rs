@@ -168,8 +168,8 @@ pub(super) fn decide(
 
 #[cfg(test)]
 mod tests {
+    use paramcheck_base::index::Idx;
     use paramcheck_interface::{CheckResult, Extent, Property, Scope, Settings, Unknown, Verdict};
-    use paramcheck_text::index::Idx;
 
     use super::*;
 

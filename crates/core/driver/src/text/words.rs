@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use paramcheck_text::limits::{Phase, Progress};
+use paramcheck_base::limits::{Phase, Progress};
 
 /// Formats a count with its noun: `1 rule`, `12,345 rules`.
 pub fn plural(count: usize, noun: &str) -> String {

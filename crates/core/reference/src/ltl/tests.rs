@@ -1,9 +1,9 @@
 //! Tests of the checker against the definition of formulas, on all short runs of random structures.
 
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality};
 use paramcheck_temporal::system::{End, Fairness, Kind, Run};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use super::{bad_prefix, lasso};
 use crate::Incomplete;

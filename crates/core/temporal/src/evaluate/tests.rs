@@ -1,4 +1,4 @@
-use paramcheck_text::random::Random;
+use paramcheck_base::random::Random;
 
 use super::{Prefix, Word};
 use crate::random;

@@ -1,6 +1,6 @@
+use paramcheck_base::random::Random;
 use paramcheck_text::diagnostic::CodeInfo;
 use paramcheck_text::diagnostic::render::render;
-use paramcheck_text::random::Random;
 use paramcheck_text::reading::{Codes, Input, ParseResult, Spelled, TokenKind, Vocabulary, read};
 use paramcheck_text::source::SourceFile;
 use pretty_assertions::assert_eq;

@@ -1,8 +1,8 @@
 //! Random formulas and seeds.
 
+use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::system::Kind;
-use paramcheck_text::random::Random;
 
 /// The atoms of all random systems.
 pub(crate) const ATOMS: [Kind; 6] =

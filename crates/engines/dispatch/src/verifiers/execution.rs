@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Demand, Moment};
@@ -11,7 +12,6 @@ use paramcheck_emulation::triple::{Action, TripleId};
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_reference::{LabelId, Schedule};
 use paramcheck_symbolic::Run;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::{Proof, Status};
 

@@ -1,5 +1,6 @@
 //! The built-in engines for programs. An invariant is accepted only after [`check`] has verified it.
 
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_emulation::expression::VariableId;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::Demand;
@@ -18,7 +19,6 @@ use paramcheck_symbolic::ic3::{
 };
 use paramcheck_symbolic::order::Order;
 use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, random};
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::{Proof, Status, comparison};
 

@@ -1,6 +1,6 @@
 //! The CBMC back end, based on [`induction`].
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::dialogue::{About, Backend, Command, Job, Next, Output, Tool};
 use super::induction;

@@ -1,6 +1,6 @@
 //! The interface of a back end: jobs, their outputs, and the result.
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::printable::is_control;
 
 use crate::program::Program;

@@ -1,7 +1,7 @@
 //! The ESBMC back end, based on [`induction`]. ESBMC's own `--k-induction` cannot prove emulation programs,
 //! because it forgets the values that variables have before a loop.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::dialogue::{About, Backend, Command, Job, Next, Output, Tool, whole_lines};
 use super::induction;

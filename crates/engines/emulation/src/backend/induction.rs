@@ -5,8 +5,8 @@
 //! any state. If neither reaches an error, the property holds. "Eventually" is reduced to the reachability of
 //! a lasso.
 
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 
 use super::dialogue::{BackendResult, Next, Output, Unknown};
 use crate::program::Program;

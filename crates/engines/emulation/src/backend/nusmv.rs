@@ -1,7 +1,7 @@
 //! The NuSMV back end: symbolic model checking with BDDs. It supports fairness.
 
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 
 use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool};
 use crate::program::Program;

@@ -5,8 +5,8 @@
 //! necessary. Spin then prints the counterexample from its trail. Fairness is rejected, because Spin's
 //! fairness applies to processes and the program has only one.
 
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 
 use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 use crate::program::Program;

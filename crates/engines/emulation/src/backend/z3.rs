@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::LabelId;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 use crate::evolution::{Evolution, State};

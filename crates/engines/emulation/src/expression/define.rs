@@ -1,6 +1,6 @@
 //! Names for large shared subexpressions.
 
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::bounds::{ANY, BOOLEAN};

@@ -5,11 +5,11 @@
 
 use std::cell::LazyCell;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Goal, Packed, TransitionSystem};
 use paramcheck_reference::LabelId;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::system::PackedTriples;
 use crate::query::{Condition, Term};

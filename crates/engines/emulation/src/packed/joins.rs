@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::triple::{CounterId, LocationId, OfferId, Structure, Triple};

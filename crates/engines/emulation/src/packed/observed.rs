@@ -2,12 +2,12 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::Reached;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_reference::LabelId;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::conditions::Evaluator;
 use super::system::PackedTriples;

@@ -1,8 +1,8 @@
 //! The storage of states: a bit field for each counter, and one for the round-robin turn.
 
+use paramcheck_base::index::Idx;
 use paramcheck_explicit::pack::{FieldId, Layout, Value};
 use paramcheck_explicit::system::State;
-use paramcheck_text::index::Idx;
 
 use crate::evolution;
 use crate::triple::{CounterId, LocationId, Structure};

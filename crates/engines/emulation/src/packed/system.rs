@@ -3,11 +3,11 @@
 use std::ops::ControlFlow;
 
 use itertools::Either;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::{Condition as Cube, FieldId, Layout};
 use paramcheck_explicit::system::{Action, Expanded, Hints, Packed, State, TransitionSystem};
 use paramcheck_reference::{LabelId, Schedule};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::joins::Linked;
 use super::packing::Packing;

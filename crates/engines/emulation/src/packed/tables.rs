@@ -1,11 +1,11 @@
 //! Entry conditions on packed states, and tables that test those of all steps at once.
 
 use itertools::Itertools;
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::{Condition as Cube, Cubes, FieldId, Layout, Value};
 use paramcheck_explicit::system::Packed;
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::triple::{CounterId, OfferId, Structure, Triple, TripleId};

@@ -1,7 +1,7 @@
 //! Replay of triples with several outcomes. A back end reports only the triples, so a search finds the
 //! outcomes.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 use rustc_hash::FxHashSet;
 
 use super::{Mismatch, Moment, Replayed};

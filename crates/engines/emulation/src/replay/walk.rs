@@ -1,8 +1,8 @@
 //! Random runs of a program, on its reference semantics.
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::random::Random;
 use paramcheck_reference::LabelId;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::random::Random;
 
 use super::Moment;
 use crate::evolution::{Evolution, State};

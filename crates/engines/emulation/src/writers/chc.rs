@@ -18,10 +18,10 @@ use std::fmt::Write as _;
 
 use cell::Cell;
 use expression::SYNTAX;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::notation::Connective;
 use super::offers::Offers;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Ranges;

@@ -1,8 +1,8 @@
 //! The analysis shared by the Spin and NuSMV writers: which parts the program needs, and when they are
 //! evaluated.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_reference::{LabelId, Schedule};
-use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::{Legend, Needs, NotWritable, extent};

@@ -21,9 +21,9 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_text::comment;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::names::Names;
 
 use super::notation::{Connective, Syntax};

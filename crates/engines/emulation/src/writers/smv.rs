@@ -23,10 +23,10 @@
 //! NuSMV themselves: locations have state names, and each property is a named invariant.
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::names::Names;
 use rustc_hash::FxHashMap;
 

@@ -3,8 +3,8 @@
 //! Programs for back ends number their locations and test them by intervals. Instances name their locations
 //! after states and list them.
 
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::names::Names;
 
 use super::condition::{data_guard, infix};

@@ -1,5 +1,7 @@
 //! Handwritten triple structures with variables, guards and assignments.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Backend, BackendResult, Next, Unknown, nusmv, spin, z3};
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
@@ -9,8 +11,6 @@ use paramcheck_emulation::triple::{
 };
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::holds;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 fn number(value: i64) -> Expression {
     Expression::Constant(value)

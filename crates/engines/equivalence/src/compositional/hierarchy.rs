@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::TAU;
 use paramcheck_reference::{LabelId, Lts};
-use paramcheck_text::index::Idx;
 use rustc_hash::FxBuildHasher;
 
 use super::{Network, Observer};

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::query::{Condition, Demand, Moment};
 use paramcheck_reference::LabelId;
 use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{TAU, Transition};
-use paramcheck_text::index::Idx;
 
 use super::Slots;
 

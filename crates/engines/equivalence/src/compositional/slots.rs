@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::{DefinitionId, Expression, Reference, VariableId};
 use paramcheck_emulation::triple::LocationId;
-use paramcheck_text::index::{Idx, IndexVec};
 
 pub(super) struct Slots<'a> {
     pub(super) structure: &'a Structure,

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use itertools::{Itertools, iproduct};
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_equivalence::refine::classes;
 use paramcheck_reference::bisimulation::{Bisimulation, quotient};
 use paramcheck_reference::lts::{LabelId, Lts, TAU, Transition};
 use paramcheck_reference::relation::{Equivalence, Relation};
 use paramcheck_reference::traces::Simulation;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use super::graphs::{are_related, lts, pair, relations};
 

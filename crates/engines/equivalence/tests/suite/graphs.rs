@@ -1,13 +1,13 @@
 //! Random graphs and the relations between them. The comparison with MERC in `benches` includes this file too.
 
 use itertools::{Itertools, iproduct};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_equivalence::Meter;
 use paramcheck_equivalence::compare::{Outcome, compare};
 use paramcheck_reference::lts::{LabelId, Lts, Transition};
 use paramcheck_reference::relation::{Equivalence, Relation};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 /// The source, the label and the target of each transition. The label 0 is `tau`.
 type Edges = Vec<[usize; 3]>;

@@ -4,7 +4,7 @@
 //! Gastin and Oddoux, *Fast LTL to Büchi automata translation*, CAV 2001, Definition 1 and section 3. Its
 //! states are the formulas whose outermost operator is neither `&` nor `|`; sets of states are conjunctions.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use super::{MAX_MOVES, Rejected};

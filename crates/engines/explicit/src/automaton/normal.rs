@@ -14,11 +14,11 @@ mod rewrite;
 mod tests;
 
 use classes::Classes;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
-paramcheck_text::define_index! {
+paramcheck_base::define_index! {
     /// A formula of an arena.
     pub struct NormalId;
 }

@@ -1,6 +1,6 @@
 //! Language-preserving reductions: merging equal states, and removing useless states and redundant marks.
 
-use paramcheck_text::graph::components;
+use paramcheck_base::graph::components;
 use rustc_hash::FxHashMap;
 
 use super::{Automaton, Transition};

@@ -5,7 +5,7 @@
 //! are merged, and a transition is removed if another transition of the same state matches it (Somenzi and
 //! Bloem, CAV 2000, section 5; Bustan and Grumberg, *Simulation-based minimization*, TOCL 4(2), 2003).
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::{Automaton, Transition};
 

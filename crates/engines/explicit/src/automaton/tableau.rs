@@ -8,7 +8,7 @@
 //! In a conjunction with `G F φ`, a postponed `F φ` is tracked by the marks and needs no state (as in
 //! Couvreur, FM 1999). So n fairness assumptions need one state, not 2ⁿ.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use super::alternating::{Alternating, Move, Set, is_subset};

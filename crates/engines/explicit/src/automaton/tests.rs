@@ -1,10 +1,10 @@
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula};
 use paramcheck_temporal::letter::words;
 use paramcheck_temporal::system::Kind;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::{Automaton, Rejected, tableau};

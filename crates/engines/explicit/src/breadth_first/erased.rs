@@ -6,7 +6,7 @@
 use std::marker::PhantomData;
 use std::ops::ControlFlow;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::exploration::{End, Exploration};
 use super::levels::explore;

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::visited::Visited;
 use crate::system::{Action, Expanded, Goal, Role, State};

@@ -1,6 +1,6 @@
 //! The search on one machine: level by level, in batches that threads share.
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::exploration::{
     End, Exploration, GoalFound, Seen, WORDS_PER_CHECK, WORK_PER_CHECK, are_reached, evaluation_allowance,

@@ -9,7 +9,7 @@
 //! A search that reaches no limit gives the same counts and traces as a single process. At the state limit,
 //! the level that does not fit is only scanned for goals ([`beyond`]).
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::backwards::predecessor;
 use super::exploration::{

@@ -2,9 +2,9 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::tiny::successors;
 use crate::labeled::{AtomKind, Labeled, Step, Strength};

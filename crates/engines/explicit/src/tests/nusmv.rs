@@ -7,11 +7,11 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::holds;
 use paramcheck_test_support::process::Watched;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use super::explicit::{Graph, Node};
 use super::formulas::{ATOMS, formula, seeds};

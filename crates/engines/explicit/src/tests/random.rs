@@ -1,14 +1,14 @@
 //! The searches against the textbook checker, on random systems and formulas. Every counterexample is replayed.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::lasso;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;

@@ -2,10 +2,10 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::random::Random;
 use paramcheck_temporal::evaluate::{Prefix, Word};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;
-use paramcheck_text::random::Random;
 
 use super::formulas::ATOMS;
 use crate::labeled::{AtomKind, Labeled, Step, Strength};

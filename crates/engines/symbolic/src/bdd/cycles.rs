@@ -4,7 +4,7 @@
 //! in rounds, in each of which every agent acts or is disabled, until it can return to the start of an earlier round.
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::diagrams::{Direction, Node, Relation};
 use super::space::Space;

@@ -10,7 +10,7 @@ use oxidd::{BooleanFunction, Function, HasLevel, InnerNode, Manager};
 use oxidd_core::LevelView;
 use oxidd_core::function::{EdgeOfFunc, OwnEdgeOfFunc};
 use oxidd_core::util::{AllocResult, Ref};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::Meter;

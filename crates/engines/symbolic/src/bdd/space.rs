@@ -5,7 +5,7 @@
 //! the large intermediate sets of a breadth-first search.
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use super::diagrams::{Diagrams, Direction, Node, Relation};

@@ -4,8 +4,8 @@
 //! breadth-first search gives a shortest run. If it is too expensive, a greedy walk is tried, and then each relation is
 //! applied to all states so far.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_emulation::triple::TripleId;
-use paramcheck_text::limits::Stop;
 
 use super::diagrams::{Direction, LEAF, Node, Relation};
 use super::space::Space;

@@ -7,7 +7,7 @@ use oxidd::{
     WorkerPool,
 };
 use oxidd_core::error::OutOfMemory;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::{Rejection, require};
 use crate::Circuit;

@@ -1,12 +1,12 @@
 //! Compares a circuit with the reference semantics of its program, along random runs.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::Walk;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use rustc_hash::FxHashSet;
 
 use super::{Rejection, require};

@@ -1,5 +1,6 @@
 //! The engines for LAbS: exhaustive search, random runs, and other verifiers.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::concrete::{fault_position, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
@@ -9,7 +10,6 @@ use paramcheck_interface::{
     Assumption, Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
 };
 use paramcheck_labs_model::model;
-use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::trace::Recorder;

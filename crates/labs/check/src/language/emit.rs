@@ -1,5 +1,6 @@
 //! The output formats of LAbS.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export::{
     format, {self},
 };
@@ -9,7 +10,6 @@ use paramcheck_labs_engine::triples::{MAX_TRIPLES, dot, encode, table};
 use paramcheck_labs_engine::{Unsupported, states};
 use paramcheck_reference::Incomplete;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
-use paramcheck_text::limits::Budget;
 
 use super::{INFO, LabsModel, Meaning};
 use crate::verdict::NoStart;

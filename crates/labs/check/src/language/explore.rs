@@ -1,13 +1,13 @@
 //! The size of the state space, by explicit search or by decision diagrams.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_dispatch::counting::Counted;
 use paramcheck_dispatch::{export, verifiers};
 use paramcheck_driver::text::decimal;
 use paramcheck_interface::{Detail, Failure, Options, StateSpace};
 use paramcheck_labs_engine::program::Goal;
 use paramcheck_labs_model::model::{Expr, Property};
-use paramcheck_text::limits::{Budget, Instant};
 
 use super::{LabsModel, trace};
 use crate::verdict::{self as verdict, Explored};

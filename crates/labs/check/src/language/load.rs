@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
     self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings,
@@ -18,7 +19,6 @@ use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantic
 use paramcheck_labs_model::{lower, parser};
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::{LabsModel, Meaning};

@@ -9,6 +9,8 @@ mod atlas;
 
 pub(super) use atlas::Atlas;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::triples::{
@@ -19,8 +21,6 @@ use paramcheck_picture::automata::{
     Automaton, JOIN, LegendEntry, State, Transition, parallel_name, {self},
 };
 use paramcheck_picture::{Bound, undrawable};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 /// The pictures that [`draw`] supports.
 pub(super) const PICTURES: &[Output] = &[automata::OUTPUT];

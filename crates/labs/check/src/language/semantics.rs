@@ -4,6 +4,8 @@ use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     Change, Enabled, End, Event, Halt, PropertyId, Run, Semantics, Start, Step, Trace, Truth, Value,
 };
@@ -15,8 +17,6 @@ use paramcheck_labs_model::semantics::run::{
     Ending, MAX_OUTCOMES, NoRun, replay_all, {self},
 };
 use paramcheck_labs_model::semantics::step::{Label, Outcome, State, Stepper};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use super::pictures::Atlas;

@@ -4,6 +4,7 @@
 //! It does not record process terms, so replay follows every term that matches.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::replay;
 use paramcheck_interface::{Change, End, Event, Form, Participant, Property, Step, Trace, Value, Variable};
 use paramcheck_labs_model::model::{AgentId, System, TupleId};
@@ -12,7 +13,6 @@ use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::{Label, Schedule};
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_labs_model::vocabulary;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 

@@ -1,12 +1,12 @@
 //! The warnings and remarks that point out undefined values behind a verdict, whichever engine has found it.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Decided, Verdict};
 use paramcheck_labs_model::codes::meaning::ALWAYS_UNDEFINED;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::evaluate::UndefinedVariable;
 use paramcheck_labs_model::semantics::undefined::{BlockedStep, blocked_step, undefined_condition};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 
 use super::LabsModel;
 use crate::verdict::Violation;

@@ -5,6 +5,7 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_dispatch::Proof;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_labs_model::model::System;
@@ -12,7 +13,6 @@ use paramcheck_labs_model::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs_model::semantics::run::{Ending, MAX_OUTCOMES, Run};
 use paramcheck_labs_model::semantics::step::{Label, Rules, State, Stepper};
 use paramcheck_reference::tree::Tree;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{Claim, Faulty};
 use super::{NoStart, ReplayedRun, within_bound};

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Instant, Stop};
 use paramcheck_dispatch::budget::{roll_call, share};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::{Incomplete, Limits};
@@ -13,7 +14,6 @@ use paramcheck_labs_model::model::{Expr, Modality, Property, System};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs_model::semantics::step::{Label, Rules};
-use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
 use super::recheck::{confirm, unroll_lasso};

@@ -4,13 +4,13 @@
 //! become unreachable, the closed set of states after its end is explored too. The recheck shares only the
 //! language's rules with the search. [`proof`] rechecks proofs.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::{Rechecked, Status};
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::judge::{Judgment, judge};
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{ClosedSet, ReplayedRun};
 

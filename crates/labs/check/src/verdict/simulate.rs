@@ -7,6 +7,7 @@ use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_dispatch::{Rechecked, Status};
 use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs_engine::Unsupported;
@@ -15,7 +16,6 @@ use paramcheck_labs_engine::simulate::{End, Judged, Simulator};
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::semantics::run::{Ending, Run, Violation as Claimed};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{run, unknown};
 use super::recheck::{confirm, status};

@@ -3,6 +3,7 @@
 //! A counterexample is accepted only after a replay with the reference semantics has confirmed the violation.
 //! A proof is accepted only if the verifier has also excluded runtime errors.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::budget::share;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
@@ -19,7 +20,6 @@ use paramcheck_labs_model::semantics::explore::{NoSpace, holds_in, initial_value
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, Violation as Claimed, replay_all};
 use paramcheck_labs_model::semantics::step::{Fairness, Rules};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 use super::recheck::{confirm, unroll_lasso};

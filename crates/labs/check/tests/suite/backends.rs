@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Status;
 use paramcheck_emulation::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
@@ -15,7 +16,6 @@ use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::dialogue::{Function, said_within};
 use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Limits;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::labs::known::{each_run, holds, rules, stores};

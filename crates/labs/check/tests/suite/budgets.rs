@@ -2,6 +2,7 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
+use paramcheck_base::limits::{Budget, STACK_BYTES, Stop};
 use paramcheck_driver::with_simulator;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{End, Settings};
@@ -14,7 +15,6 @@ use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, replay_all};
 use paramcheck_labs_model::semantics::step::{Rules, Stepper};
 use paramcheck_reference::Incomplete;
 use paramcheck_test_support::{corpus, load};
-use paramcheck_text::limits::{Budget, STACK_BYTES, Stop};
 
 use crate::suite::support::ALL;
 

@@ -2,6 +2,7 @@
 //! reference semantics. The output for CADP is well formed.
 
 use insta::assert_snapshot;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
@@ -18,7 +19,6 @@ use paramcheck_reference::Schedule;
 use paramcheck_test_support::program::triple;
 use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::{Scratch, output, program as tool};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::labs::known::{each_run, rules, stores};
 

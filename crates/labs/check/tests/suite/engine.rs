@@ -1,5 +1,6 @@
 //! Differential tests of the packed engine against the reference semantics, on random systems of agents.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Evidence, Outcome};
@@ -13,7 +14,6 @@ use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantic
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

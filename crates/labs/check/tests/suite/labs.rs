@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_labs_check::verdict::simulate::simulate;
@@ -11,7 +12,6 @@ use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules};
 use paramcheck_labs_model::{Parameters, load};
-use paramcheck_text::limits::Budget;
 
 mod deadlock;
 mod engine;

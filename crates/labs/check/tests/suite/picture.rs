@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Settings};
 use paramcheck_labs_engine::triples::{Texts, encode};
 use paramcheck_labs_model::semantics::step::Rules;
@@ -9,7 +10,6 @@ use paramcheck_test_support::load;
 use paramcheck_test_support::picture::{
     area, check_chart, check_frame, check_keys, draw, groups, texts, title, try_draw, walk, words,
 };
-use paramcheck_text::limits::Budget;
 use roxmltree::{Document, Node};
 
 use crate::suite::labs::known::{each_run, folder};

@@ -1,5 +1,6 @@
 //! Tests that every verdict on random LAbS systems passes its recheck against the reference semantics.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::Options;
 use paramcheck_labs_check::verdict::{Findings, Goal, NoStart};
@@ -9,7 +10,6 @@ use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantic
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

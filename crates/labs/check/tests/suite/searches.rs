@@ -1,10 +1,10 @@
 //! Every search on a LAbS model.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_labs_engine::Engine;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules};
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::searches::exercise;
-use paramcheck_text::limits::Budget;
 
 /// The worker is enabled only in every fourth tick. Both variables use the top bit of their fields.
 const MODEL: &str = "

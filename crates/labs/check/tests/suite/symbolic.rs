@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Options, Settings};
 use paramcheck_labs_model::semantics::explore::initial_values;
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::symbolic::{Confirmed, counts, model};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::support::ALL;

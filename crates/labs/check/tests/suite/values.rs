@@ -1,5 +1,6 @@
 //! Checks the value analysis against the reference semantics, on random systems of agents.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_labs_engine::engine::Engine;
 use paramcheck_labs_model::model::{Expr, System};
 use paramcheck_labs_model::semantics::domain::Domain;
@@ -8,7 +9,6 @@ use paramcheck_labs_model::semantics::inductive::{Rejection, implies};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

@@ -3,9 +3,9 @@
 //! The result contains every value that the expression can take, including undefined. A runtime error ends
 //! the run and contributes no value.
 
+use paramcheck_base::index::Idx;
 use paramcheck_labs_model::ast::Operator;
 use paramcheck_labs_model::model::{AgentId, AgentRef, Expr, KindId, NameId, Target};
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::variables::{Var, Variables};

@@ -1,8 +1,8 @@
 //! One round of the analysis: executes every action once on sets of values.
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_labs_model::model::{KindId, Statement, Target};
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::expression::{View, ids};
 use super::variables::{Var, Variables};

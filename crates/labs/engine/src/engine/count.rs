@@ -1,11 +1,11 @@
 //! Counts of states, stores and transitions.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::distinct::distinct;
 use paramcheck_explicit::result::{Incomplete, Limits};
 use paramcheck_explicit::system::{Halt, Packed, State};
 use paramcheck_labs_model::number::Fault;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::Unsupported;
 use crate::step::Scratch;

@@ -1,5 +1,8 @@
 //! Builds the triples of a program (messages, actions and turns) and its query.
 
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
@@ -9,9 +12,6 @@ use paramcheck_emulation::query::Query;
 use paramcheck_emulation::triple::{Action, CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_labs_model::model::{AgentId, KindId};
 use paramcheck_labs_model::semantics::step::{Label, Schedule};
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::cells::Cells;
 use super::counter::Counters;

@@ -1,5 +1,6 @@
 //! A finished program, and the mapping from its states and triples to runs of the system.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::expression::VariableId;
@@ -10,7 +11,6 @@ use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::semantics::run::Run;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::cells::Cells;
 use super::shared::Shared;

@@ -1,11 +1,11 @@
 //! Messages, by which an agent sends its copy of a tuple. Each agent, tuple and kind of message has one
 //! triple without a program counter.
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, less, not, or, variable};
 use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_labs_model::semantics::step::{Label, Semantics};
-use paramcheck_text::index::Idx;
 
 use super::act::of_store;
 use super::cells::Cells;

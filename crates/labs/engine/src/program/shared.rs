@@ -1,5 +1,6 @@
 //! The variables other than cells (pending messages, ranks and the turn), with their updates and invariants.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
@@ -9,7 +10,6 @@ use paramcheck_emulation::expression::terms::{
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 use paramcheck_labs_model::model::{AgentId, System, TupleId};
 use paramcheck_labs_model::semantics::step::{Label, Rules, Schedule, Semantics};
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::cells::identifier;
 use crate::Unsupported;

@@ -15,10 +15,10 @@
 //! confluent (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages
 //! forever.
 
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_labs_model::model::TupleId;
 use paramcheck_labs_model::semantics::step::Fairness;
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::machine::{CopyId, Held, Machine, Message, Pending, Receivers, Tuple};
 use crate::step::Scratch;

@@ -6,12 +6,12 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Halt, Packed, State};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_temporal::system::End;
-use paramcheck_text::index::Idx;
 
 use crate::Unsupported;
 use crate::atoms::Atoms;

@@ -6,9 +6,9 @@
 //! a combination, which is not uniformly distributed.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_labs_model::model::Initial;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use crate::Unsupported;
 use crate::code::Code;

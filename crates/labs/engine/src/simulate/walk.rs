@@ -2,12 +2,12 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_labs_model::model::AgentId;
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::{Label, Schedule};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use crate::code::Choices;
 use crate::machine::{Machine, Message, Pending, Prepared};

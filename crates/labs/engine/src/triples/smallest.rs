@@ -3,9 +3,9 @@
 //! Partition refinement splits classes until all locations of a class offer triples with the same guards,
 //! actions and target classes.
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_labs_model::model::{ActionId, GuardId};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Component, ComponentId, Location, LocationId, Numbering, Structure, Triple, TripleId};
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use super::constant::constant;

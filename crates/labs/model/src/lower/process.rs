@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -4,9 +4,9 @@
 //! `P = a; P; b` has infinitely many residual processes. Both are cycles in the call graph. In the first, no
 //! step precedes any of the calls. In the second, at least one call is not in tail position.
 
+use paramcheck_base::graph::components;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph::components;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::ast::{File, Section};

@@ -4,6 +4,8 @@
 //! the crate `reference`. If evaluating the formula fails in some reachable state, the result is a runtime
 //! error instead of a verdict. A run ends in a state without successors.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
@@ -11,8 +13,6 @@ use paramcheck_reference::ltl::lasso;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::Letter;
 use paramcheck_temporal::system::Kind;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::evaluate::Halt;
 use super::explore::{Space, holds_in};

@@ -6,9 +6,9 @@
 //! A term can have exponentially many first steps, so the work of listing them is bounded ([`Cut`]).
 
 use indexmap::IndexSet;
-use paramcheck_text::define_index;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::define_index;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::model::{ActionId, GuardId, KindId, Process, ProcessId, System};

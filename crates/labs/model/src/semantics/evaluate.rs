@@ -7,7 +7,7 @@
 
 use std::rc::Rc;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::domain::Domain;

@@ -2,8 +2,8 @@
 
 use std::ops::Deref;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::graph::Graph;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use super::evaluate::{Choices, Evaluator, Halt, Value};

@@ -10,8 +10,8 @@
 use std::rc::Rc;
 
 use indexmap::IndexSet;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::control::{Control, Cut, Edge, TermId};

@@ -4,7 +4,7 @@
 //! The input is a run that has been replayed on the reference semantics, and the output is a [`Judgment`].
 //! Only `fairly` and `fairly_inf` require a search, of the states that are reachable from the end of the run.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::evaluate::Halt;
 use super::explore::holds_in;

@@ -7,9 +7,9 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::starved;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use super::evaluate::Value;

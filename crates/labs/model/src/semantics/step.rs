@@ -3,8 +3,8 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use super::control::{Control, Cut, Edge, TermId};

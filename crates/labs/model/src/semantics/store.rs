@@ -4,7 +4,7 @@
 //! rank 0, and copies that stem from the same assignment have the same rank. Ranks have no gaps, so each
 //! order has a unique representation.
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use super::evaluate::Value;
 use crate::model::{AgentId, System, TupleId};

@@ -1,4 +1,4 @@
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::check::{ReferenceResult, decide};
 use super::explore::{Space, explore};

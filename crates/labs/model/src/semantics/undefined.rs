@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 

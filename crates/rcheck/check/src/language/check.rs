@@ -1,12 +1,12 @@
 //! The engines for R-CHECK: the built-in search, and other verifiers.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::concrete::{fault_position, relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Options;
 use paramcheck_interface::{CheckResult, Checker, Decided, Detail, Failure, PropertyId};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::RcheckModel;
 use super::semantics::trace;

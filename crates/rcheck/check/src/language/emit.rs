@@ -1,5 +1,6 @@
 //! The output formats of R-CHECK.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{About, Failure, Needs, Output};
@@ -9,7 +10,6 @@ use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::limits::Budget;
 
 use super::model::RcheckModel;
 use super::{INFO, graph};

@@ -17,6 +17,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Progress};
 use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
@@ -30,8 +32,6 @@ use paramcheck_rcheck_model::roster::{agent_named, instance_named, name_of_copy}
 use paramcheck_rcheck_model::{ast, parser};
 use paramcheck_rcheck_replication::{Replicated, Translation, Unit, UnitId};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Progress};
 use paramcheck_text::source::SourceFile;
 
 use super::emit::RWS;

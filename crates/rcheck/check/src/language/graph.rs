@@ -3,6 +3,8 @@
 //! A label is the line of a step in a trace. If there are several initial states, an extra first state has a
 //! transition to each. A state with a runtime error has a loop.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_interface::{About, Failure, Semantics};
 use paramcheck_rcheck_model::semantics::explore::{self, explore};
@@ -11,8 +13,6 @@ use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_reference::{Incomplete, LabelId};
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::RcheckModel;
 use super::semantics::Rules;

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_dispatch::verifiers::{
     Counts, {self},
 };
@@ -18,8 +20,6 @@ use paramcheck_rcheck_model::lower::Lowered;
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::roster::Roster;
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::family::Agents;

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_picture::automata::{
     Automaton, LegendEntry, State, Transition, {self},
@@ -14,7 +15,6 @@ use paramcheck_picture::key;
 use paramcheck_rcheck_model::model::{Agent, System};
 use paramcheck_rcheck_model::semantics::step::Message;
 use paramcheck_rcheck_model::vocabulary::Rcheck;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::excerpt;
 
 /// The pictures that [`draw`] supports.

@@ -5,6 +5,8 @@ use std::iter::once;
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::record;
 use paramcheck_interface::{
     Bug, Enabled, End, Event, Extent, Failure, Form, Halt, Participant, Property, PropertyId, Run, Semantics,
@@ -16,8 +18,6 @@ use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 use paramcheck_rcheck_model::semantics::step::{
     Executed, Fault, State, Step, steps, {self},
 };
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::model::RcheckModel;
 use super::{INFO, disabled, parser_options, pictures};

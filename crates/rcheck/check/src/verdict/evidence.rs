@@ -5,6 +5,7 @@
 
 use std::collections::HashMap;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, End};
 use paramcheck_rcheck_engine::Trace;
 use paramcheck_rcheck_model::model::{Spec, System};
@@ -14,7 +15,6 @@ use paramcheck_rcheck_model::semantics::step::{
     Halt, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within,
 };
 use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
-use paramcheck_text::limits::Budget;
 
 use super::Violation;
 

@@ -4,6 +4,7 @@
 //! any. Its proofs count only if it has ruled those out. A counterexample is replayed on the triples, the engine and
 //! the reference semantics.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::budget::share;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
@@ -16,7 +17,6 @@ use paramcheck_rcheck_engine::program::{Goal, Integers, NotProgrammed, Sequentia
 use paramcheck_rcheck_model::model::System;
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Run;
-use paramcheck_text::limits::Budget;
 
 use super::{End, Violation, confirmed, evidence, open_overflow, starved, truth};
 

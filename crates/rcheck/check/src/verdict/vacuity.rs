@@ -1,6 +1,7 @@
 //! Properties that hold vacuously: no step satisfies their observations, or the left sides of their
 //! implications are never true.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_rcheck_engine::Reducer;
 use paramcheck_rcheck_model::model::Proposition::{
@@ -9,7 +10,6 @@ use paramcheck_rcheck_model::model::Proposition::{
 use paramcheck_rcheck_model::model::{Formula, Spec, Term};
 use paramcheck_temporal::formula::{Modality, Unary};
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::limits::Budget;
 
 /// The maximum number of states of a system that is checked for vacuity. Each subformula needs a search.
 pub(super) const MAX_STATES: usize = 20_000;

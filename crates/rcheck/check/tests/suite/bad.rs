@@ -3,13 +3,13 @@
 use std::fs;
 use std::path::PathBuf;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
 use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
 use paramcheck_text::diagnostic::render::render;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 fn folder() -> PathBuf {

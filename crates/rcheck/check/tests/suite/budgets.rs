@@ -2,6 +2,7 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::Status;
 use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_explicit::system::{Halt, State as _, TransitionSystem as _};
@@ -12,7 +13,6 @@ use paramcheck_rcheck_model::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck_model::semantics::step;
 use paramcheck_rcheck_model::semantics::step::{MAX_FEW_VALUES, step_by, steps_within};
 use paramcheck_test_support::{corpus, load};
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::suite::support::ALL;
 

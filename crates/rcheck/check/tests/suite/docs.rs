@@ -1,11 +1,11 @@
 //! Checks that the models in `docs/reference/rcheck.md` load without diagnostics and that their properties
 //! hold.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
 use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
-use paramcheck_text::limits::Budget;
 
 #[test]
 fn the_documented_models_satisfy_their_properties() {

@@ -1,5 +1,6 @@
 //! R-CHECK: compares sequential programs with the engine, and checks a system that needs symmetry reduction.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Status;
 use paramcheck_emulation::backend;
 use paramcheck_emulation::backend::Counterexample;
@@ -10,7 +11,6 @@ use paramcheck_temporal::system::Fairness;
 use paramcheck_test_support::dialogue::{Function, search};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::candidate::{is_fair, satisfies};
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::random::random_run;
@@ -19,7 +20,6 @@ use paramcheck_rcheck_model::semantics::explore::{Incomplete, Space, explore};
 use paramcheck_temporal::system::End;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
-use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use crate::suite::support::random;

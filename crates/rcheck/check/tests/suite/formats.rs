@@ -4,6 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Status;
 use paramcheck_interface::Options as Settings;
 use paramcheck_rcheck_check::verdict::{Goal, decide};
@@ -16,7 +17,6 @@ use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

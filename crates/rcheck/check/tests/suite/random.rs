@@ -1,5 +1,6 @@
 //! Verdicts on R-CHECK systems: the reference semantics accepts their evidence, and runtime errors are results.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck_check::verdict::{Goal, Outcome, Run, decide, starved, truth};
@@ -7,7 +8,6 @@ use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::parser::Options as Reading;
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 

@@ -1,5 +1,6 @@
 //! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_expected::Expectation;
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::{Spec, System};
@@ -10,7 +11,6 @@ use paramcheck_rcheck_model::semantics::property::value;
 use paramcheck_rcheck_model::vocabulary::Syntax;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::corpus::Entry;
-use paramcheck_text::limits::Budget;
 
 fn explored(system: &System) -> Space {
     explore(system, 100_000, &Budget::unlimited()).expect("small enough")

@@ -1,12 +1,12 @@
 //! The generic searches on an R-CHECK system.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rcheck_engine::{Checked, Engine, Property};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_test_support::searches::exercise;
-use paramcheck_text::limits::Budget;
 
 /// Three users compete for a lock. The critical phase needs the top bit of its field.
 const LOCK: &str = "

@@ -8,6 +8,8 @@
 //! checking as safety checking*, FMICS 2002). So even verifiers without LTL or fairness can decide it.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, equal, is, not, number, or, truth, variable,
 };
@@ -19,8 +21,6 @@ use paramcheck_rcheck_model::model::{InstanceId, PropertyId, Spec};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::fields::{Value, all, any};
 use super::{Builder, Built, Draft, Meaning, NotProgrammed, Phase};

@@ -4,13 +4,13 @@
 //! takes becomes false. This eliminates most pairs of a send and a receive.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, truth, variable, within,
 };
 use paramcheck_emulation::expression::{Expression, Operator, Reference};
 use paramcheck_rcheck_model::model::{Atom, InstanceId};
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
-use paramcheck_text::index::Idx;
 
 use super::{Builder, Built, Integers, NotProgrammed};
 use crate::code::{Code, compile};

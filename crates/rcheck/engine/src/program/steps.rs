@@ -4,12 +4,12 @@
 //! ready receive, unless a preceding triple has set a preference for another. This avoids one triple for each
 //! combination of the receivers' choices.
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, choose, equal, is, not, number, or, truth, variable, within,
 };
 use paramcheck_emulation::expression::{Expression, Reference};
 use paramcheck_rcheck_model::model::{BROADCAST, InstanceId, LocalId};
-use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
 use super::{Builder, Built, Draft, MAX_TRIPLES, Meaning, NotProgrammed, Phase};

@@ -3,12 +3,12 @@
 //! `forall k : Client . φ` names every client, but each of its conjuncts names only one. Conjuncts that
 //! differ by a permutation of instances have the same verdict, so only one of them is checked.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rcheck_model::model::Proposition::{self, Observed, State};
 use paramcheck_rcheck_model::model::{
     Comparison, Formula, InstanceId, MessageAtom, Observation, StateAtom, Term,
 };
 use paramcheck_temporal::formula::{Modality, Unary};
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashSet;
 
 use crate::machine::number;

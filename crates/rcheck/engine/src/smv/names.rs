@@ -1,8 +1,8 @@
 //! The identifiers in the output. Names in a model contain no `$`, so names built with it cannot clash or be
 //! reserved.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rcheck_model::model::{InstanceId, LocalId, System};
-use paramcheck_text::index::IndexVec;
 
 /// The identifiers for one system.
 pub(super) struct Names {

@@ -1,10 +1,10 @@
 //! Observations of steps: the conditions on the source state under which a command's message satisfies them.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rcheck_model::model::{
     Atom, Command, Expr, InstanceId, MessageAtom, Observation, PropertyId, Spec, Term,
 };
-use paramcheck_text::index::Idx;
 
 use super::terms::{FALSE, TRUE, Terms, all, any, not};
 use super::{MAX_CASES, NotWritten, View, Writer, check_term};

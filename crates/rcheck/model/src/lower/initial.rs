@@ -5,8 +5,8 @@
 //! intervals save most of the work of enumerating initial states. Intervals are narrowed until they reach a
 //! fixed point or a limit on rounds. They over-approximate: no value outside them satisfies the conditions.
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 
 use super::context::Context;
 use super::names::Names;

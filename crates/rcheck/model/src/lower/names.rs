@@ -4,8 +4,8 @@
 //! one global namespace. Each agent has its own namespace for locals and labels, which must not shadow a
 //! global name.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

@@ -1,7 +1,7 @@
 //! Lowering of observations, which are conditions on messages.
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

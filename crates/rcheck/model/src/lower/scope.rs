@@ -1,7 +1,7 @@
 //! Name resolution for the expressions of the model, as opposed to properties.
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

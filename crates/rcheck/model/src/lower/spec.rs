@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
 use paramcheck_temporal::formula::{Binary, Modality};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

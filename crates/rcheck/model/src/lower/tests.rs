@@ -1,8 +1,8 @@
 //! Tests of lowering: location numbers, nesting limits, and the name and type errors that the examples of the
 //! diagnostic codes do not cover.
 
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use crate::load;

@@ -2,13 +2,13 @@
 //!
 //! No run continues through a state with a runtime error, and no property holds if there is such a state.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::lasso;
 use paramcheck_reference::{Incomplete, Meter};
 pub use paramcheck_temporal::system::Fairness;
 use paramcheck_temporal::system::{Kind, Run};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::evaluate::NoValue;
 use super::explore::Space;

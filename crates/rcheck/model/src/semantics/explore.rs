@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Deref;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::graph::Graph;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::initial::{NoStart, initial_states};
 use super::step::{Fault, Halt, MAX_FEW_VALUES, Message, State, steps_within};

@@ -3,8 +3,8 @@
 //! Each instance is handled by a backtracking search over its variables. A conjunct is evaluated as soon as
 //! all its variables have values.
 
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::evaluate::{NoValue, evaluate};
 use super::step::State;

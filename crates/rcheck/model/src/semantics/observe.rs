@@ -1,7 +1,7 @@
 //! Evaluates observations on messages.
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use super::evaluate::{NoValue, evaluate};
 use super::step::{Message, State, property};

@@ -9,7 +9,7 @@
 //! [`System::as_rcheck`], it disables the command instead.
 
 use itertools::Itertools;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use super::evaluate::{NoValue, evaluate};

@@ -1,10 +1,10 @@
 //! Tests of the communication rules, case by case, and of the property checker against direct evaluation on
 //! single runs.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_temporal::system::{End, Run};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::check::{Fairness, ReferenceResult, check};

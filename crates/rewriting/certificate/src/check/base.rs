@@ -4,11 +4,11 @@
 use std::hash::Hash;
 
 use indexmap::IndexSet;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 

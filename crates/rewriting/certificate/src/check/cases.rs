@@ -7,10 +7,10 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 
 use super::rejection::Rejection;
 use crate::data::Case;

@@ -18,12 +18,12 @@ mod tableau;
 
 use cover::Clauses;
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Step, Theory};
-use paramcheck_text::limits::Budget;
 use tableau::{Branch, Tableau};
 
 use self::read::reject;

@@ -11,12 +11,12 @@
 
 use std::collections::hash_map;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::rule::{
     Atom, InstanceAtom, PredicateAtom, PredicateId, Rule, RuleId, VariableId,
 };
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::base::{Interner, Meter, Place, parameter_types, unpassed_parameters};

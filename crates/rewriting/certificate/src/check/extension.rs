@@ -6,8 +6,8 @@
 
 use std::ops::RangeInclusive;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
-use paramcheck_text::limits::Stop;
 
 use super::base::{Interner, Meter, Part, Place, Tuple};
 use super::formula::ErrorStates;

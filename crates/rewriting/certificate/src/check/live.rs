@@ -19,11 +19,11 @@ mod outline;
 mod query;
 mod read;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::violation::{Exclusion, Violation, excluded};
 use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 
 use self::query::malformed;
 use self::read::Reader;

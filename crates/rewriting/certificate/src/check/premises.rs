@@ -11,11 +11,11 @@
 //! Hence distinct variables denote distinct components, and each component is created and counted once. Rules
 //! that occur in no rewriting tree are ignored.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::quantified_interaction::MAX_PICKED;
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashSet;
 
 use super::base::parameter_types;

@@ -13,9 +13,9 @@ mod claims;
 mod tasks;
 mod value;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{Atom, PredicateId, RuleId};
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use self::tasks::{Key, QuantifiedInteractions, Task};

@@ -2,6 +2,8 @@
 //! monitor, and checks their proofs by clauses. `docs/internals/rankings.md` has the soundness argument.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::ErrorStates;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
@@ -15,8 +17,6 @@ use paramcheck_rewriting_translation::monitor::{
     Condition, Inexpressible, Monitor, Rewriter, StepKind, Time,
 };
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::clauses::Invariant;

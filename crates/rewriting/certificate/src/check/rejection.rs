@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use thiserror::Error;
 
 use crate::data::ErrorState;

@@ -6,10 +6,10 @@
 //! refutation is omitted, which is sound because a configuration with fewer claims is only harder to use.
 //! Each [extension](super::extension) reads its own fields.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::base::{Interner, Names, Part, Place, Tuple, parameter_types, state, unpassed_parameters};

@@ -12,10 +12,10 @@
 
 use std::hash::{Hash, Hasher};
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
-use paramcheck_text::define_index;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::base::{Interner, Part, Place, Tuple};

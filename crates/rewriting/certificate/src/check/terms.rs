@@ -13,10 +13,10 @@ mod read;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::error::structure::{Order, StructuralFormula, Subformula, SubformulaId};
 use paramcheck_rewriting_model::rule::{Atom, Ownership, VariableId};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use self::literal::{Component, Event, Known, Open};

@@ -12,13 +12,13 @@ mod tests;
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Place, Protocol, Quantifier, Type, VariableId,
 };
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxBuildHasher;
 
 /// The maximum number of subexpressions that are evaluated.

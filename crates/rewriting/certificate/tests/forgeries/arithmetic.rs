@@ -1,13 +1,13 @@
 //! Linear arithmetic and pigeonhole splits, compared with enumeration.
 
 use itertools::{Itertools, iproduct};
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
 use paramcheck_rewriting_logic::theory::{SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, Count, Pigeonhole, Subject, Threshold, Time};
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
-use paramcheck_text::index::Idx;
 
 use crate::Problem;
 

@@ -1,7 +1,7 @@
 //! Forged clauses, witness variables and splits.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 use crate::{ENTRIES, Entry, Problem, SATISFIABLE, assert_rejected, certificate, cube};

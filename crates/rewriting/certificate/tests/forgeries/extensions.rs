@@ -1,12 +1,12 @@
 //! Forged proofs that add definitions, liveness lemmas or an induction to the model.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::document::{FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{Subject, certify};
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_protocol::property::{Definitions, Goal};
 use paramcheck_rewriting_syntax::parse;
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, from_value, json};
 
 use crate::{assert_rejected, certificate, protocol};

@@ -10,6 +10,7 @@ mod induction;
 mod lemmas;
 mod rankings;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::clauses::check;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Theory};
@@ -17,7 +18,6 @@ use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 /// The declarations of most models. Every state is initial, unless a test adds an `init`.

@@ -1,5 +1,6 @@
 //! Forged arguments by rankings, and the monitors that they are about.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::ranking::{Obligations, check};
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
@@ -8,7 +9,6 @@ use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::validation::{Monitored, Properties, Validator};
-use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use crate::{assert_rejected, certificate, protocol};

@@ -1,13 +1,13 @@
 //! Advice for unknown results: the commands to try next.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Reason};
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::systems::nearest::{Nearest, nearest};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::evidence::Evidence;
 use super::model::RewritingModel;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::grouped;
 use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
@@ -12,7 +13,6 @@ use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
 use paramcheck_rewriting_strategy::{EngineChoice, Tuning};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};

@@ -1,13 +1,13 @@
 //! Writes the certificate of a result, and checks a certificate against a model.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property};
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Document, FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{NoClaim, Subject};
 use paramcheck_rewriting_strategy::live::strength;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use serde_json::error::Category;
 

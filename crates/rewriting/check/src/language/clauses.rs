@@ -1,6 +1,8 @@
 //! The obstacles to a clause invariant, and the proof obligations of one.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Detail, Failure, Needs, Output, PropertyId};
 use paramcheck_rewriting_clauses::print::Printer;
@@ -14,8 +16,6 @@ use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::NoTheory;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::excerpt;
 
 use super::model::RewritingModel;

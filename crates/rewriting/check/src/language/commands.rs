@@ -2,6 +2,7 @@
 
 use std::sync::OnceLock;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::engine_names;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
@@ -10,7 +11,6 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_model::statistics::Statistics;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::all_sizes::AllSizes;

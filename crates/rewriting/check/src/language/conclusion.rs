@@ -4,6 +4,7 @@
 //! initial state. So an [`Engine`] returns only [`Provisional`] results. [`conclude`] is the only function that unwraps
 //! one, and [`Concluder`], which calls it, is the only [`Checker`] of rewriting systems.
 
+use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_driver::text;
 use paramcheck_interface::{
     Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, PropertyId,
@@ -15,7 +16,6 @@ use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::{Budget, Outcome};
 use rustc_hash::FxHashMap;
 
 use super::default_bounds;

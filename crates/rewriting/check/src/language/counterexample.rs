@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Decided, Detail, Property};
 use paramcheck_rewriting_engine::nets::system::goal::implies_dead;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
@@ -15,7 +16,6 @@ use paramcheck_rewriting_strategy::live::{granted, level, strongest};
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::remarks::{self, MoreFairness};
 use paramcheck_rewriting_strategy::task::Task;
-use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 use super::semantics::Reference;

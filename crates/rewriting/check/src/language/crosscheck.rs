@@ -5,6 +5,7 @@ mod emulation;
 mod firing;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{plural, qualified_verdict, with_bounds};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
@@ -21,7 +22,6 @@ use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
-use paramcheck_text::limits::Budget;
 
 use self::firing::Unfired;
 use super::engines::MONA;

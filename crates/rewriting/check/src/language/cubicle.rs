@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::Dialect;

@@ -1,5 +1,6 @@
 //! Searches with bounds that the user has not chosen. They prove something only if the bounds make no difference.
 
+use paramcheck_base::limits::{Budget, Progress};
 use paramcheck_interface::{
     Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId, Reason,
     Selection, Unknown, Verdict,
@@ -8,7 +9,6 @@ use paramcheck_rewriting_instance::term::WITH;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
-use paramcheck_text::limits::{Budget, Progress};
 
 use super::conclusion::Concluder;
 

@@ -6,14 +6,14 @@ pub(super) mod net;
 mod product;
 mod programs;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 use super::{clauses, imported};

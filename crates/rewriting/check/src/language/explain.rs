@@ -3,6 +3,7 @@
 mod invariants;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
@@ -17,7 +18,6 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::systems::nearest::nearest;
 use paramcheck_rewriting_strategy::task::Proof;
 use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
-use paramcheck_text::limits::Budget;
 
 use super::evidence::Evidence;
 use super::instance::SelectedInstance;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Instant, Phase};
 use paramcheck_dispatch::{counting, export};
 use paramcheck_emulation::Structure;
 use paramcheck_explicit::result::Limits;
@@ -15,7 +16,6 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::subject::Invalid;
-use paramcheck_text::limits::{Budget, Instant, Phase};
 
 use super::instance::{Selected, scope};
 use super::model::{RewritingModel, not_built};

@@ -1,6 +1,8 @@
 //! The engine `explicit`: one exhaustive pass over the selected instances decides all properties.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Detail, Failure, Options, PropertyId};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::system::symmetry::preserved_relations;
@@ -11,8 +13,6 @@ use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep
 use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_strategy::task::Exhaustive;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
 use super::instance::Selected;

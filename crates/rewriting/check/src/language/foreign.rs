@@ -1,6 +1,7 @@
 //! Other verifiers as engines for instances. They decide safety properties, one instance at a time.
 
 use num_bigint::BigUint;
+use paramcheck_base::limits::{Budget, Progress};
 use paramcheck_dispatch::concrete::{relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Proof};
@@ -9,7 +10,6 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Wanted, search_limits};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_text::limits::{Budget, Progress};
 
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
 use super::model::RewritingModel;

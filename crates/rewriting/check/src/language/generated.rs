@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Inclusion, Info, Language, Loaded, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::{Dialect, INFO, Rewriting, load_text};

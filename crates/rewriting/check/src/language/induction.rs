@@ -3,6 +3,7 @@
 pub(super) mod liveness;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::{Binding, detail_row, join_records};
 use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
@@ -16,7 +17,6 @@ use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 use serde_json::{Value, json};

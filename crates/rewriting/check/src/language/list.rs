@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Failure, Instance as Listed, Instances, Selection, SizeCount, Unknown};
 use paramcheck_rewriting_instance::census::{self, census};
@@ -16,7 +17,6 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance as data;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_strategy::instances::enumeration::not_enumerated;
-use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
 
 use super::instance::{Selected, SelectedInstance};

@@ -5,6 +5,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_interface::{
     CheckResult, Extent, Failure, Fairness as Level, Inclusion, Property, Scope, Selection, Settings, Status,
@@ -26,7 +27,6 @@ use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::engines::Results;

@@ -1,13 +1,13 @@
 //! Symbolic parameters and assumptions, as they affect the selection of instances and the scope of results.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_protocol::codes::{CONTRADICTORY, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::Budget;
 
 use super::instance::{self, Selected};
 use super::model::RewritingModel;

@@ -18,6 +18,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace};
 use paramcheck_picture::automata::{Automaton, INTERNAL, State, Transition};
@@ -29,8 +31,6 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::InteractionId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 pub(super) use evidence::{framed, invariant, limit, witnesses};

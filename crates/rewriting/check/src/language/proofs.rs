@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{grouped, plural, time};
 use paramcheck_interface::{CheckResult, CheckedBy, Detail, Proof, Property};
 use paramcheck_rewriting_certificate::data::Certificate;
@@ -20,7 +21,6 @@ use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Exhaustive, LimitProof, Task};
 use paramcheck_rewriting_strategy::{Proved, Status, UpTo, Vacuous, Verdict, remarks, task};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::evidence::Evidence;

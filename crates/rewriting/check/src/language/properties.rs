@@ -1,5 +1,7 @@
 //! The properties of a model as the commands see them: their order and their inclusion.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_model::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_protocol::lower::FAULT;
@@ -9,8 +11,6 @@ use paramcheck_rewriting_strategy::protocol::Violation;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::instance::Selected;

@@ -6,6 +6,8 @@ use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
     Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
@@ -29,8 +31,6 @@ use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, violate
 use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver::text::{plural, with_bounds};
 use paramcheck_interface::{Bound, Extent};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
-use paramcheck_text::index::Idx;
 
 /// The maximum number of additions in [`maximum_counts`].
 const MAX_WORK: usize = 500_000;

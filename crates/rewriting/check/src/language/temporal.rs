@@ -1,6 +1,7 @@
 //! The counterexamples to liveness and LTL properties, and the remarks on them.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Bug, CheckResult, End, Property, Trace};
 use paramcheck_rewriting_instance::marking::Marking;
@@ -14,7 +15,6 @@ use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_strategy::live::granted;
 use paramcheck_rewriting_strategy::protocol::cycle::Cycle;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation};
-use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 use super::semantics::Reference;

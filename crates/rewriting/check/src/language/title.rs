@@ -1,9 +1,9 @@
 //! The title of a system: its name, and the component types that occur any number of times.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::rule::{PredicateId, Rule};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use super::words;
 

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Unknown};
 use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_engine::nets::system::Reach;
@@ -16,7 +17,6 @@ use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Obstacle, Task};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Status, Unresolved, Verdict};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::evidence::Evidence;

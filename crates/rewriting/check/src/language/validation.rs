@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Halt, Property, Validation};
 use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering, Replay};
@@ -12,8 +14,6 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_strategy::instances::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 

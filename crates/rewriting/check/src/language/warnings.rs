@@ -6,6 +6,9 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Progress, Stop};
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, PropertyId, Selection};
 use paramcheck_rewriting_model::codes::warnings::VACUOUS_LEADS_TO;
@@ -21,10 +24,7 @@ use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep
 use paramcheck_rewriting_strategy::problem::{Problem, Storage};
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::Decision;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Progress, Stop};
 
 use super::instance::SelectedInstance;
 use super::model::RewritingModel;

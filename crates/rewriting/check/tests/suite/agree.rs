@@ -3,12 +3,12 @@
 //!
 //! [`support::scale`] sets the number of systems. A failure prints the seed and the system.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::support;
 use super::support::{NoExplorer, naive, oracle, random};

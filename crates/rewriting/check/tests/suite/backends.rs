@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
@@ -17,7 +18,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::dialogue::holds;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::{errors, system};
 

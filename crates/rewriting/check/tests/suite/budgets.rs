@@ -2,10 +2,10 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_interface::{Options, Settings};
 use paramcheck_test_support::{corpus, load};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::ALL;
 

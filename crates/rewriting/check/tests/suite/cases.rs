@@ -1,6 +1,8 @@
 //! Proofs by cases: disjunctive errors scale, their cases cover them, and forged cases are rejected.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
@@ -15,8 +17,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::support;
 use super::support::random::Random;

@@ -3,6 +3,7 @@
 
 use std::fs;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
@@ -13,7 +14,6 @@ use paramcheck_rewriting_certificate::data::{
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::support;
 use super::support::forge::{Edit, Need};

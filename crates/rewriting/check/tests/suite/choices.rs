@@ -4,6 +4,8 @@
 use std::collections::{BTreeSet, HashMap};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
@@ -18,8 +20,6 @@ use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::support::{case, plain, system, with_quantified_interactions};
 

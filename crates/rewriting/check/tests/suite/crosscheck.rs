@@ -4,13 +4,13 @@
 use std::fs;
 use std::path::Path;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Settings;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::every;
-use paramcheck_text::limits::Budget;
 
 use super::replay::{case_text, check, is_counterexample, model};
 use super::support::{case, errors, expected, system};

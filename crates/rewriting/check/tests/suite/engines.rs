@@ -14,6 +14,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::direct::Direct;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::Outcome;
@@ -30,7 +31,6 @@ use paramcheck_rewriting_wsks::{emit, mona};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
 use paramcheck_test_support::tools::Limits;
-use paramcheck_text::limits::Budget;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 

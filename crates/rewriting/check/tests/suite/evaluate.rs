@@ -63,8 +63,8 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
 /// A random formula over two variables of each order. The caller gives values to all four.
 fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaId {
     use rand::RngExt;
-    let nodes: Vec<NodeVariable> = (0..2).map(paramcheck_text::index::Idx::new).collect();
-    let sets: Vec<SetVariable> = (0..2).map(paramcheck_text::index::Idx::new).collect();
+    let nodes: Vec<NodeVariable> = (0..2).map(paramcheck_base::index::Idx::new).collect();
+    let sets: Vec<SetVariable> = (0..2).map(paramcheck_base::index::Idx::new).collect();
     let x = nodes[rng.random_range(0..2)];
     let s = sets[rng.random_range(0..2)];
     let t = sets[rng.random_range(0..2)];

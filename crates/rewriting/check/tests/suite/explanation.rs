@@ -9,6 +9,8 @@ mod quantified_interactions;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_explanation::{Explained, Links, NotExplained, Set, ShownSet, explain};
@@ -22,8 +24,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, NetModel, Proved, Status, Tuning, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 

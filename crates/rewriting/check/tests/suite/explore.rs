@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
@@ -21,8 +23,6 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::support::plain::{Plain, numbers};
 use super::support::{case, errors, expected, oracle, plain, random, with_quantified_interactions};

@@ -6,6 +6,8 @@ pub(super) mod reference;
 
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{
     CheckResult, Language, Model, Options, PropertyId, Settings, Truth, Unknown, Verdict,
@@ -23,8 +25,6 @@ use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check
 use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::random::Random;
 use super::support::with_instance;

@@ -5,6 +5,8 @@
 //! exploration then reaches the error, the checker must reject the original certificate and every corrupted
 //! copy.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_model::component::{StateId, Transition, TypeId};
@@ -14,8 +16,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::support;
 use super::support::forge::{Edit, Need};

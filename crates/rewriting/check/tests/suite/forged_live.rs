@@ -4,6 +4,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
@@ -14,8 +16,6 @@ use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::scale::count;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use serde_json::{Value, json};
 
 use super::fair::counterexample;

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::backend::{esbmc, z3};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
@@ -20,7 +21,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::backends as triples;
 use super::support::{case, errors, random, system, with_quantified_interactions};

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
@@ -20,7 +21,6 @@ use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::tracks::{NodePath, Places};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
-use paramcheck_text::index::Idx;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering, Replay};
@@ -14,7 +15,6 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::random;
 use crate::suite::support::random::protocol::Fragment;

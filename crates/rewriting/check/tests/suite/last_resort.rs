@@ -1,6 +1,7 @@
 //! Tests of the last-resort invariants: weighted invariants, compared with brute force on small nets, and
 //! lemmas.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
 
 use super::support;
 use super::support::naive::product;

@@ -4,6 +4,7 @@
 mod rule;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
@@ -17,7 +18,6 @@ use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, is_long, seeds};
-use paramcheck_text::limits::Budget;
 use rule::{Mistake, Rule};
 
 use super::fair::counterexample;

@@ -5,6 +5,7 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_direct::outcome::MonaFailure;
 use paramcheck_rewriting_wsks::formula::{
     Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable,
@@ -14,7 +15,6 @@ use paramcheck_rewriting_wsks::mona::{
 };
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale::seeds;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::standalone;
 

@@ -183,10 +183,10 @@ fn the_papers_definitions_mean_the_same() {
 /// If MONA is built in, a trivially true formula needs no child process.
 #[test]
 fn the_library_reports_that_mona_is_missing() {
+    use paramcheck_base::limits::Budget;
     use paramcheck_rewriting_direct::outcome::MonaFailure;
     use paramcheck_rewriting_wsks::formula::Store;
     use paramcheck_rewriting_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
-    use paramcheck_text::limits::Budget;
 
     let mut store = Store::new();
     let formula = store.truth();

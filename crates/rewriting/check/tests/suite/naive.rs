@@ -1,5 +1,6 @@
 //! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
@@ -9,7 +10,6 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
-use paramcheck_text::index::Idx;
 
 use super::support::naive::{NaiveResult, decide, decide_all, product};
 use super::support::random::Random;

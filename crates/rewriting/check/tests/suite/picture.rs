@@ -1,6 +1,7 @@
 //! Pictures are well-formed, complete and deterministic, and they give rings, stars and trees their shapes.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Selection, Settings};
 use paramcheck_rewriting_instance::enumerate::{smallest_tree, trees};
 use paramcheck_rewriting_instance::net::Net;
@@ -13,7 +14,6 @@ use paramcheck_test_support::picture::{
     boxes, chart, check_frame, check_keys, draw, example_paths, groups, read, title, try_draw, walk, words,
 };
 use paramcheck_test_support::{load, scale};
-use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 
 use super::support::system;

@@ -29,13 +29,13 @@ mod validation;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::support::ALL;

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
@@ -15,8 +17,6 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::support::random::Random;
 use super::support::{case, expected, oracle, random, system};

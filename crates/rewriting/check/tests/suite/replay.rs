@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
 use paramcheck_interface::{
     CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
@@ -12,7 +13,6 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 

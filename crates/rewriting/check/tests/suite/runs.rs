@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Fairness, Truth};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
@@ -21,7 +22,6 @@ use paramcheck_rewriting_strategy::protocol::temporal;
 use paramcheck_rewriting_strategy::protocol::temporal::Lasso;
 use paramcheck_rewriting_syntax::parser::parse_property;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::support::random;
 use super::support::with_instance;

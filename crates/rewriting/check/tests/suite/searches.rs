@@ -1,5 +1,6 @@
 //! The searches on one instance of a rewriting system.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_engine::runs::Runs;
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
 use paramcheck_rewriting_syntax::parser::parse_property;
 use paramcheck_test_support::searches::exercise;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::system;
 

@@ -1,6 +1,7 @@
 //! Checks with MONA that simplification preserves equivalence in WSκS, not only on finite domains, and that
 //! queries keep their results.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::unfold::check_tree;
 use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
@@ -10,7 +11,6 @@ use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
 use paramcheck_rewriting_wsks::simplify::{Effort, simplify};
 use paramcheck_test_support::scale::{assert_enough, count, is_long};
-use paramcheck_text::limits::Budget;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 

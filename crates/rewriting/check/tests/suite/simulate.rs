@@ -1,10 +1,10 @@
 //! The simulator on instances of rewriting systems: whatever its input, its trace is a run of the instance.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::interpreter::{Effect, Interpreter};
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{End, Settings, Trace};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 

@@ -1,5 +1,7 @@
 //! Shared test support: the corpus, random systems, and naive reference implementations of the engines.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 pub(super) use paramcheck_rewriting_direct::outcome::NoExplorer;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::marking::Marking;
@@ -14,8 +16,6 @@ use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 pub(super) mod edits;
 pub(super) mod evaluate;

@@ -5,6 +5,7 @@ mod forged;
 mod reference;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
@@ -13,7 +14,6 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::support;
 use super::support::{NoExplorer, oracle, random};

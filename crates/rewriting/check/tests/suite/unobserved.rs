@@ -1,6 +1,7 @@
 //! Merging states that no rule distinguishes: the engine proves the same properties, and the checker rejects
 //! unsound merges.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::{Certificate, UNOBSERVED};
 use paramcheck_rewriting_direct::direct::Direct;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
-use paramcheck_text::limits::Budget;
 
 use super::support::{case, random, system};
 

@@ -5,12 +5,12 @@
 //! theory, so the reference semantics confirms each counterexample.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_text::limits::Stop;
 
 use super::Failure;
 use super::infer::{Encoded, Prover};

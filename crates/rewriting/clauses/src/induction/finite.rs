@@ -1,11 +1,11 @@
 //! One step of one instance as a SAT problem. Its models are concrete counterexamples to induction, with exact counts.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, Name, TRUE, Update};
 use paramcheck_rewriting_logic::theory::{Meaning, SortId, Step, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use crate::cube::{ElementSet, Literal, Place, bits, target};

@@ -5,9 +5,9 @@ mod rounds;
 mod testing;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::Refutation;
 use paramcheck_rewriting_logic::threshold::Time;
-use paramcheck_text::limits::Stop;
 use rounds::Course;
 pub(crate) use rounds::Inferrer;
 

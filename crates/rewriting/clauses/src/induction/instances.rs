@@ -3,14 +3,14 @@
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_instance::enumerate::trees_within;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::{Meaning, SortId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Relation};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxBuildHasher;
 
 use crate::search::Search;

@@ -1,10 +1,10 @@
 //! Finds a fact about the architecture that a refutation lacks: a shape clause that its last structure violates.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
 use paramcheck_rewriting_logic::theory::FieldId;
-use paramcheck_text::limits::Stop;
 
 use super::{closure_order, instances};
 use crate::cover::Cover;

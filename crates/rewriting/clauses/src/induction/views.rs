@@ -9,10 +9,10 @@ use std::ops::Range;
 
 use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Mask, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
-use paramcheck_text::limits::Stop;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::cover::Cover;

@@ -8,7 +8,7 @@ mod attempts;
 
 use attempts::{Attempts, Ended, Instances, Persistence};
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::counterexample::{Impasse, Moment};
 use super::{Claims, Duty, Endings, Task};

@@ -5,10 +5,10 @@
 //! all cubes together. The result is equivalent to the original clauses.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, NONE, Name, TRUE, Values};
 use paramcheck_rewriting_logic::theory::{Meaning, SortId, Theory};
-use paramcheck_text::comparison::Comparison;
 
 use super::holder;
 use super::numbers::{is_natural, orders_numbers};

@@ -9,11 +9,11 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::SortId;
 use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS};
-use paramcheck_text::limits::Stop;
 
 use super::structure::{Constant, Key, Structure, Value};
 use super::{Age, LAW_DELAY, MAX_CONFLICTS, Premise, Refuter};

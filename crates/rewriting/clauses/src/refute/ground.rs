@@ -4,9 +4,9 @@
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_logic::formula::{Atom, Values};
 use paramcheck_rewriting_logic::theory::{Field, Range, SortId, Theory};
-use paramcheck_text::index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::structure::{Constant, Key, Structure, Value, WIDE};

@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::obligation::{WEIGHED, constant};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 

@@ -1,11 +1,11 @@
 //! The finite structure that a model of the ground formulas describes, and the truth of formulas in it.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name};
 use paramcheck_rewriting_logic::obligation::constant;
 use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, Subject};
-use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use crate::cube::{SortedElement, target};

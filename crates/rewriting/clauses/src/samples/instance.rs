@@ -12,6 +12,10 @@ use std::rc::Rc;
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Stop;
+use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed, State as _};
 use paramcheck_rewriting_engine::ground::{Command, Effect};
 use paramcheck_rewriting_engine::system::{ProtocolSystem, Scratch};
@@ -26,10 +30,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State}
 use paramcheck_rewriting_protocol::model::{ActionId, NONE, Relation};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Origin, UNIT, UNSET};
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
-use paramcheck_text::random::Random;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::matching::WitnessColumn;

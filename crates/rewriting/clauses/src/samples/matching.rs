@@ -6,9 +6,9 @@ use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
 use paramcheck_rewriting_logic::theory::{Meaning, Theory};
-use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
 use super::algebra::{Algebra, Columns, Setting};

@@ -95,7 +95,7 @@ impl Novelty {
 #[cfg(test)]
 mod tests {
     use itertools::{Itertools, iproduct};
-    use paramcheck_text::random::Random;
+    use paramcheck_base::random::Random;
     use rustc_hash::FxHashSet;
 
     use super::*;

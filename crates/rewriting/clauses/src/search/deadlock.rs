@@ -6,11 +6,11 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::TRUE;
 use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::Meaning;
-use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;
 use super::generalize::Leaf;

@@ -1,12 +1,12 @@
 //! Covers one duty, with new clauses if necessary, or else refutes the clause that it belongs to.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::{Meaning, StepId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_text::limits::Stop;
 
 use super::generalize::Leaf;
 use super::{DutyId, Ending, Interrupt, Origin, Role, Search};

@@ -1,10 +1,10 @@
 //! Turns a part of a duty that contains no sample into a clause, by making it as large as the samples allow.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Mask, TRUE};
 use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;
 use super::{Caution, Interrupt, Role, Search};

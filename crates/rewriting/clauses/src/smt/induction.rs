@@ -2,13 +2,13 @@
 //! but not its instances. The side condition of each split is a query in integer arithmetic.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::obligation::WEIGHED;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Refutation};
 use paramcheck_rewriting_logic::theory::{ErrorStates, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, Pigeonhole, Subject, Time};
-use paramcheck_text::index::Idx;
 
 use super::{Query, Writer, apply};
 

@@ -6,12 +6,12 @@
 use std::collections::VecDeque;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::Update;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
 use paramcheck_rewriting_model::error::structure::Relation;
 use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, WIDE_ARITY};
 use crate::defined::alternates;

@@ -1,10 +1,10 @@
 //! Opens the first instances, and chooses the relations of the architecture that clauses may use.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::TRUE;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Theory};
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_text::limits::Stop;
 
 use crate::Depth;
 use crate::cube::{Element, Literal};

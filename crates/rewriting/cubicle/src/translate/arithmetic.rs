@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison::{self, AtLeast, AtMost, Equal, Greater, Less};
 use paramcheck_rewriting_protocol::numbers::{self, Number, NumberType, Operand};
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::ast::data::{self, Expression, Operator, Parameters, TypeBody};
-use paramcheck_text::comparison::Comparison::{self, AtLeast, AtMost, Equal, Greater, Less};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

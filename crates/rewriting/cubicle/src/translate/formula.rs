@@ -6,12 +6,12 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_model::quantified_interaction::Side;
 use paramcheck_rewriting_protocol::numbers::NumberType;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::ast::data::{Definition, Expression, Kind, Operator, Parameters};
 use paramcheck_rewriting_syntax::ast::structure::Relation;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -12,7 +12,7 @@
 //! Apart from that, an arbitrary value of type `proc` is a process. A quantifier, an index or `deadlock` could notice a
 //! further outsider, so verdicts state the restriction.
 
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 
 use super::{Translation, Translator};

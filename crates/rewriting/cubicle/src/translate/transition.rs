@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{
     Behavior, Block, Expression, Parameters, Statement, StatementKind,
 };
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};

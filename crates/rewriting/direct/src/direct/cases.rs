@@ -7,6 +7,7 @@
 //! The strategy still sees one error: each attempt is made on all open cases.
 //! The certificate checker repeats the splitting with its own code.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_certificate::data::{self, Proof};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
@@ -14,7 +15,6 @@ use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::structure::Set;
 use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use super::{Learned, Learner, Query, Session};

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::data::{
     Configuration, ParameterSet, Part, Place, PredicateSet, Proof, Refuting, UNOBSERVED,
 };
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::extensions::Extensions;
 use super::fixpoint::Fixpoint;

@@ -1,13 +1,13 @@
 //! Reconstructs the instance of a failing configuration, and maps a set of places of that instance to its
 //! automaton state at every symbol of the derivation.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking, TreeNode};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::engine::Direct;
 use super::fixpoint::Origin;

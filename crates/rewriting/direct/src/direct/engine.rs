@@ -2,8 +2,8 @@
 
 use std::convert::Infallible;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::grammar::Grammar;
 use super::memory::Memory;

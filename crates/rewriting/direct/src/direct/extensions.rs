@@ -1,9 +1,9 @@
 //! The product of the two [extensions](super::extension): quantified interactions and structural formulas.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_certificate::data::Configuration;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::PredicateId;
-use paramcheck_text::limits::Stop;
 
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::SymbolKind;

@@ -12,8 +12,8 @@
 //! Lists of configurations are intrusive, because there may be a million cells with one configuration each.
 
 use itertools::Itertools;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::extension::Extension;

@@ -6,9 +6,9 @@
 //! The cells and their joins depend only on the system and the error. All fixpoints of a
 //! query therefore share one [`Frame`], which grows on demand.
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::rule::Parameter;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::engine::Direct;

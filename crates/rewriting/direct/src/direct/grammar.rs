@@ -11,14 +11,14 @@
 //! guessed, and its owner is joined higher up). Enumerating a rule's atoms as a product instead would be
 //! exponential in the number of local components.
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::PortId;
 use paramcheck_rewriting_model::rule::{
     Atom, InstanceAtom, InteractionId, Ownership, PatternGroupId, PredicateId, Rule, RuleId, Variable,
     VariableId,
 };
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::place::{PlaceId, Places};

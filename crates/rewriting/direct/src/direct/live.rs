@@ -23,7 +23,7 @@ mod query;
 mod strategy;
 
 pub use limit::Limit;
-use paramcheck_text::limits::Phase;
+use paramcheck_base::limits::Phase;
 pub use query::{Problem, Reachable};
 pub use strategy::LivenessOutcome;
 

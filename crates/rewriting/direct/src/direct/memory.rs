@@ -6,12 +6,12 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::refute::catalog::{Catalog, Refuting};

@@ -1,9 +1,9 @@
 //! Places: consecutively numbered pairs of a component type and a state, with the ports that they offer.
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
 
 define_index! {
     /// A component type and a state of it.

@@ -4,8 +4,8 @@
 //! They matter only if the query mentions deadlock. A configuration with fewer ready steps is closer to a deadlock, which gives the
 //! subsumption order.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::engine::Direct;

@@ -10,12 +10,12 @@ mod quantified_interaction;
 mod weighted;
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 

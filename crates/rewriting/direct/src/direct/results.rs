@@ -4,8 +4,8 @@
 //! one production after another, so its results are stored in one row and read sequentially. Other joins use
 //! a hash table.
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::grammar::{Grammar, ProductionId, SymbolId};

@@ -16,12 +16,12 @@
 mod quantified_interaction;
 
 use itertools::Itertools;
+use paramcheck_base::bits;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_certificate::data::ParameterSet;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::bits;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 

@@ -8,6 +8,8 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::data::terms as document;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::StructuralFormula;
@@ -16,8 +18,6 @@ use paramcheck_rewriting_model::error::structure::terms::steps::{Part, Partial, 
 use paramcheck_rewriting_model::error::structure::terms::{NoTerm, Term, TermId, Terms};
 use paramcheck_rewriting_model::rule::VariableId;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::engine::Direct;

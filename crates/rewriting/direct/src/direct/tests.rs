@@ -1,5 +1,7 @@
 //! Unit tests of the engine's parts; the engine as a whole is tested in `crates/rewriting/check/tests/suite/agree.rs`.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_engine::nets::system::search;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::Marking;
@@ -9,8 +11,6 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use super::error::ErrorAutomaton;

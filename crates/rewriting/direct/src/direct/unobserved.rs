@@ -5,8 +5,8 @@
 //! If only patterns matter, the states that no pattern names are *unobserved*. For an error that only counts
 //! states, a slot records just its type.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_model::rule::PatternGroupId;
-use paramcheck_text::index::IndexVec;
 
 use super::grammar::Grammar;
 use super::place::{PlaceId, Places};

@@ -8,12 +8,12 @@
 //! Invariant: a quantified interaction counts each component once, in the rule where their paths from the
 //! root diverge. There the component is in the interior of an atom, or is an argument that the atom owns.
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::PortId;
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Quantifier};
 use paramcheck_rewriting_model::rule::{Atom, Interaction, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::intern::Numbered;
 

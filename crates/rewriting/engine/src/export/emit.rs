@@ -14,6 +14,7 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::query::Query;
 use paramcheck_emulation::table::plural;
 use paramcheck_emulation::triple::NotEncoded;
@@ -27,7 +28,6 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
 
 use crate::export::instance::encode;
 use crate::export::instance::quantified_interaction::parties;

@@ -2,6 +2,7 @@
 //! and each net transition is one n-party triple. The net already lists the participants, so no partial
 //! synchronizations are needed. A [`quantified_interaction`] has one triple per choice of participants.
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::expression::Expression;
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::{
@@ -12,7 +13,6 @@ use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransitio
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use crate::nets::system::trace::Trace;
 

@@ -5,13 +5,13 @@
 //! Subformulas that are constant in this instance are folded. Counters are components and locations are
 //! states, as in [`encode`](crate::export::instance::encode).
 
+use paramcheck_base::join::joined;
 use paramcheck_emulation::query::{Condition, Demand, Query, Term};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground};
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::join::joined;
 
 use crate::export::instance::{counter, locations};
 

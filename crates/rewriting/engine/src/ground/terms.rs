@@ -2,6 +2,9 @@
 //! an index becomes a balanced decision tree over its values.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
 use paramcheck_emulation::expression::{Expression, Operator};
 use paramcheck_emulation::query::{Condition, Demand};
@@ -12,9 +15,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, compon
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type, VariableId,
 };
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::logic::{all, any, branch, not};
 use super::{Choice, compares_numbers, slot_variable};

@@ -4,11 +4,11 @@ pub(super) mod draw;
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::expression::Expression;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::system::{Halt, Packed, State};
 use paramcheck_rewriting_protocol::model::NONE;
-use paramcheck_text::index::Idx;
 
 use super::{Compiled, ProtocolSystem, SortSlots, evaluate};
 use crate::ground::{Command, Effect, Values};

@@ -2,10 +2,10 @@
 //!
 //! Without this, a count over n components would be tested only after all n choices, in each of 2ⁿ combinations.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::expression::bounds::{ANY, Bounds};
 use paramcheck_emulation::expression::{Expression, Operator, Reference};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::variables;
 use crate::ground::{Command, Values};

@@ -19,6 +19,8 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -26,8 +28,6 @@ use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::error::structure::Relation::Left;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, reference, signature};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, NONE, Protocol, Relation};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
 
 use super::{ProtocolSystem, Scratch};
 use crate::ground::compares_numbers;

@@ -10,12 +10,12 @@
 //! A join triple restores the normal form after each step that assigns such a value. It is not a step itself.
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::terms::{at_most, choose, equal, is, less, number, plus, variable};
 use paramcheck_emulation::triple::{Counter, Location, LocationId, OfferId, Triple};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId};
 use paramcheck_rewriting_protocol::model::{Initial, NONE, SortId};
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::MAX_DEPTH;
 use crate::ground::{Command, Effect, Values, all, slot_variable};

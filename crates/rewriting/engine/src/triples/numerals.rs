@@ -3,11 +3,11 @@
 //! In an instance, a number is a reference. The numbers of one type are consecutive components, so it suffices to
 //! subtract the reference of 0. The slots for 0 and for the neighbors of numbers are dropped, since nothing reads them.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::terms::{choose, minus, number, plus, variable};
 use paramcheck_emulation::expression::{Expression, Operator, Reference, VariableId};
 use paramcheck_rewriting_protocol::instance::Instance;
-use paramcheck_text::index::IndexVec;
 
 use crate::ground::{all, any, not};
 

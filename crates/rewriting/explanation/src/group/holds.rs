@@ -7,12 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::Summary;
 use paramcheck_rewriting_model::rule::{Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::SymmetricGroup;
 use super::quantified_interaction::QuantifiedInteractions;

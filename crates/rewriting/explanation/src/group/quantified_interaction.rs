@@ -4,12 +4,12 @@
 //! summary of the head, and whether some choice of participants violates the invariant. It uses the engine's
 //! algebra ([`paramcheck_rewriting_direct::summary`]).
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::summary::{Algebra, Measure, Member, Plan, Site, Summary};
 use paramcheck_rewriting_model::rule::{Atom, RuleId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 use crate::set::Content;

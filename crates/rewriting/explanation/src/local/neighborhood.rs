@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::rule::{PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::{Scope, ScopeKind, Site};
 use crate::grammar::Production;

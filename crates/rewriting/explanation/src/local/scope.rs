@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast;
-use paramcheck_text::index::Idx;
 
 use crate::instances::used_rules;
 

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::net::{Net, NetTransition};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use super::Term;
 use crate::set::Set;

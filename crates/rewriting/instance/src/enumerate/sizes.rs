@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 
 use fixedbitset::FixedBitSet;
+use paramcheck_base::graph;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::rule::{PredicateId, RuleId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::graph;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// A set of sizes up to a bound.
 #[derive(Clone, Debug, PartialEq, Eq)]

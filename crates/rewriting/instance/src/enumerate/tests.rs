@@ -2,9 +2,9 @@
 
 use std::collections::HashSet;
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_model::rule::Ownership;
 use paramcheck_rewriting_model::tree::smallest::{Cheapest, cost};
-use paramcheck_text::index::IndexVec;
 
 use super::*;
 use crate::tests::{RuleParts, component, system, token_ring};

@@ -6,12 +6,12 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::structure::{
     Atom, MAX_VARIABLES, Order, Set, StructuralFormula, Subformula, SubformulaId, Variable,
 };
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use super::Relations;
 use crate::net::{ComponentId, Marking, Net};

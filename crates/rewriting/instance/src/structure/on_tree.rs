@@ -6,12 +6,12 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::error::structure::StructuralFormula;
 use paramcheck_rewriting_model::error::structure::terms::{TermId, Terms};
 use paramcheck_rewriting_model::rule::{Atom, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use crate::net::{ComponentId, Marking, Net};

@@ -5,12 +5,12 @@
 
 use std::ops::Range;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::PortId;
 use paramcheck_rewriting_model::quantified_interaction::{Quantified, Region, Side};
 use paramcheck_rewriting_model::rule::{Atom, InteractionId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
 
 use super::Layout;
 use crate::net::{ComponentId, Move};

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
-use paramcheck_text::limits::Budget;
 
 use super::Lowering;
 use crate::Outcome;

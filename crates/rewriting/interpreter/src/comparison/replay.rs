@@ -1,9 +1,9 @@
 //! Replays a counterexample of the lowered model on the interpreter, so that a fault of lowering causes no `violated`.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::semantics::Step;
-use paramcheck_text::limits::Budget;
 
 use super::{Compared, Exit, Lowering, Pair};
 use crate::expression::Scope;

@@ -7,8 +7,8 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_base::define_index;
+use paramcheck_base::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use crate::component::{PortId, StateId, TypeId};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_syntax::ast::data::Behavior;
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model, StateSet};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use rustc_hash::{FxHashMap, FxHashSet};
 

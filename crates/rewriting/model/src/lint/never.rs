@@ -11,8 +11,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 
 use crate::codes::warnings;

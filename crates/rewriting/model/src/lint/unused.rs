@@ -1,9 +1,9 @@
 //! Warns about unused definitions and types without final states. This pass runs only on models without
 //! errors.
 
+use paramcheck_base::graph;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 

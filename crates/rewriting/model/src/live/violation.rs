@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::{Idx, IndexVec};
 
 use super::action::Party;
 use super::fairness::Subject;

@@ -3,9 +3,9 @@
 
 use std::collections::hash_map::Entry;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;

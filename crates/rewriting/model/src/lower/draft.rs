@@ -1,6 +1,6 @@
 //! Drafts: rules whose names are resolved, but which may still be invalid.
 
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};

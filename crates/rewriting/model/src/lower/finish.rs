@@ -1,8 +1,8 @@
 //! Builds the system from drafts that have no errors.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
-use paramcheck_text::index::IndexVec;
 
 use super::draft::{AtomDraft, Draft, Participant, PatternDraft, RuleDraft, Target};
 use super::names::Report;

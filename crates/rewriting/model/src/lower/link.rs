@@ -6,8 +6,8 @@
 use std::hash::Hash;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;

@@ -12,8 +12,8 @@
 
 use std::collections::VecDeque;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::draft::{AtomDraft, Draft, RuleDraft, Target};
 use super::names::Report;

@@ -1,9 +1,9 @@
 //! Finds the productive predicates, which derive a finite tree, and the predicates that are reachable from
 //! the root.
 
+use paramcheck_base::graph;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::draft::{Draft, RuleDraft, Target};
 use super::names::Report;

@@ -1,8 +1,8 @@
 //! Resolves the names in interactions, link uses and patterns, in both rules and links.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -1,7 +1,7 @@
 //! Finds and checks the root predicate, which generates the system.
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 use super::draft::Draft;

@@ -1,7 +1,7 @@
 //! Turns the rules of the syntax tree into drafts, one per alternative, with names resolved.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::{Components, set_span};

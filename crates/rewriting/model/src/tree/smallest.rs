@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 
 use crate::rule::{PredicateId, RuleId};
 use crate::system::System;

@@ -4,10 +4,10 @@
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::live::Places;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::{Inexpressible, StepKind};

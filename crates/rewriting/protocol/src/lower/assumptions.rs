@@ -1,15 +1,15 @@
 //! Lowers the assumptions to linear inequalities, and checks that they are satisfiable and bound the parameters.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible, project};
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast::Model;
 use paramcheck_rewriting_syntax::print;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use super::counters;

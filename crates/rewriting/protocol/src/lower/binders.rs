@@ -1,8 +1,8 @@
 //! Lowers the binders of quantifiers, counts and loops.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{self, Binder, Expression, Kind};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 

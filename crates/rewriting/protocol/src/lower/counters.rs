@@ -1,10 +1,10 @@
 //! Lowers the type `0..#C`: its declaration, its initial values, and the test of its bounds after an assignment.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_syntax::ast::CountTerm;
 use paramcheck_rewriting_syntax::ast::data::{self, Expression, Kind, Variables};
 use paramcheck_rewriting_syntax::print;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 

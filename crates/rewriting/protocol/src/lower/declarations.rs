@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::{Constants, used_first};
@@ -10,7 +11,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_syntax::ast::data::{self, TypeBody, Variables};
 use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;

@@ -18,9 +18,9 @@ mod steps;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 
 use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use super::value::Measure;

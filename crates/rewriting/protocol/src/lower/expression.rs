@@ -1,13 +1,13 @@
 //! Resolves the names in expressions, and expands definitions. The typing of operators is in `operators`.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_syntax::ast::ComponentFormula;
 use paramcheck_rewriting_syntax::ast::data::{self, Definition, Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

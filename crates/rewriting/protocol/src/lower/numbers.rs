@@ -4,8 +4,8 @@
 //! any size and sign, and a quantifier over a passive type ranges over infinitely many values. A literal has a range as
 //! its type, until it meets a natural number.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::Expression;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 

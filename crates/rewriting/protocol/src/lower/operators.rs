@@ -1,12 +1,12 @@
 //! The typing rules of operators.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::quantified_interaction::Side;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, Operator};
 use paramcheck_rewriting_syntax::ast::structure::Relation as WrittenRelation;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 

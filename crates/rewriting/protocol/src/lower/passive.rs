@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::bounds::BoundedType;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::Lowered;
@@ -13,7 +14,6 @@ use paramcheck_rewriting_syntax::ast::{
     Atom, Body, Component, ComponentItem, Item, Model, Rule, SystemDeclaration,
 };
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -1,10 +1,10 @@
 //! Lowers the paths that select variables and their parts: names, fields and indices.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

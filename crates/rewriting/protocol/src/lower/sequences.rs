@@ -4,8 +4,8 @@
 //! initial value, so that a sequence has only one representation. The length of an expression has all its faults.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::Expression;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

@@ -1,8 +1,8 @@
 //! Lowers sets. A variable is a Boolean array, and every operation is defined by membership.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 

@@ -1,8 +1,8 @@
 //! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -1,15 +1,15 @@
 //! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_syntax::ast::data::{self, Behavior, Expression, Parameters, Variables};
 use paramcheck_rewriting_syntax::ast::{self, Atom, ComponentItem, Item, Model, StateSet};
 use paramcheck_rewriting_syntax::print;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -1,6 +1,7 @@
 //! Lowers fairness declarations and temporal properties. They can name an action wherever they can name a port.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::Fairness;
@@ -15,7 +16,6 @@ use paramcheck_rewriting_syntax::print;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 use std::cell::RefCell;

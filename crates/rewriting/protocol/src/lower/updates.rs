@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{self, Block, Expression, Kind};
 use paramcheck_rewriting_syntax::print::one_line;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope};

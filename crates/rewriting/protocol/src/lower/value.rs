@@ -3,8 +3,8 @@
 //! A record has one expression for each field. Records are compatible if they have the same fields, in any order.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, NamedValue};
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

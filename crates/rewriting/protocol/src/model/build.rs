@@ -3,7 +3,7 @@
 //! Those of [`Expr`] simplify nothing, so they preserve faults. Lowering uses only these. The free functions are for
 //! translations. They fold constants, which can remove a fault, but preserves the value of an expression that has none.
 
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use crate::model::{Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Type, VariableId};

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_text::index::Idx;
 
 use super::{Domain, Expr, Local, LocalId, Protocol, Statement, Type, VariableId};
 

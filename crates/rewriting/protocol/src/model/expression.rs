@@ -7,12 +7,12 @@
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::live::Places;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};

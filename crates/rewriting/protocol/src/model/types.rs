@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_text::index::Idx;
 
 use super::{Protocol, SortId, SymbolId};
 

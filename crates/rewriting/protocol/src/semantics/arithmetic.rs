@@ -1,7 +1,7 @@
 //! Computes with the [numbers](crate::numbers) that ordered types stand for.
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::Interpreter;
 use crate::instance::{Instance, SlotId, State, component};

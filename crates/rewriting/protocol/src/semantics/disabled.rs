@@ -1,7 +1,7 @@
 //! Explains why an action is disabled.
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 use paramcheck_text::source::Span;
 
 use super::Interpreter;

@@ -2,7 +2,7 @@
 //! own. The slots for arithmetic have no entry.
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::instance::{Instance, Slot, SlotId, State, component};
 use crate::model::Initial;

@@ -3,13 +3,13 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_instance::marking::evaluate;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::live::Places;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
 
 use super::{Fault, Halt, Interpreter, UNSET};
 use crate::instance::{SlotId, State, component};

@@ -2,8 +2,8 @@
 //!
 //! Every step of an instance is one of the model. So only a claim that some step is *not* enabled needs this test.
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::limits::Stop;
 
 use super::Interpreter;
 use crate::instance::{Instance, State};

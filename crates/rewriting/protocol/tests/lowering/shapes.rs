@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -11,8 +13,6 @@ use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::{LinkId, Protocol, Relation};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 const MAX_SIZE: usize = 6;
 

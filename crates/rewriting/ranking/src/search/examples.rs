@@ -1,13 +1,13 @@
 //! Selects the states and steps that show why there is no proof. The reference semantics has evaluated all of them.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Claim, Set};
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Step;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Gap, Guess, Hints, Sampled, Search, with_search, written};
 use crate::samples::Samples;

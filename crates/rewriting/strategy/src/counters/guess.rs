@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_protocol::instance::reference;
 use paramcheck_rewriting_protocol::model::{Domain, Initial, Local, LocalId, Protocol, VariableId};
 use paramcheck_rewriting_translation::counters::Equation;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::features::{self, Feature, read_text};
 use super::walks::Walks;

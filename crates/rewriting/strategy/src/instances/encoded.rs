@@ -1,6 +1,7 @@
 //! The search of one instance for violations of safety properties, on its net if it has one.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
@@ -14,7 +15,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::limits::Budget;
 
 use crate::net::ProductNet;
 use crate::protocol::foreign::run_verifier;

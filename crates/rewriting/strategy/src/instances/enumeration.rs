@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::grouped;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_instance::enumerate::{Trees, trees_within};
@@ -11,7 +12,6 @@ use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::Budget;
 
 use super::sizes::counts_of;
 use crate::instances::sizes::Counts;

@@ -8,13 +8,13 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, smallest_tree};
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_model::rule::{Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
 use paramcheck_rewriting_protocol::model::Protocol;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// The largest size that is considered unless the user selects it.
 pub const MAX_SIZE: usize = 1_000;

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_instance::enumerate::balanced_tree;
 use paramcheck_rewriting_instance::net::Net;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::Protocol;
-use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::Encoded;
 use crate::instances::enumeration::Enumeration;

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
@@ -13,8 +15,6 @@ use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_protocol::temporal::Assumption;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::source::Span;
 
 use super::encoded::{reduction, search_limits, withdraw};

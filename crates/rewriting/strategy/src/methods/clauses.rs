@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
@@ -14,7 +15,6 @@ use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::methods::{JointMethod, Turn};

@@ -2,10 +2,10 @@
 //! reduced model. They take their turns of each round within this method's turn.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_protocol::model::{Domain, Protocol, VariableId};
-use paramcheck_text::index::Idx;
 
 use crate::counters::candidates;
 use crate::methods::{JointMethod, Turn};

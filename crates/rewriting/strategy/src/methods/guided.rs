@@ -2,11 +2,11 @@
 
 use std::slice;
 
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::{Budget, Phase};
 
 use super::ranking;
 use crate::methods::Method;

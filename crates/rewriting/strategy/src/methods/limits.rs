@@ -4,6 +4,7 @@
 
 use std::collections::VecDeque;
 
+use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Property;
 use paramcheck_rewriting_certificate::check::live::Claim;
 use paramcheck_rewriting_direct::direct::live::{Limit, LivenessOutcome};
@@ -12,7 +13,6 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::Variables;
-use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
 
 use crate::Status;

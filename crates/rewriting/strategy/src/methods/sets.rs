@@ -2,11 +2,11 @@
 
 mod assuming;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_direct::direct::Search;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_text::limits::Budget;
 
 use self::assuming::Assuming;
 use crate::methods::Method;

@@ -1,6 +1,8 @@
 //! The views of a problem that hints, liveness lemmas and orders from history extend.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
@@ -14,8 +16,6 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::Problem;
 use crate::task::{Decision, Ending, Obstacle, Task};

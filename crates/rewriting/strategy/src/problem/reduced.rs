@@ -1,11 +1,11 @@
 //! The view of a problem without its counters: further problems, for the obligations and for the properties.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Kind, Property, PropertyId};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_translation::counters::{Claim, NoReduction, Obligation, Reduction};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::{Problem, Storage};
 use crate::counters::equations;

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_rewriting_instance::net::Net;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
-use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;

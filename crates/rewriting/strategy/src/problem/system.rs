@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Unknown};
 use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 use paramcheck_rewriting_model::error::NamedError;
@@ -12,7 +13,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
-use paramcheck_text::limits::Budget;
 
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::net::ProductNet;

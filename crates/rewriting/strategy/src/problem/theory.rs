@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
@@ -9,8 +11,6 @@ use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::problem::Problem;
 use crate::protocol::clauses::{Claim, search, translating};

@@ -4,13 +4,13 @@
 //! further check. It also includes *doubtful* states, in which a value beyond the bounds may enable a step.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_text::limits::Stop;
 
 use super::{Reduction, Searched, Violation, search};
 use crate::Status;

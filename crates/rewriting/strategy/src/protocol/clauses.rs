@@ -9,6 +9,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
@@ -24,8 +26,6 @@ use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::recheck::accepted;

@@ -1,5 +1,6 @@
 //! Safety properties of one instance of a protocol, as queries for other verifiers.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_emulation::program::Program;
@@ -13,7 +14,6 @@ use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::Budget;
 
 use super::bounds::{certain, doubtful_deadlock};
 use super::{Counterexample, Violation, not_built, recheck};

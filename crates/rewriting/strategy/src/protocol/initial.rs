@@ -2,14 +2,14 @@
 
 use std::ops::RangeInclusive;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::expression::terms::is;
 use paramcheck_emulation::expression::{Expression, Reference, VariableId};
 use paramcheck_rewriting_engine::ground::{self, Command, Effect, Values, all, any, not};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNIT};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 /// The initial valuations that no `init` condition rejects, including those with a runtime error.
 struct Valuations {

@@ -5,6 +5,7 @@
 //! omitted variables.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -12,7 +13,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State,
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Step, UNSET};
 use paramcheck_rewriting_translation::product::Product;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use super::{Counterexample, Violation, renumbered, violates};

@@ -7,6 +7,7 @@ mod restarts;
 
 pub use diagnosis::examples;
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
@@ -21,7 +22,6 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
-use paramcheck_text::limits::{Budget, Stop};
 
 use self::restarts::Restarts;
 use super::clauses::{Claim, Searched, translating};

@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::closed::closed_set;
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::Avoids;
@@ -23,7 +24,6 @@ use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligati
 use paramcheck_temporal::formula;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
 use super::{Counterexample, Found, incomplete, lift, not_built};

@@ -3,6 +3,7 @@
 use std::ops::{ControlFlow, Range};
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::Bug;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::Stop;
 
 use super::{Counterexample, Violation, recheck, violates};
 

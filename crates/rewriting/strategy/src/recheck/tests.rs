@@ -1,5 +1,6 @@
 //! Tests that a modified trace fails its recheck.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_engine::nets::system::trace::Trace;
@@ -9,7 +10,6 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::limits::Budget;
 
 use super::recheck;
 

@@ -1,6 +1,7 @@
 //! Bounded exploration of concrete instances for one property. It guides the engines and checks whether their
 //! potential counterexamples are reachable.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_direct::outcome::BoundedExplorer;
@@ -15,7 +16,6 @@ use paramcheck_rewriting_instance::unfold::{NotUnfolded, check_tree, try_unfold}
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::PotentialCounterexample;
 

@@ -4,6 +4,7 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_direct::direct::Direct;
 use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
@@ -13,7 +14,6 @@ use paramcheck_rewriting_instance::unfold::{check_tree, try_unfold};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use super::vacuity::Open;

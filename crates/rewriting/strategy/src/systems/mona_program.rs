@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::Options;
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_rewriting_wsks::emit;
@@ -12,7 +13,6 @@ use paramcheck_rewriting_wsks::engine::{Solution, Solver};
 use paramcheck_rewriting_wsks::mona::{MonaFailure, Undecided, output};
 use paramcheck_rewriting_wsks::query::Query;
 use paramcheck_rewriting_wsks::tracks::Witness;
-use paramcheck_text::limits::{Budget, Stop};
 
 const FILE: &str = "query.mona";
 /// The maximum number of characters quoted from the output of a failed run.

@@ -1,12 +1,12 @@
 //! Turns the outcome of the direct engine or of MONA into a verdict. A certificate is checked, a potential
 //! counterexample is validated, and a trace is replayed.
 
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::recheck::{accepted, recheck};
 use crate::systems::bounded_exploration::Explorer;

@@ -12,6 +12,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
 use paramcheck_reference::graph::depth_first;
 use paramcheck_rewriting_certificate::check;
@@ -26,7 +27,6 @@ use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 
 use super::bounded_exploration::each_net;
 use crate::recheck::accepted;

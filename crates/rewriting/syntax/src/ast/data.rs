@@ -3,7 +3,7 @@
 //! Words such as `true`, `none`, `self`, `any`, `bool` and `deadlock` are plain names here, and lowering
 //! resolves them. The span of an item excludes its `;`.
 
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -4,13 +4,13 @@
 //! the text.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::build::values;
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, Place, Protocol, Quantifier, Reads, SafetyKind, VariableId,
 };
 use paramcheck_rewriting_syntax::parser::parse_safety;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::NoReduction;

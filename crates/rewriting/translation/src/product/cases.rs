@@ -8,11 +8,11 @@ use std::ops::Range;
 
 use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxBuildHasher;
 
 use super::NoProduct;

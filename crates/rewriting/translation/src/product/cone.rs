@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::Variables;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol, Reads, Statement, VariableId};

@@ -1,10 +1,10 @@
 //! The maps between the states of a protocol and those of its product. No proof depends on them.
 
 use indexmap::IndexSet;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_protocol::semantics::UNIT;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::Product;

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::{
     Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId,
@@ -17,7 +18,6 @@ use paramcheck_rewriting_model::live::Places;
 use paramcheck_rewriting_model::live::violation::places;
 use paramcheck_rewriting_model::rule::{Pattern, RuleId, VariableId};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
-use paramcheck_text::index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::cases::{Behavior, Case, Moves, PortMoves};

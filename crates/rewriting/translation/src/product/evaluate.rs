@@ -9,13 +9,13 @@
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::error::{Count, ErrorFormula};
 use paramcheck_rewriting_model::live::Places;
 use paramcheck_rewriting_model::quantified_interaction::MAX_PICKED;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::NoProduct;

@@ -8,9 +8,9 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, RuleId};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashSet;
 
 use super::NoProduct;

@@ -7,14 +7,14 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_rewriting_model::live::violation::{Exclusion, Violation, places};
 use paramcheck_rewriting_model::live::{Fairness, Places, Strength};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoding;
 use super::cases::{Case, Party, Splitter};

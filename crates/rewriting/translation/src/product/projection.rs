@@ -12,8 +12,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::live::fairness::Subject;
-use paramcheck_text::index::Idx;
 
 use super::cone::can_fault;
 use super::evaluate::{Exit, Run, Running};

@@ -9,6 +9,8 @@
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::{
     ComponentType, PortId, State, StateId, Transition, Transitions, TypeId,
 };
@@ -23,8 +25,6 @@ use paramcheck_rewriting_model::rule::{
     RuleId, Variable, VariableId,
 };
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxBuildHasher;
 
 use super::NoProduct;

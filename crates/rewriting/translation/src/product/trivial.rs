@@ -8,6 +8,7 @@ mod condition;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_instance::net::{Move, NetTransition};
 use paramcheck_rewriting_model::component::{PortId, StateId, Transition, TransitionId, Transitions, TypeId};
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
@@ -22,7 +23,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::{ActionId, Arrow, Initial, PortTransitionId, Protocol, States};
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The trivial product of a protocol. Its types, states, ports and rules have the ids of the architecture, and the

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Meaning};
 use paramcheck_rewriting_model::component::{StateId, TypeId};
@@ -11,7 +12,6 @@ use paramcheck_rewriting_model::error::structure::{
     self, Order, Set, StructuralFormula, Subformula, SubformulaId,
 };
 use paramcheck_rewriting_model::rule::{Pattern, RuleId};
-use paramcheck_text::index::Idx;
 
 use super::counts::MAX_QUANTIFIED;
 use super::expression::{Term, quantify};

@@ -4,11 +4,11 @@
 use std::cmp::Ordering;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{MAX_ARITY, SortId};
 use paramcheck_rewriting_logic::threshold::{Count, MAX_COUNTS, MAX_WEIGHT, Threshold};
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 use super::conditions::weight;

@@ -4,10 +4,10 @@
 use std::cmp::Ordering;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name, TRUE, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, Range, SortId};
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 
 use super::conditions::Weights;
 use super::counts::Linear;

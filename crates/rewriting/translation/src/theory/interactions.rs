@@ -5,6 +5,7 @@
 
 use indexmap::IndexMap;
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::FieldId;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
@@ -12,7 +13,6 @@ use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region, Side};
 use paramcheck_rewriting_model::rule::{self, Interaction, PredicateId, Rule, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::graph::reachable;
 
 use super::conditions::{Typed, exists};
 use super::expression::Condition;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{self, Formula, Name, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, Step};
 use paramcheck_rewriting_model::component::{PortId, TypeId};
-use paramcheck_text::index::Idx;
 
 use super::expression::{self, Condition, Term, denotes, only, quantify};
 use super::intervals::{Interval, approximated, widened};

@@ -8,11 +8,11 @@
 //! holds for all such values, the old one holds for the set of all candidates. Without `unknown`, the result is exact.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
     Action, Arithmetic, Domain, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement, build,
 };
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 /// The number of copied subexpressions after which further tests of membership are just `unknown`.

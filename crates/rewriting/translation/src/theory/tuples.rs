@@ -3,10 +3,10 @@
 //! A threshold variable counts single components. But "at least k tuples" is a formula with quantifiers, which is built
 //! from the innermost name outward.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::formula::{Formula, Name};
 use paramcheck_rewriting_logic::theory::SortId;
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind};
-use paramcheck_text::comparison::Comparison;
 
 use super::counts::MAX_QUANTIFIED;
 use super::expression::{Cases, Condition, when};

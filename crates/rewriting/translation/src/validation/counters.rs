@@ -4,10 +4,10 @@
 //! then agree on its steps and properties, and every successor must satisfy the equations too.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_text::limits::Budget;
 
 use super::Compared;
 use super::sample::{Sample, Samples, Source};

@@ -1,13 +1,13 @@
 //! Validates that the image of a fair run that violates a liveness property is fair, and is a violation of the product.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::action::FairAction;
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::live::fairness::Fairness;
 use paramcheck_rewriting_model::live::violation::{Violation, excluded};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::product::{Image, Simulated};
 use super::sample::{Sample, Samples, Source};

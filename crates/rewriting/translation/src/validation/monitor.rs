@@ -3,9 +3,9 @@
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_text::limits::Budget;
 
 use super::liveness::{Wait, wait_of};
 use super::sample::{Sample, Samples, Source};

@@ -1,11 +1,11 @@
 //! Validates that the product simulates the protocol, and preserves the violations of a safety property.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use super::sample::{Sample, Samples, Source};

@@ -7,13 +7,13 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::smallest::cheapest;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Compared, Exit};

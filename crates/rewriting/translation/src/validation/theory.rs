@@ -4,14 +4,14 @@
 use std::cell::Cell;
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_instance::structure::{Relations, Signature};
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name, Update};
 use paramcheck_rewriting_logic::theory::{self, FieldId, Meaning, SortId, Theory};
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use super::Compared;

@@ -1,13 +1,13 @@
 //! Validates that the trivial product has the same initial states, steps, errors and fair actions as its protocol.
 //! Counterexamples rely on it too, so each comparison goes in both directions.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::action::FairAction;
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::temporal::action_of;
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use super::product::{is_initial, steps};

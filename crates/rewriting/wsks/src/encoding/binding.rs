@@ -14,10 +14,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{PredicateId, RuleId, VariableId};
-use paramcheck_text::graph::reachable;
-use paramcheck_text::index::Idx;
 
 use crate::encoding::Encoder;
 use crate::encoding::cast::Group;

@@ -10,11 +10,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Region};
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId, VariableId};
-use paramcheck_text::index::Idx;
 
 use crate::encoding::Encoder;
 use crate::encoding::binding::{Needed, Property};

@@ -4,10 +4,10 @@
 //! Quantifying it quantifies the node and enumerates all j, each with its own version of the body. A set
 //! variable is one set of nodes per j, restricted to the nodes that have a j-th component.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::{Order, Quantifier, Variable};
 use paramcheck_rewriting_model::rule::RuleId;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use crate::encoding::binding::Component;

@@ -1,9 +1,9 @@
 //! Error sets: deadlocks, counts, local patterns and their Boolean combinations. (Formulas over components:
 //! `components` and `structure`.)
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
-use paramcheck_text::index::Idx;
 
 use crate::encoding::binding::{Needed, Property};
 use crate::encoding::{EncodeError, Encoder};

@@ -4,8 +4,8 @@
 //! local. For θ, a choice reduces to two groups: *Pre*, the components that leave a place of θ, and *Post*,
 //! those that enter one. Their sizes are compared as for any transition, so one formula works for every kind.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_text::index::Idx;
 
 use crate::encoding::cast::{Cast, Group};
 use crate::encoding::invariant::Counted;

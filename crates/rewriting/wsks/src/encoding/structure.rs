@@ -5,12 +5,12 @@
 //! bindings of an interaction's variables. No code is shared with the automaton of the direct engine, so the
 //! two check each other.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::error::structure::{
     Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId, Variable,
 };
 use paramcheck_rewriting_model::rule::{Interaction, RuleId};
-use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use crate::encoding::binding::{Component, Needed, Property};

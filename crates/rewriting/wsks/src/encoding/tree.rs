@@ -1,8 +1,8 @@
 //! Rewriting trees and markings: RTree (Fig. 4), mark, and where components start.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::RuleId;
-use paramcheck_text::index::Idx;
 
 use crate::encoding::Encoder;
 use crate::formula::FormulaId;

@@ -8,8 +8,8 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_direct::outcome::MonaFailure;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::message::{Message, Request};
 use super::{WORKER_ARGUMENT, Worker};

@@ -1,5 +1,7 @@
 //! LAbS with `--max-steps` or LTL safety properties: a cluster gives the same results as a single process.
 
+use paramcheck_base::cluster::Cluster;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::{Goal, count, decide};
@@ -8,8 +10,6 @@ use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_test_support::scale::{every, seeds};
 use paramcheck_test_support::simulate;
-use paramcheck_text::cluster::Cluster;
-use paramcheck_text::limits::Budget;
 use serde_json::Value;
 
 use super::random::Failing;

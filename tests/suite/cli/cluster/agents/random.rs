@@ -3,6 +3,8 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_dispatch::Status;
 use paramcheck_distributed::Dataflow;
 use paramcheck_interface::Options;
@@ -12,8 +14,6 @@ use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_test_support::scale::seeds;
-use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{ALIKE_RCHECK, FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK};
 use crate::suite::support::random_rcheck::Systems;

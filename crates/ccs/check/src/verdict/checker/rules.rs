@@ -1,6 +1,7 @@
 //! Verdicts by the reference semantics and the reference checker alone: for processes with too many triples, and
 //! as a second opinion on the results from triples.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::model::Goal;
 use paramcheck_ccs_model::semantics::check::{
     Execution, Finding, Mismatch, Outcome, RunStep, decide, find, replay,
@@ -10,7 +11,6 @@ use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::{Bug, Unknown};
 use paramcheck_reference::{Incomplete, Lts, Schedule};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Decided, ProcessChecker};
 use crate::verdict::offered::Unseen;

@@ -5,6 +5,7 @@
 
 use std::cell::OnceCell;
 
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_ccs_engine::query::{TemporalProperties, demand_of};
 use paramcheck_ccs_model::model::Goal;
 use paramcheck_ccs_model::semantics::check::{Finding, find};
@@ -20,7 +21,6 @@ use paramcheck_interface::Bug;
 use paramcheck_reference::{Incomplete, Lts, Schedule};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;
-use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::rules::{States, recheck_limit};
 use super::{Decided, ProcessChecker};

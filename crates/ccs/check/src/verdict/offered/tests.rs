@@ -1,6 +1,6 @@
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::{Language, show};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use crate::verdict::tests::{Setup, decide};
 use crate::verdict::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};

@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use paramcheck_base::limits::Stop;
 use paramcheck_ccs_engine::query::demand_of;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::query::{Condition, Demand};
@@ -10,7 +11,6 @@ use paramcheck_explicit::cluster::{
 };
 use paramcheck_explicit::system::{Packed, State, TransitionSystem};
 use paramcheck_reference::graph::Graph;
-use paramcheck_text::limits::Stop;
 
 use super::*;
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
 use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId, System};
 use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
@@ -10,7 +11,6 @@ use paramcheck_ccs_model::semantics::explore::{explore_turns_with, explore_with,
 use paramcheck_ccs_model::{load, show};
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::Lts;
-use paramcheck_text::limits::Budget;
 
 use super::random::Generator;
 

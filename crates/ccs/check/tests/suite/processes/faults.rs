@@ -1,13 +1,13 @@
 //! Injects faults into triples. Any structure that the recheck accepts must be bisimilar to the process.
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_check::verdict::ProcessChecks;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::triple::{Action, TripleId};
 use paramcheck_equivalence::compare::are_bisimilar;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
 use paramcheck_ccs_model::print::print;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load, parser};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_reference::lts::Lts;
-use paramcheck_text::limits::Budget;
 
 use super::random::Generator;
 

@@ -1,13 +1,13 @@
 //! LTL properties of processes: they agree with `always` and `eventually` under every scheduler, and
 //! counterexamples replay.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
 use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::Budget;
 
 use super::random::Generator;
 

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_check::{CCS, CHOREOGRAPHY};
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_driver::codes::explanation;
@@ -11,7 +12,6 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{count, first_seed};
 use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};

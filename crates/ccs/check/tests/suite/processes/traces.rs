@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_driver::{Plan, check_all, language_of, load, replay_on, select, with_simulator};
 use paramcheck_interface::{Fairness, Options, Schedule, Settings, Trace, Truth, Verdict};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 use paramcheck_text::source::SourceFile;
 
 use super::triples::random;

@@ -4,6 +4,8 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_check::verdict::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::{Check, Goal, LabelId, System, Term, TermId};
@@ -24,8 +26,6 @@ use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::Lts;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::class_transitions;
 use super::random::Generator;

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_reference::{Schedule, starved};
 use paramcheck_temporal::system::{self, End};
-use paramcheck_text::limits::Stop;
 
 use super::atoms::{Atoms, holds};
 use super::trace::Run;

@@ -5,6 +5,7 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::{bad_prefix, lasso};
@@ -12,7 +13,6 @@ use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_reference::tree::Tree;
 use paramcheck_reference::{Incomplete, Meter, Schedule};
 use paramcheck_temporal::system::{End, Run};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::atoms::{Atoms, holds};
 use crate::model::{Atom, Formula, LabelId};

@@ -1,6 +1,6 @@
 //! Tests that go beyond verdicts: the shape of counterexamples, and the rejection of forged runs.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::{Outcome, Run, Schedule, decide, replay, retrace};
 use crate::Language::Ccs;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::{Space, explore};
 use crate::Language::{self, Ccs, Chor};

@@ -1,6 +1,6 @@
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::{ATTEMPTS, Z3};
 use crate::backend::esbmc::tests::{query, round};

@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment::remark;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
 
 use super::expression::SYNTAX;
 use super::state::{any_of, saved};

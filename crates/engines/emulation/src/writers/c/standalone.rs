@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use super::{CHOICE, Writer, function};
 use crate::query::{Condition, Demand};

@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment::{in_block, remark};
-use paramcheck_text::index::Idx;
 
 use super::{CHOICE, Mode, SAVES, Shape, Writer, function};
 use crate::expression::VariableId;

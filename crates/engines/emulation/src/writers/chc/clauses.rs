@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_reference::Schedule;
-use paramcheck_text::index::Idx;
 
 use super::cell::{Cell, functions, integer};
 use super::expression::DIVISION;

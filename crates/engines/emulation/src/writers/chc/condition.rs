@@ -1,7 +1,7 @@
 //! Conditions in SMT-LIB, over the state and the bindings of a clause.
 
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 
 use super::{Writer, all_of, any_of};
 use crate::query::{Condition, Term};

@@ -1,6 +1,6 @@
 //! Guards and assignments in SMT-LIB. Its integers are unbounded, so arithmetic is exact.
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use super::Writer;
 use super::cell::integer;

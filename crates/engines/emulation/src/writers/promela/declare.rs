@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::comment::{in_block, remark};
-use paramcheck_text::index::Idx;
 
 use super::{SYNTAX, Writer};
 

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::comment::remark;
-use paramcheck_text::index::Idx;
 
 use super::{STEP, Writer};
 use crate::triple::Triple;

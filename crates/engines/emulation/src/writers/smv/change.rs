@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use itertools::Itertools;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 
 use super::{NO_STEP, STEP, Writer, value};
 use crate::triple::{CounterId, LocationId, TripleId, TriplesByCase};

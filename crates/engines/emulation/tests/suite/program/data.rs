@@ -1,5 +1,6 @@
 //! A handwritten structure with guards, assignments, start and join triples, and steps without an agent.
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::query::{Condition, Demand, Query};
@@ -8,7 +9,6 @@ use paramcheck_emulation::triple::{
 };
 use paramcheck_reference::LabelId;
 use paramcheck_test_support::program::Subject;
-use paramcheck_text::index::Idx;
 
 fn binary(operator: Operator, left: Expression, right: Expression) -> Expression {
     Expression::Binary(operator, Box::new([left, right]))

@@ -1,6 +1,6 @@
+use paramcheck_base::random::Random;
 use paramcheck_temporal::evaluate::Word;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality};
-use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::{Arena, Node, NormalId, always, never};

@@ -5,7 +5,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::Search;
 use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK};

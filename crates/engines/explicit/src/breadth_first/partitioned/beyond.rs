@@ -10,7 +10,7 @@
 //! tally: the greatest state for each goal.
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use super::Search;
 use super::tally::Tally;

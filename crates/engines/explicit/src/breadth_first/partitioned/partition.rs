@@ -3,7 +3,7 @@
 //! A parcel contains states, the actions that led to them (for the sleep-set rule; four per word), the number
 //! of states, and the sender's [`Status`].
 
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 use super::tally::Tally;
 use crate::breadth_first::exploration::{Seen, WORDS_PER_CHECK, WORK_PER_CHECK, flow};

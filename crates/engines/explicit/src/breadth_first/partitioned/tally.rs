@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use itertools::Itertools;
-use paramcheck_text::limits::Stop;
+use paramcheck_base::limits::Stop;
 
 use crate::breadth_first::exploration::{GoalFound, Seen};
 use crate::system::State;

@@ -2,10 +2,10 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explicit::pack::{FieldId, Layout, Value};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
-use paramcheck_text::index::Idx;
 
 /// Each process is idle, then waiting, then critical, and then idle again.
 const LOCATIONS: usize = 3;

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_labs_engine::triples::{ComponentId, LocationId, Structure, Triple, encode};
 use paramcheck_labs_model::model::{KindId, System};
 use paramcheck_labs_model::semantics::control::{Control, Edge, TermId};
 use paramcheck_labs_model::semantics::step::State;
 use paramcheck_picture::{MAX_STATES, key};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 

@@ -4,6 +4,7 @@
 //! definition. Both must also find the same number of distinct stores. An invariant from value analysis is
 //! checked to be inductive ([`implies`](paramcheck_labs_model::semantics::inductive::implies)).
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Proof;
 use paramcheck_interface::Bug;
 use paramcheck_labs_engine::values::Values;
@@ -14,7 +15,6 @@ use paramcheck_labs_model::semantics::explore::{FaultyStep, Space, explore_by, h
 use paramcheck_labs_model::semantics::inductive::implies;
 use paramcheck_labs_model::semantics::step::{Rules, Stepper};
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_text::limits::Budget;
 
 /// The maximum number of states that are explored again.
 pub const MAX_RECHECKED_STATES: usize = 5_000;

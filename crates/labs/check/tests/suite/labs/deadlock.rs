@@ -1,10 +1,10 @@
 //! The built-in property `deadlock`.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::{Proof, Status};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::{Findings, Goal, count, decide};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::limits::Budget;
 
 use super::known::{each_run, rules, until};
 use super::{LONG, checked, counting, reason, small};

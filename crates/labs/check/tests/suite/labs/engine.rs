@@ -1,6 +1,7 @@
 //! The LAbS engine on the corpus, for what the conformance suite cannot see: the second semantics of a case, counts
 //! of infinite systems, and the shape of counterexamples.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::Status;
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_explicit::result::Limits;
@@ -11,7 +12,6 @@ use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::semantics::explore::holds_in;
 use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::limits::Budget;
 
 use super::known::{each_run, rules};
 use super::{checked, known};

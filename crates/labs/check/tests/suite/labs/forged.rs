@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, ReplayError, Request, check_all, language_of, load, replay_on, select};
 use paramcheck_expected::Case;
 use paramcheck_interface::{End, Model, Options, Settings, Trace, Truth, Value};
 use paramcheck_labs_model::semantics::step::{Rules, Semantics};
 use paramcheck_test_support::scale;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::known::{each_run, folder, rules, until};

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::query::{Condition, Demand, Moment};
 use paramcheck_explicit::result::Limits;
@@ -19,7 +20,6 @@ use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::known;
 use crate::suite::support::random;

@@ -1,5 +1,6 @@
 //! The reference semantics of LAbS gives the counts, verdicts and trace lengths of the corpus.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
@@ -7,7 +8,6 @@ use paramcheck_labs_model::semantics::explore::{explore, holds_in, initial_value
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_test_support::corpus;
-use paramcheck_text::limits::Budget;
 
 use super::known;
 use super::known::{each_run, rules};

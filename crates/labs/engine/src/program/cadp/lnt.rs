@@ -6,14 +6,14 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::triple::{CounterId, LocationId, Triple, TripleId};
 use paramcheck_emulation::writers::notation::{Notation, Syntax, literal};
 use paramcheck_labs_model::model::{AgentId, System};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::{cell, heading, undefined};
 use crate::Unsupported;

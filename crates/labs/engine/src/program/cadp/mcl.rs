@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::{Array, Expression, Operator, Reference, VariableId};
 use paramcheck_emulation::writers::notation::{Notation, Syntax, literal};
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_text::index::Idx;
 
 use super::{cell, heading, undefined};
 use crate::Unsupported;

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
     Certified, CheckResult, CheckedBy, Explanation, Failure, Kind, Proof, PropertyId, Selection, Status,
 };
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};

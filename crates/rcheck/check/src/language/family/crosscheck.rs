@@ -2,6 +2,7 @@
 //! agents.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::EXPLICIT;
 use paramcheck_driver::text::{plural, qualified_verdict};
 use paramcheck_driver::{Plan, check_all};
@@ -10,7 +11,6 @@ use paramcheck_interface::{
     SizeCount, Status, Unknown, Validation, Verdict,
 };
 use paramcheck_rcheck_model::semantics::initial::initial_states;
-use paramcheck_text::limits::Budget;
 
 use super::certificate::Evidence;
 use super::validation::validate;

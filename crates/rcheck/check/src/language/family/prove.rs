@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::{check_with_defaults, share};
 use paramcheck_interface::{
     Advice, CheckResult, Checker, Decided, Detail, Failure, Fairness, Kind, Options, PropertyId, Reason,
@@ -11,7 +12,6 @@ use paramcheck_interface::{
 };
 use paramcheck_rcheck_model::semantics::initial::initial_states;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::{Budget, Instant};
 
 use super::certificate::{Attempt, Evidence, proved};
 use super::{Agents, Target, detached, find};

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Bug, CheckResult, End, Event, Failure, PropertyId, Trace, Value, Variable};
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 use paramcheck_rcheck_model::semantics::step::{Halt, Message, State, Step, steps};
 use paramcheck_rcheck_replication::{Party, Replicated, Translation, UnitId};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::Agents;
 use super::runs::violation;

@@ -2,14 +2,14 @@
 //! search.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{CheckResult, End, Failure, PropertyId};
 use paramcheck_rcheck_model::model::{InstanceId, System, Type};
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values, is_initial};
 use paramcheck_rcheck_model::semantics::step::{Halt, MAX_FEW_VALUES, State, step_by, steps, steps_within};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use super::Agents;
 use super::sizes::Fixed;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver::parse_parameter;
 use paramcheck_interface::{Bug, Extent, Failure, Model, Property, PropertyId};
 use paramcheck_rcheck_model::codes::meaning::TOO_LARGE;
@@ -11,7 +12,6 @@ use paramcheck_rcheck_model::parser;
 use paramcheck_rcheck_model::roster::{Roster, instance_named};
 use paramcheck_rcheck_replication::{Unit, UnitId};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::SourceFile;
 
 use super::{Agents, find};

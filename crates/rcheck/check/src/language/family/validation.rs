@@ -8,15 +8,15 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{
     Bug, End, Failure, Halt, Kind, Mismatch, PropertyId, Selection, Simulator, Trace, Truth, Value,
 };
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 use paramcheck_rcheck_model::semantics::step::{self, State, steps};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::random::Random;
 
 use super::replay::{Correspondence, Valuation, valuation};
 use super::runs::random_state;

@@ -3,7 +3,7 @@
 //! A system has two agent types, each with one local of every type and a relabeling of every property
 //! variable. Assignments normally stay within their ranges. In a *wild* system, they sometimes do not.
 
-use paramcheck_text::random::Random;
+use paramcheck_base::random::Random;
 
 /// A generator of source texts.
 pub(crate) struct Systems {

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
+use paramcheck_base::random::Random;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::random::Random;
 use paramcheck_text::reading::lex;
 
 use crate::load;

@@ -2,11 +2,11 @@
 //!
 //! The parser and the lowering are trusted. Users can validate them by comparing this listing with the model.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::{Quantified, Quantifier, Region, Side};
 use paramcheck_rewriting_model::rule::{Atom, Ownership, Rule, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 /// One line for each state, transition, predicate, variable, atom, interaction and pattern.
 pub(crate) fn listing(system: &System) -> String {

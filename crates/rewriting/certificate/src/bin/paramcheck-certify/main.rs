@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::{Claim, NoClaim, Subject, certify};
 use paramcheck_rewriting_model::live::{Strength, print};
 use paramcheck_rewriting_model::lower::Constants;
@@ -23,7 +24,6 @@ use paramcheck_rewriting_syntax::{ast, parse};
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::printable::escape;
 use paramcheck_text::source::SourceFile;
 

@@ -1,10 +1,10 @@
 //! Decides whether every state of a case is in the cube of some clause, by the case's own elements.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, TRUE, Values};
 use paramcheck_rewriting_logic::theory::{SortId, Theory};
-use paramcheck_text::limits::Stop;
 
 use super::tableau::{Branch, Fact, Place, Tableau, pair};
 use crate::check::rejection::Rejection;

@@ -7,9 +7,9 @@
 use batsat::Lit;
 use indexmap::IndexSet;
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, Values};
 use paramcheck_rewriting_logic::theory::{Field, FieldId, Range, SortId, Theory};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::read::reject;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::least::Least;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_logic::theory::{ErrorStates, MAX_ARITY, Meaning, SortId
 use paramcheck_rewriting_logic::threshold::{
     Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
 };
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::ground::Ground;
 use super::read::{self, Read, Vocabulary, reject};

@@ -1,11 +1,11 @@
 //! Resolves the names in a certificate, and checks that its cubes are well-formed.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::{Cube, MAX_ELEMENTS, element};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, NONE, Values};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, StepId, Theory};
-use paramcheck_text::index::Idx;
 
 use crate::check::rejection::Rejection;
 use crate::data::clauses::{self as data, ClauseCertificate, NOT};

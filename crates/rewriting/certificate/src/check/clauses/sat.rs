@@ -5,7 +5,7 @@
 
 use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts};
 use itertools::Itertools;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::limits::{Budget, Stop};
 
 /// The maximum number of clauses of a problem.
 const MAX_CLAUSES: usize = 2_000_000;

@@ -6,10 +6,10 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
 use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::check::rejection::Rejection;

@@ -1,9 +1,9 @@
 //! Compares the overapproximation with brute force, and tests the layout of error states.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
-use paramcheck_text::index::Idx;
 
 use super::Formula;
 use crate::data::ErrorState;

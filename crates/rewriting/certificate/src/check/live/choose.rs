@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::action::{Actions, Party};
 use paramcheck_rewriting_model::live::numbering::{SOURCE, Set, TARGET};
 use paramcheck_rewriting_model::live::print;
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use super::cut::Junction;

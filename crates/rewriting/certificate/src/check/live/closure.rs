@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::choose::{Chooser, Choosers};

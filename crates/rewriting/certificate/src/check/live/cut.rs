@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::live::action::Unit;
 use paramcheck_rewriting_model::live::numbering::Set;
 use paramcheck_rewriting_model::rule::{Atom, Ownership, RuleId, VariableId};
-use paramcheck_text::index::Idx;
 
 use super::query::{Query, hold, malformed};
 use crate::check::base::{Names, unpassed_parameters};

@@ -6,9 +6,9 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::graph::components;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::numbering::Set;
-use paramcheck_text::graph::components;
 use rustc_hash::FxHashMap;
 
 use super::query::{Query, hold};

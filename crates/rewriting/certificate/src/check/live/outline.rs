@@ -4,9 +4,9 @@
 //! defines the fields.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::quantified_interaction::Beyond;
 use paramcheck_rewriting_model::rule::{Rule, VariableId};
-use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
 use super::demands::{Slot, Slots};

@@ -2,12 +2,12 @@
 
 use std::cell::Cell;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::action::Actions;
 use paramcheck_rewriting_model::live::numbering::{Numbering, Set};
 use paramcheck_rewriting_model::live::violation::{Exclusion, Violation};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::check::rejection::{Fault, Rejection, Section};
 use crate::data::live::{Feature, Labels, Witness};

@@ -5,14 +5,14 @@
 use std::cell::Cell;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::live::numbering::{Numbering, Set, set_of};
 use paramcheck_rewriting_model::live::violation::Exclusion;
 use paramcheck_rewriting_model::live::{Fairness, Places, Strength, print};
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Side};
 use paramcheck_rewriting_model::rule::{Ownership, PredicateId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use super::Claim;

@@ -1,10 +1,10 @@
 //! Ill-formed models that lowering never produces.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
 
 use super::check;
 use crate::check::Rejection;

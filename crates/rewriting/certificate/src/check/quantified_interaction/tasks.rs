@@ -6,12 +6,12 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::{Beyond, Quantifier, Region, Side};
 use paramcheck_rewriting_model::rule::{Atom, Interaction, Ownership, PredicateId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use crate::check::premises::occurring_rules;
 use crate::check::rejection::Rejection;

@@ -1,10 +1,10 @@
 //! Compares the condition on transitions with explicit enumeration.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
 
 use super::{Query, offers};
 use crate::check::base::Part;

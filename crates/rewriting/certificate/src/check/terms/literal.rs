@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::PortId;
 use paramcheck_rewriting_model::error::structure::{Atom, Relation, Set, Variable};
 use paramcheck_rewriting_model::rule::{PredicateId, VariableId};
-use paramcheck_text::index::Idx;
 
 use crate::check::base::Place;
 

@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::error::structure::{Atom, Order, Relation, Subformula, SubformulaId};
 use paramcheck_rewriting_model::rule::{Ownership, Predicate, PredicateId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use super::literal::{At, Known, Open};
 use super::{Automaton, Term, Terms};

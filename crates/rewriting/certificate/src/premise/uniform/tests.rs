@@ -1,13 +1,13 @@
 //! Compares the argument for all sizes with the enumeration of initial states.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_text::limits::Budget;
 
 use super::every_instance_starts;
 

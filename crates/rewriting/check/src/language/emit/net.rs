@@ -1,5 +1,6 @@
 //! Export of the Petri net of an instance without variables.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_driver::text::plural;
 use paramcheck_emulation::program::Program;
@@ -12,7 +13,6 @@ use paramcheck_rewriting_engine::export::query::query_of_error;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
-use paramcheck_text::limits::Budget;
 
 use crate::language::instance::{SelectedInstance, too_large};
 use crate::language::model::Core;

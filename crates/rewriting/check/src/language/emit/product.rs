@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure};
 use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::rule::Atom;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
-use paramcheck_text::limits::Budget;
 
 use super::{net, no_product};
 use crate::language::instance::{SelectedInstance, not_unfolded};

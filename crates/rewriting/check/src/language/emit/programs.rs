@@ -2,6 +2,8 @@
 //! Petri nets are left to [`product`].
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::triple::TripleId;
@@ -21,8 +23,6 @@ use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 use paramcheck_rewriting_strategy::subject::Invalid;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 
 use super::net::not_safety;
 use super::{FAULT_CAVEAT, product};

@@ -1,6 +1,7 @@
 //! Presents the reason why a liveness property has no proof by rankings: the missing part, states, and a next step.
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Advice, CheckResult, Detail};
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_protocol::instance::Instance;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_strategy::live::granted;
 use paramcheck_rewriting_strategy::protocol::ranking::examples;
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Fact, Reachability, Reporter, Row, rows, shown};
 use crate::language::model::RewritingModel;

@@ -1,12 +1,12 @@
 //! The selection of instances in a model with infinite types: sizes count the user's components, and bounds the values.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bounds, Failure, Selection};
 use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::shortened;
 
 use super::select::parse_tree;

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Failure;
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, created_by};
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::shortened;
 
 /// The maximum number of additions.

@@ -3,11 +3,11 @@
 
 use std::iter::repeat_n;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{InteractionId, Rule};
 use paramcheck_rewriting_syntax::ast::{Body, Interaction, Item};
 use paramcheck_rewriting_syntax::parse;
-use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 

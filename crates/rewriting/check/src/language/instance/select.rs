@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{grouped, plural, with_bounds};
 use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
 use paramcheck_rewriting_instance::enumerate::{
@@ -20,7 +21,6 @@ use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
 use paramcheck_rewriting_strategy::instances::sizes::{MAX_SIZE, counts_of};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
-use paramcheck_text::limits::Budget;
 
 use super::bounds::{self, Bounded};
 use super::per_type;

@@ -1,13 +1,13 @@
 //! Architectures and rewriting trees in the DOT language.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_picture::dot::{BOX, FONT};
 use paramcheck_picture::palette;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_text::dot::Graph;
-use paramcheck_text::index::Idx;
 
 use super::architecture::links;
 use super::{SHARED, Scene, Valuation, with_state};

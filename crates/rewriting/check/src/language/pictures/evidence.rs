@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, CheckResult, Failure, Verdict};
 use paramcheck_picture::palette::FRAMES;
@@ -19,7 +20,6 @@ use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::Budget;
 
 use super::{Chip, Scene, View, architecture};
 use crate::language::evidence::Evidence;

@@ -6,6 +6,8 @@
 use std::borrow::Cow;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Event, Failure, Needs};
 use paramcheck_picture::automata::{Automaton, INTERNAL, Transition};
 use paramcheck_picture::font::MAX_NAME;
@@ -18,8 +20,6 @@ use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::excerpt;
 
 use super::{PICTURES, Scene, Valuation, component_key, interaction_key, quantified_key};

@@ -1,6 +1,7 @@
 //! The picture of a rewriting tree. Each node shows its rule and the components that it creates.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
 use paramcheck_picture::font::{
@@ -15,7 +16,6 @@ use paramcheck_picture::palette::{
 };
 use paramcheck_picture::{Bound, TooLarge};
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::index::Idx;
 
 use super::repetitions::{
     ellipsis, {self},

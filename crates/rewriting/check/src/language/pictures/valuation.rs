@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_interface::{About, Bug};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -10,7 +11,6 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId};
 use paramcheck_rewriting_protocol::model::{Domain, Initial, NONE};
 use paramcheck_rewriting_protocol::semantics::{Entry, UNIT};
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 /// The value of a variable that has several initial values.

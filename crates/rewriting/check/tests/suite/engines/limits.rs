@@ -5,6 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_direct::record::Finding;
@@ -12,7 +13,6 @@ use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_wsks::engine::Wsks;
 use paramcheck_rewriting_wsks::mona::{Means, Worker};
 use paramcheck_test_support::process::Watched;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::super::support::{NoExplorer, large_ring, system};
 

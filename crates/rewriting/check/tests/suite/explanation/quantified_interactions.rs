@@ -1,12 +1,12 @@
 //! Explanations of proofs with quantified interactions are true in every reachable marking, and exclude the
 //! errors.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::{Proved, assert_excludes, assert_true, of_proof};
 use crate::suite::support;

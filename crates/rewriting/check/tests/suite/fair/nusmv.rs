@@ -2,11 +2,11 @@
 //! run has ended. Weak fairness becomes `JUSTICE`, and strong fairness `COMPASSION`.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransitionId};
 use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::Session;
-use paramcheck_text::index::Idx;
 
 use super::Case;
 use super::reference::Semantics;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_engine::export::emit::pnml;
 use paramcheck_test_support::scale::is_sampled;
-use paramcheck_text::index::Idx;
 use roxmltree::{Document, Node};
 
 use super::{Explored, corpus};

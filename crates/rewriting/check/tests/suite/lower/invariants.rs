@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::quantified_interaction::Region;
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// Panics if the system is not well formed.
 pub(super) fn check(system: &System) {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region};
 use paramcheck_rewriting_model::rule::Ownership;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
 
 use super::{codes_of, invariants, models};
 use crate::suite::support::{self, random};

@@ -3,6 +3,7 @@
 //! of small instances.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::{Move, Net};
@@ -16,7 +17,6 @@ use paramcheck_rewriting_wsks::print;
 use paramcheck_rewriting_wsks::tracks::Places;
 use paramcheck_test_support::scale::{count, is_sampled, seeds};
 use paramcheck_test_support::tools::Limits;
-use paramcheck_text::index::Idx;
 
 use super::{decide, expectations, kinds};
 use crate::suite::formulas::paths;

@@ -2,6 +2,7 @@
 //! results, and compares random errors with their definition, for every marking of small instances.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::marking::{Marking, evaluate};
 use paramcheck_rewriting_instance::net::{Component, Net};
 use paramcheck_rewriting_model::component::StateId;
@@ -9,7 +10,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::normalize::normalize;
 use paramcheck_test_support::scale::{count, is_sampled, seeds};
-use paramcheck_text::index::Idx;
 
 use super::quantified_interactions::Instance;
 use super::{decide, expectations, kinds};

@@ -1,10 +1,10 @@
 //! Annotations of an architecture: the witnesses of an error, and the invariants of a proof.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, Request};
 use paramcheck_interface::{About, Options};
 use paramcheck_test_support::picture::{groups, read, title, try_draw, words};
-use paramcheck_text::limits::Budget;
 use roxmltree::{Document, Node};
 
 use super::Family;

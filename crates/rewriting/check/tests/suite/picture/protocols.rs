@@ -1,12 +1,12 @@
 //! Pictures of protocols show variables, links and references, and hide how the architecture encodes them.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Selection, Settings};
 use paramcheck_test_support::load;
 use paramcheck_test_support::picture::{
     chart, check_chart, check_frame, check_texts, draw, groups, read, title, try_draw, walk, words,
 };
-use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 
 use crate::suite::support::ALL;

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_explicit::breadth_first::End;
@@ -22,8 +24,6 @@ use paramcheck_test_support::program::bounded::is_reached;
 use paramcheck_test_support::program::{Subject, examples};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::suite::support::{case, errors, system};
 

@@ -1,5 +1,7 @@
 //! The bounds on infinite types never cause a verdict, and their encoding never shows.
 
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
@@ -7,8 +9,6 @@ use paramcheck_interface::{
 };
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::{examine, replay};
-use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
 
 use super::{count_states, emit, load, sized, source};
 use crate::suite::support::ALL;

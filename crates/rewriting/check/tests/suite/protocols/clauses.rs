@@ -1,6 +1,8 @@
 //! Proofs by clauses: no proof contradicts an instance, and no forgery is accepted.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
@@ -12,8 +14,6 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 use paramcheck_test_support::traces::replay;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::known::cases;

@@ -1,6 +1,7 @@
 //! Proofs by counter equations: the guesses, the certificates and their forgeries, and the validation of the reduction.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Certified, Options};
 use paramcheck_rewriting_protocol::lower;
@@ -8,7 +9,6 @@ use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_translation::counters::{Claim, Reduction};
 use paramcheck_rewriting_translation::validation::{NotValidated, Validator};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 use super::{count_states, load, source};

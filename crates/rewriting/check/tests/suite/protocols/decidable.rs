@@ -4,9 +4,9 @@
 //! model is written twice, so Z3 sees nothing of paramcheck's translation. Only paramcheck gets the varied phrasings.
 
 use itertools::Itertools;
+use paramcheck_base::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::tools::{Scratch, output, program};
-use paramcheck_text::random::Random;
 
 use super::differential::Context;
 use super::induction::prove_without_samples;

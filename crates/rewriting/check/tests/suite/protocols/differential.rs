@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_expected::Outcome;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Halt, Packed, TransitionSystem};
@@ -21,7 +22,6 @@ use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
-use paramcheck_text::limits::Budget;
 
 use super::{check, load, nets, sized, source};
 use crate::suite::support::ALL;

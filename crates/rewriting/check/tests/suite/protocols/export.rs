@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_emulation::backend::{Backend, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::query::{Demand, Moment};
@@ -24,7 +25,6 @@ use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::dialogue::{Function, ask};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::known::{Case, cases};

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::live::Liveness;
 use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
@@ -20,7 +21,6 @@ use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::validation::validate;

@@ -1,6 +1,7 @@
 //! Proofs by induction: inductive sets, axioms and counts, their certificates, and counterexamples to induction.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
@@ -13,7 +14,6 @@ use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_test_support::tools::Session;
-use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 use super::clauses::{certificate, mutations, named, rejection, result};

@@ -1,13 +1,13 @@
 //! Invariant inference: defined atoms, wide arrays, samples, and the turns of the clause engine.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_clauses::{Depth, Options, Outcome, Property};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, ClauseProver, Searched};
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Budget;
 
 use super::clauses::{certificate, rejection};
 use super::induction::{read, why};

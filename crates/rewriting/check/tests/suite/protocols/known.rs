@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_expected::Outcome;
 use paramcheck_interface::{CheckResult, Options, PropertyId, Verdict};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{count, is_long, is_sampled};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::{check, count_states, load, sized};

@@ -2,10 +2,10 @@
 //! a fault in lowering, which the engines share with the reference semantics.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Failure, Options, Verdict};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::{sized, source, try_load};

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
-use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::nets;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure, Model, Options, Selection, StateSpace};
-use paramcheck_text::limits::Budget;
 
 use super::{load, source};
 use crate::suite::formats::petri::{reachable, read};

@@ -4,6 +4,8 @@ use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::hash::Hash;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{
     About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
@@ -22,8 +24,6 @@ use paramcheck_rewriting_strategy::protocol::{Violation, projected};
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::differential::Context;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Certified, CheckResult, Model, Options, Verdict};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::{load, sized, source};
 use crate::suite::support::random::protocol::{Fragment, protocol};

@@ -1,5 +1,6 @@
 //! Liveness proofs by rankings: true properties are proved, and wrong arguments and forged certificates are rejected.
 
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_rewriting_certificate::check::{Rejection, ranking};
@@ -15,7 +16,6 @@ use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver}
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::differential::Context;
 use super::{load, sized, source};

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_interpreter::comparison::Lowering;
 use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::{load, sized, source};
 use crate::suite::interpreter::with_lowering;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::{CheckEvent, Plan, check_with_defaults};
 use paramcheck_interface::{CheckResult, Options, Reason, Status, Verdict};
 use paramcheck_test_support::{corpus, scale};
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{check, load, sized, source, try_load};
 
@@ -129,7 +129,7 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
         paramcheck_driver::check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     let (hard, easy) = results.split_last().unwrap();
     assert!(easy.iter().all(|result| result.verdict() == Verdict::Proved));
-    assert_eq!(hard.stop(), Some(paramcheck_text::limits::Stop::Work), "{hard:?}");
+    assert_eq!(hard.stop(), Some(paramcheck_base::limits::Stop::Work), "{hard:?}");
 }
 
 #[test]

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::every;
-use paramcheck_text::limits::Budget;
 
 use super::{emit, load, source};
 use crate::suite::support::edits::Edit;

@@ -3,6 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::result::Limits;
@@ -21,8 +23,6 @@ use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_test_support::traces::replay;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::differential::Context;

@@ -2,6 +2,7 @@
 //! against instances.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
 use paramcheck_rewriting_certificate::check::live::Claim;
@@ -15,7 +16,6 @@ use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_test_support::traces::replay;
-use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use super::differential::Context;

@@ -1,6 +1,7 @@
 //! Translation validation accepts the translations of random models and of the cases.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Response};
@@ -10,7 +11,6 @@ use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
 use paramcheck_test_support::scale::{assert_enough, count, every, seeds};
-use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::known::cases;

@@ -1,5 +1,6 @@
 //! The checker rejects certificates that claim too little or too much about quantified interactions.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::{Certificate, Values};
@@ -8,7 +9,6 @@ use paramcheck_rewriting_model::component::Transition;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every};
-use paramcheck_text::limits::Budget;
 
 use super::{is_reached, proof};
 use crate::suite::support;

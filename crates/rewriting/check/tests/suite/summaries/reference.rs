@@ -5,6 +5,7 @@
 //! counterexample must be a smallest one that no invariant excludes.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::direct::Outcome;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -16,7 +17,6 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
 
 use super::outcome;
 use crate::suite::support;

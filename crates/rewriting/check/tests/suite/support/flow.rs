@@ -6,13 +6,13 @@
 //! ring, and run out of memory on larger systems. Tests compare the two encodings, and a benchmark measures
 //! the effect of simplification on these formulas.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, RuleId, VariableId};
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_rewriting_wsks::flow::{Case, Firing};
 use paramcheck_rewriting_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 use paramcheck_rewriting_wsks::tracks::Places;
-use paramcheck_text::index::Idx;
 
 // The path is explicit because a benchmark includes this file from elsewhere.
 #[path = "path_automaton.rs"]

@@ -13,12 +13,12 @@
 use std::collections::{BTreeMap, HashMap};
 use std::rc::Rc;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::{PatternGroupId, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// The result of the reference implementation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,6 +3,7 @@
 //! It is stricter than the command `crosscheck`: it also tests the lengths of traces, and the sizes that an unknown
 //! verdict claims to have explored.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Bug;
@@ -16,7 +17,6 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_strategy::{Reach, Status, Verdict};
-use paramcheck_text::limits::Budget;
 
 /// The bounds of an exploration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -16,7 +16,7 @@ pub(crate) struct Plain {
 
 /// A marking as numbers, in the order of the components.
 pub(crate) fn numbers(marking: &Marking) -> Vec<usize> {
-    marking.iter().map(|state| paramcheck_text::index::Idx::index(*state)).collect()
+    marking.iter().map(|state| paramcheck_base::index::Idx::index(*state)).collect()
 }
 
 /// The enabled choices of a quantified interaction, computed directly from the enabled moves.

@@ -8,6 +8,8 @@
 
 use std::collections::HashMap;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{self, Rejection};
 use paramcheck_rewriting_certificate::data::{
@@ -18,8 +20,6 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::rule::{Ownership, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 /// The outcome of an attempt.
 pub(crate) enum Outcome {

@@ -1,10 +1,10 @@
 //! Computes the invariants of one net by trying all subsets of its places, independently of rules and trees.
 //! The naive reference implementation is tested against this.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_text::index::Idx;
 
 /// The maximum number of places for which subsets are enumerated.
 pub(crate) const MAX_PLACES: usize = 16;

@@ -1,5 +1,6 @@
 //! The checker rejects certificates with incomplete or malformed terms, each for the right reason.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Proof;
@@ -7,7 +8,6 @@ use paramcheck_rewriting_certificate::data::terms::{Position, Term};
 use paramcheck_rewriting_direct::direct::Outcome;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_text::limits::Budget;
 
 use super::{outcome, proof};
 use crate::suite::support;

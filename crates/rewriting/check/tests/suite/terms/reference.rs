@@ -4,6 +4,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_direct::direct::{Direct, Outcome};
@@ -21,8 +23,6 @@ use paramcheck_rewriting_model::rule::{PredicateId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use super::outcome;
 use crate::suite::support;

@@ -4,11 +4,11 @@
 //! refuter from the right one.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::Inference;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Meaning};
-use paramcheck_text::limits::Stop;
 
 use super::{Prover, Refuted};
 use crate::induction::topology::impossible_shape;

@@ -3,9 +3,9 @@
 
 use std::collections::VecDeque;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::Stop;
 
 use super::chains::Chains;
 use super::{Encoded, PATIENCE, Prover};

@@ -1,8 +1,8 @@
 //! Tests claims in instances: on samples, and with the SAT solver.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::threshold::Time;
-use paramcheck_text::limits::Stop;
 
 use super::{CONFLICTS, Encoded, Failure, PATIENCE, Prover};
 use crate::cube::Elements;

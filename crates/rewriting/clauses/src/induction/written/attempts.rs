@@ -5,9 +5,9 @@
 //! generations, and with the facts about the topology that it lacks.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::FieldId;
-use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, Pattern};
 use crate::induction::finite::Finite;

@@ -1,13 +1,13 @@
 //! Converts between samples and the values of their places.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
 use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Initial, NONE};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, UNIT};
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
 
 use super::{Parent, Sample, SampleId, Sampled};
 use crate::cube::{ElementSet, Literal, Place, SortedElement, bits, set_of};

@@ -5,8 +5,8 @@
 //! of an isolation tree (Liu, Ting and Zhou, ICDM 2008).
 
 use itertools::Itertools;
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_logic::theory::Theory;
-use paramcheck_text::random::Random;
 
 use super::{SampleId, Sampled, pick, shuffle};
 use crate::cube::{Cube, Elements, bits};
@@ -93,7 +93,7 @@ fn keep_one_value(columns: &[Vec<u64>], rows: &mut Vec<Row>, random: &mut Random
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_text::limits::Budget;
+    use paramcheck_base::limits::Budget;
 
     use super::*;
 

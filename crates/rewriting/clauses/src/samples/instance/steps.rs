@@ -3,10 +3,10 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_engine::system::Drawn;
-use paramcheck_text::index::Idx;
-use paramcheck_text::random::Random;
 
 use super::{MAX_SUCCESSORS, STEP_COST, SampleId, Sampled};
 use crate::cube::ElementSet;

@@ -4,11 +4,11 @@
 //! So it rarely sees a quorum that leaves some components behind, or a history of several rounds.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_logic::theory::SortId;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
-use paramcheck_text::random::Random;
 
 use super::{Parent, Sample, SampleId, Sampled, pick};
 use crate::cube::{Cube, ElementSet, Elements, bits};

@@ -3,11 +3,11 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_protocol::instance::SlotId;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Stop;
-use paramcheck_text::random::Random;
 
 use super::{Parent, STEP_COST, Sample, SampleId, Sampled, pick, shuffle};
 use crate::cube::{Cube, Elements};

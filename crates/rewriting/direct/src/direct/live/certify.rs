@@ -3,6 +3,7 @@
 use std::convert::Infallible;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_certificate::data::live::{
     self as data, Claim, LivenessCertificate, RulePart, Symbol, Table,
 };
@@ -11,7 +12,6 @@ use paramcheck_rewriting_model::live::violation::Exclusion;
 use paramcheck_rewriting_model::live::{Places, print};
 use paramcheck_rewriting_model::quantified_interaction::Side;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 use super::fixpoint::Fixpoint;
 use super::outline::{Outline, Requirement};

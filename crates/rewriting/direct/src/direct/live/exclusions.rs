@@ -7,6 +7,7 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::{Relations, Signature};
@@ -17,7 +18,6 @@ use paramcheck_rewriting_model::quantified_interaction::Region;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 

@@ -7,13 +7,13 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::action::Unit;
 use paramcheck_rewriting_model::live::numbering::{Set, complement};
 use paramcheck_rewriting_model::live::violation::{Exclusion, probe};
 use paramcheck_rewriting_model::rule::{InstanceAtom, Ownership, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::conditions::{Choice, Translator};

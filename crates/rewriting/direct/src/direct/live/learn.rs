@@ -1,8 +1,8 @@
 //! The fixpoints of one setting. As long as limits remain, it learns invariants that refute their witnesses.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_text::limits::Stop;
 
 use super::certify;
 use super::fixpoint::Fixpoint;

@@ -1,6 +1,7 @@
 //! Reconstructs the limit of a failing configuration in its instance, and evaluates it on reachable markings.
 
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_certificate::data::live::{Closed, Kind, Moment};
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
 use paramcheck_rewriting_model::component::StateId;
@@ -8,7 +9,6 @@ use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::live::action::{Member, Party};
 use paramcheck_rewriting_model::live::numbering::{SOURCE, Set, TARGET, complement};
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::IndexVec;
 
 use super::conditions::{kind, opening};
 use super::decide::Decision;

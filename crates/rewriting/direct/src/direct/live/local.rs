@@ -7,12 +7,12 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::define_index;
+use paramcheck_base::graph::components;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_certificate::data::live::{self as data, Feature, Test};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::numbering::{Set, set_of};
-use paramcheck_text::define_index;
-use paramcheck_text::graph::components;
-use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::query::{LOOKUPS_PER_JOIN, Query};

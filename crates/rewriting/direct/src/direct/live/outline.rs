@@ -5,10 +5,10 @@
 //! requirement is applied to the rule's atoms, and what remains of it is passed on to the context.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_certificate::data::live::{Feature, Flags};
 use paramcheck_rewriting_model::quantified_interaction::Beyond;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::data::live::{Labels, Witness};
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
@@ -12,7 +13,6 @@ use paramcheck_rewriting_model::live::violation::{Exclusion, Violation};
 use paramcheck_rewriting_model::rule::{Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::limits::Budget;
 
 use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;

@@ -2,6 +2,8 @@
 //! an exclusion, a witness, a trap or siphon of its steps, another kind of witness, and last finer labels.
 
 use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::live::{Kind, Labels, Lemma, LivenessCertificate, Witness};
 use paramcheck_rewriting_instance::marking::{self, Marking};
@@ -11,8 +13,6 @@ use paramcheck_rewriting_model::live::numbering::Set;
 use paramcheck_rewriting_model::live::violation::{Exclusion, STARVES, excluded};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
 use super::certify;

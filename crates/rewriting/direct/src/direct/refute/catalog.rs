@@ -6,10 +6,10 @@
 //! exists.
 
 use batsat::{SolverInterface, lbool};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoder;
 use crate::kind::InvariantKind;

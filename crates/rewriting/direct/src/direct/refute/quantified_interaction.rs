@@ -9,11 +9,11 @@
 use std::collections::BTreeMap;
 
 use batsat::Lit;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::quantified_interaction::{Menu, QuantifiedInteraction};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
 use super::Encoder;

@@ -8,10 +8,10 @@
 use std::collections::BTreeSet;
 
 use batsat::Lit;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Encoder, Joins, quantified_interaction};
 use crate::kind::InvariantKind;

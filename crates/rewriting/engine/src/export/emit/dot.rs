@@ -3,9 +3,9 @@
 //! Places are circles, initial tokens are dots, and transitions are boxes. The drawing is readable only for
 //! small instances.
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_instance::net::NetTransitionId;
 use paramcheck_text::dot::Graph;
-use paramcheck_text::index::Idx;
 
 use crate::export::emit::{ExportedInstance, NotEmitted};
 

@@ -6,8 +6,8 @@
 
 use std::fmt::Write as _;
 
+use paramcheck_base::index::Idx;
 use paramcheck_text::comment::in_xml;
-use paramcheck_text::index::Idx;
 use paramcheck_text::names::Names;
 use quick_xml::escape::escape;
 

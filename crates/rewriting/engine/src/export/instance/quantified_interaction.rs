@@ -4,6 +4,7 @@
 //! with the port offer, and [`Cases`] give the targets from each state.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::triple::{
     Cases, CounterId, LocationId, MAX_CONDITIONS, MAX_TRIPLES, NotEncoded, OfferId, Structure,
 };
@@ -11,7 +12,6 @@ use paramcheck_rewriting_instance::net::{Net, NetTransition};
 use paramcheck_rewriting_instance::quantified_interaction::{Menu, QuantifiedInteraction};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::{counter, step};

@@ -1,11 +1,11 @@
 use std::collections::BTreeSet;
 
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
 
 use super::encode;
 

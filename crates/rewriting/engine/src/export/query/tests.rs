@@ -1,3 +1,4 @@
+use paramcheck_base::index::Idx;
 use paramcheck_emulation::query::Condition;
 use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_rewriting_instance::enumerate::trees;
@@ -9,7 +10,6 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::index::Idx;
 
 use super::{NoCondition, of_error};
 

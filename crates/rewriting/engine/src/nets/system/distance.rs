@@ -6,12 +6,12 @@
 
 use std::collections::VecDeque;
 
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::system::State;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::component::{ComponentType, TypeId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
 
 /// For each component type, the shortest distances between all pairs of states.
 pub(super) struct Distances(IndexVec<TypeId, Vec<u32>>);

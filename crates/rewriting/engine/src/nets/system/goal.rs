@@ -4,6 +4,8 @@
 //! Formulas without such a fast form, including those over components, are evaluated by [`ErrorCheck`], which
 //! is also the reference implementation for the fast forms.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::pack::{Condition, Cubes, Layout, Value};
 use paramcheck_explicit::system::{Goal, State};
@@ -11,8 +13,6 @@ use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{ComponentId, Net, PatternOccurrence};
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::nets::system::petri::MarkingLayout;
 

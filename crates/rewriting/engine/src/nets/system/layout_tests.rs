@@ -1,12 +1,12 @@
 //! Tests of packing, and of conditions against their definition.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::{Condition, Cubes, FieldId, Layout, Value};
 use paramcheck_explicit::system::{State, Wide};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::StateId;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::nets::system::petri::MarkingLayout;
 use crate::nets::tests::counters;

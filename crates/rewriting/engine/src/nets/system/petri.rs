@@ -9,6 +9,9 @@
 
 use std::ops::ControlFlow;
 
+use paramcheck_base::bits::ones;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::breadth_first::{Step, WORTH_SHARING};
 use paramcheck_explicit::lift::lift;
 use paramcheck_explicit::pack::{Cubes, FieldId, Layout, Value};
@@ -18,9 +21,6 @@ use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_temporal::system::{End, Run};
-use paramcheck_text::bits::ones;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::nets::system::redundant::After;
 use crate::nets::system::symmetry::Symmetry;

@@ -12,10 +12,10 @@
 //! `crates/rewriting/check/tests/suite/explore.rs` checks that exploration finds the same markings at the same distances as the
 //! reference implementation.
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::system::Action;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 /// The maximum number of transitions for which the table of pairs is built. Larger nets are not reduced.
 const MAX_PAIRED: usize = 4096;

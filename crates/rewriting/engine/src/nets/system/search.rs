@@ -6,6 +6,8 @@
 //! The engine is compiled here once for each width of states, because a successor of a net costs less than a call
 //! through a trait object. Reduced nets share that code: see [`NetSystem`].
 
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::best_first::{Directed, best_first};
 use paramcheck_explicit::breadth_first::{End, Step, breadth_first, explore};
 use paramcheck_explicit::pack::Layout;
@@ -16,8 +18,6 @@ use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::{Net, NetTransitionId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
 
 use crate::nets::system::Reach;
 use crate::nets::system::distance::Distances;

@@ -21,6 +21,9 @@
 //! The reduction is sound even if the search misses exchanges, because representatives are always obtained by
 //! automorphisms. Missing some only makes it less effective.
 
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::system::State;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
@@ -29,9 +32,6 @@ use paramcheck_rewriting_model::component::{PortId, StateId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::{LinkId, PatternGroupId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Draws random steps without listing all successors of a state, of which there may be exponentially many.
 
+use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_protocol::model::NONE;
-use paramcheck_text::random::Random;
 use std::sync::atomic::Ordering;
 
 use super::{ProtocolSystem, Remaining, Scratch, holds};

@@ -1,9 +1,9 @@
 //! Compares the balanced tree with all trees of small sizes, and with known results.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_translation::product::load;
-use paramcheck_text::limits::Budget;
 
 use super::super::trees;
 use super::balanced_tree;

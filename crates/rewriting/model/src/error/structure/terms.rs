@@ -22,9 +22,9 @@ use std::sync::Arc;
 
 use itertools::iproduct;
 use literal::{Change, Component, Open, Value};
-use paramcheck_text::define_index;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_base::define_index;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 use steps::Step;
 

@@ -2,8 +2,8 @@
 //!
 //! The recursion depth is bounded by the nesting limit for formulas.
 
-use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_base::define_index;
+use paramcheck_base::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use crate::component::{StateId, TypeId};

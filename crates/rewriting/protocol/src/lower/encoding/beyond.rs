@@ -9,7 +9,7 @@
 //!   only through its [`OwnFault`] and its [`Evaluation`], so it covers every form.
 
 use itertools::Itertools;
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 
 use super::facts::holds;
 use crate::model::{

@@ -4,7 +4,7 @@
 //! Such tests would be redundant in an instance, but they make proofs for all sizes much harder to find.
 
 use itertools::Itertools;
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 
 use crate::lower::expression::{Lowering, too_large};
 use crate::lower::numbers::no_arithmetic;

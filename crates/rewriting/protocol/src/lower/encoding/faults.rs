@@ -1,6 +1,6 @@
 //! Encodes the faults of an ideal block apart from its assignments, so that a bound cannot hide them.
 
-use paramcheck_text::comparison::Comparison;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use super::Encoder;

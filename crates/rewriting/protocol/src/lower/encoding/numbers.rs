@@ -2,8 +2,8 @@
 //! a count of the smaller numbers.
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use super::Encoder;

@@ -1,8 +1,8 @@
 //! Encodes guards and blocks, and derives the conditions under which an instance lacks a step of the model.
 
 use itertools::Itertools;
-use paramcheck_text::comparison::Comparison;
-use paramcheck_text::index::Idx;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 

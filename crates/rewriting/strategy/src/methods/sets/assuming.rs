@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::data::document::ProvedLemma;
 use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
-use paramcheck_text::limits::Budget;
 
 use super::{conclude, resume};
 use crate::problem::{Problem, SystemView};

@@ -1,5 +1,6 @@
 //! Finds the states that explain why a ranking was not proved. This work is done only for an unknown result.
 
+use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::Argument;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
@@ -11,7 +12,6 @@ use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_ranking::examples::{Example, Examples, Role, confirm};
 use paramcheck_rewriting_ranking::{Gap, Samples};
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_text::limits::Budget;
 
 use super::{RankingProver, lemmas};
 use crate::protocol::clauses::{Claim, ClauseProver};

@@ -4,10 +4,10 @@
 //! restarts, any edit that changes the random walks could lose a proof (Gomes, Selman and Kautz, *Boosting
 //! combinatorial search through randomization*, AAAI 1998).
 
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_clauses::{Depth, Options, Outcome};
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Budget;
 
 use crate::protocol::clauses::{Claim, Searched, search, search_with};
 

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use paramcheck_text::limits::Budget;
+use paramcheck_base::limits::Budget;
 
 use super::mentioned::{mentioned_in, suffices};
 use super::{UpTo, Vacuous, vacuous};

@@ -1,6 +1,7 @@
 //! The sizes and contents of the boxes of an architecture.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
 use paramcheck_picture::font::{
     Font, {self},
@@ -10,7 +11,6 @@ use paramcheck_picture::palette::{
     FAINT, FRAMES, MARK, WHITE, {self},
 };
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::index::Idx;
 
 use super::diagram::{ComponentBox, Diagram};
 use crate::language::pictures::repetitions::ellipsis;

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver::text::plural;
 use paramcheck_picture::font;
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_text::index::Idx;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::variables::Rows;

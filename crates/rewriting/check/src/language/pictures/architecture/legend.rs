@@ -1,5 +1,6 @@
 //! The legend below an architecture, which explains every color and line style that occurs in it.
 
+use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
 use paramcheck_picture::font::{
     Font, {self},
@@ -8,7 +9,6 @@ use paramcheck_picture::geometry::{Area, Curve, Point, point};
 use paramcheck_picture::palette::{
     CHANGED, FAINT, FRAMES, INK, REFERENCE, {self},
 };
-use paramcheck_text::index::Idx;
 
 use super::diagram::Diagram;
 use super::table::{

@@ -7,6 +7,7 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas};
 use paramcheck_picture::font::{
@@ -20,7 +21,6 @@ use paramcheck_rewriting_instance::quantified_interaction::{Menu, QuantifiedInte
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 
 use super::diagram::Diagram;
 use crate::language::pictures::repetitions::ellipsis;

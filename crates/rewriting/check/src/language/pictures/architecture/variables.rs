@@ -2,6 +2,7 @@
 //! dashed arrow from the row of each reference to its target.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas};
 use paramcheck_picture::font::{
     Font, {self},
@@ -12,7 +13,6 @@ use paramcheck_picture::{key, layout};
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_protocol::instance::SlotId;
 use paramcheck_rewriting_protocol::model::Domain;
-use paramcheck_text::index::Idx;
 
 use super::BENDS;
 use super::diagram::Diagram;

@@ -1,9 +1,9 @@
 //! Tests of the search on systems built by hand.
 
+use paramcheck_base::limits::StopSwitch;
 use paramcheck_explicit::system::Wide;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_text::limits::StopSwitch;
 
 use super::*;
 use crate::nets::system::trace::replay;

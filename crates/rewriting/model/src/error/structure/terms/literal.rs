@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use paramcheck_text::index::Idx;
+use paramcheck_base::index::Idx;
 
 use crate::component::{PortId, StateId, TypeId};
 use crate::error::structure::{Atom, Relation, Set, Variable};

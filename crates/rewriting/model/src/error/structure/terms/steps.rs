@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_base::index::{Idx, IndexVec};
 
 use super::literal::Change;
 use super::{NoTerm, TermId, Terms};

@@ -7,7 +7,7 @@ use rustc_hash::FxHashSet;
 /// Returns the nodes that are reachable from `starts`, including `starts` themselves.
 ///
 /// ```
-/// # use paramcheck_text::graph::reachable;
+/// # use paramcheck_base::graph::reachable;
 /// let found = reachable([2], |node: u32| [(node + 2) % 6]);
 /// assert!(found.len() == 3 && found.contains(&0));
 /// ```

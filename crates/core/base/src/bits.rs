@@ -3,7 +3,7 @@
 /// Returns the positions of the bits that are set in `word`, in ascending order.
 ///
 /// ```
-/// # use paramcheck_text::bits::ones;
+/// # use paramcheck_base::bits::ones;
 /// assert_eq!(ones(0b1010 | 1 << 63).collect::<Vec<_>>(), [1, 3, 63]);
 /// assert_eq!(ones(0).next(), None);
 /// ```

@@ -5,7 +5,7 @@
 /// number generators*, OOPSLA 2014).
 ///
 /// ```
-/// # use paramcheck_text::random::Random;
+/// # use paramcheck_base::random::Random;
 /// let (mut first, mut second) = (Random::new(7), Random::new(7));
 /// assert_eq!(first.number(), second.number());
 /// assert!((0..100).all(|_| first.below(3) < 3));
