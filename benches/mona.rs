@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use paramcheck_bench::measure::Limits;
 use paramcheck_bench::{families, measure};
-use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_rewriting_wsks::emit;

@@ -17,8 +17,8 @@ use std::time::{Duration, Instant};
 
 use paramcheck_base::limits::Budget;
 use paramcheck_bench::{families, measure};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::formula::{FormulaId, Store};

@@ -130,7 +130,8 @@ fn is_trusted(folder: &str) -> bool {
         "/logic",
         "/protocol",
         "/translation",
-        "/instance",
+        "/rules",
+        "/unfolding",
         "/certificate",
         "/cubicle",
         "/replication",
@@ -151,10 +152,15 @@ fn dependencies_follow_the_architecture() {
 #[test]
 fn an_edit_to_the_logic_recompiles_neither_the_front_end_nor_the_engine() {
     let all = dependencies("dependencies");
-    let mut pending = vec!["rewriting/syntax", "rewriting/model", "rewriting/protocol", "rewriting/engine"];
+    let mut pending = vec![
+        "rewriting/language/syntax",
+        "rewriting/language/rules",
+        "rewriting/language/protocol",
+        "rewriting/instances/successors",
+    ];
     while let Some(user) = pending.pop() {
         for used in &all[user] {
-            assert_ne!(used, "rewriting/logic", "{user} depends on the logic");
+            assert_ne!(used, "rewriting/views/logic", "{user} depends on the logic");
             pending.push(used);
         }
     }
@@ -163,7 +169,7 @@ fn an_edit_to_the_logic_recompiles_neither_the_front_end_nor_the_engine() {
 #[test]
 fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
     let mut files = files();
-    files.retain(|(name, _)| name.starts_with("crates/rewriting/protocol/src/model"));
+    files.retain(|(name, _)| name.starts_with("crates/rewriting/language/protocol/src/model"));
     assert!(files.len() >= 10);
 
     for (name, text) in files {

@@ -9,12 +9,12 @@ use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::semantics::explore::{after, with_interpreter};
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use serde_json::{Value, json};
 
 use super::run;

@@ -1,9 +1,9 @@
 //! The calls `explain` and `certify`: invariants hold in every size, and forged certificates are rejected.
 
 use paramcheck::page::ModelText;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::term::parse_term;
-use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::term::parse_term;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use serde_json::{Value, json};
 
 use super::calls::{call, each, evidence, example, list};

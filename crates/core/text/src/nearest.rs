@@ -1,6 +1,6 @@
 //! Spelling suggestions: finds the valid name that a misspelled word most resembles.
 //!
-//! Rewriting systems may have very many names, so `lower::names` in the crate `model` instead compares them
+//! Rewriting systems may have very many names, so `lower::names` in the crate `rules` instead compares them
 //! by edit distance, within a budget.
 
 /// The similarity that a name must exceed to be suggested.

@@ -57,7 +57,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
-use paramcheck_rewriting_model::lower::Constants;
+use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::{ast, parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -90,7 +90,7 @@ const fn concat<T: Copy, const N: usize>(first: &[T], second: &[T]) -> [T; N] {
 static INFO: Info = Info {
     name: "rewriting",
     title: "rewriting systems",
-    extensions: &paramcheck_rewriting_model::EXTENSIONS,
+    extensions: &paramcheck_rewriting_rules::EXTENSIONS,
     has_parameters: true,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: paramcheck_rewriting_strategy::instances::encoded::REDUCTIONS,

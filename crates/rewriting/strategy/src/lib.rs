@@ -32,8 +32,8 @@ pub mod task;
 mod tuning;
 mod verdict;
 
-pub use paramcheck_rewriting_direct::strategy::InvariantChoice;
-pub use paramcheck_rewriting_engine::nets::system::Reach;
+pub use paramcheck_rewriting_automata::strategy::InvariantChoice;
+pub use paramcheck_rewriting_successors::nets::system::Reach;
 pub use recheck::recheck;
 pub use shortcut::{NetModel, decide, decide_all};
 pub use systems::decider::Decider;

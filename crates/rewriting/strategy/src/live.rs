@@ -6,10 +6,10 @@ pub use fairness::{below, granted, level, ltl_assumption, strength, strongest};
 
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_automata::direct::live::{self as engine, Limit, LivenessOutcome};
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::live::{Claim, check_claim};
-use paramcheck_rewriting_direct::direct::live::{self as engine, Limit, LivenessOutcome};
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_engine::nets::system::search::reachable;
+use paramcheck_rewriting_successors::nets::system::search::reachable;
 
 use crate::recheck::accepted;
 

@@ -21,17 +21,17 @@ use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
 use paramcheck_explicit::system::{Goal, Halt, Packed};
 use paramcheck_interface::{Bug, Reason, Unknown};
-use paramcheck_rewriting_engine::ground::error_condition;
-use paramcheck_rewriting_engine::nets::system::search::Reduction;
-use paramcheck_rewriting_engine::nets::system::search::is_worth_reducing;
-use paramcheck_rewriting_engine::nets::system::symmetry::Family;
-use paramcheck_rewriting_engine::system::symmetry::Quotient;
-use paramcheck_rewriting_engine::system::symmetry::families_of;
-use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{NONE, SortId};
 pub use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Known, Origin, Step, UNIT};
+use paramcheck_rewriting_successors::ground::error_condition;
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
+use paramcheck_rewriting_successors::nets::system::search::is_worth_reducing;
+use paramcheck_rewriting_successors::nets::system::symmetry::Family;
+use paramcheck_rewriting_successors::system::symmetry::Quotient;
+use paramcheck_rewriting_successors::system::symmetry::families_of;
+use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 
 use crate::Status;
 

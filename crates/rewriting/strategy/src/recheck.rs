@@ -7,11 +7,11 @@
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
-use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
-use paramcheck_rewriting_instance::marking::evaluate;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_successors::nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_unfolding::marking::evaluate;
+use paramcheck_rewriting_unfolding::net::Net;
 
 /// Checks that `trace` is a firing sequence of `net`, an instance of `system`, to a marking in `error`.
 ///

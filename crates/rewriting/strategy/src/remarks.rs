@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use crate::Status;
 use crate::instances::sweep::Query;

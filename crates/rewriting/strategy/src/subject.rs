@@ -2,19 +2,19 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Fairness as Level, Property};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::property::Component;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::property::Component;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::structure::Signature;
 
 use crate::live::{below, granted, ltl_assumption};
 

@@ -2,8 +2,8 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Choice, Failure, Options};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_text::nearest::nearest;
 
 /// The default of [`Tuning::max_states`]. It is below that of an exhaustive search, because the instance of a

@@ -1,20 +1,20 @@
 //! The verdict on a safety property of a system without variables, with its evidence.
 
 use paramcheck_interface::{Reason, Unknown};
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::record::QueryRecord;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::record::QueryRecord;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_engine::nets::system::Reach;
-use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_successors::nets::system::Reach;
+use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::Net;
 
 use crate::protocol::clauses::StatedLemmas;
 

@@ -3,11 +3,11 @@
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Reason};
-use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::systems::nearest::{Nearest, nearest};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::term::print_term;
 
 use super::evidence::Evidence;
 use super::model::RewritingModel;

@@ -9,8 +9,8 @@ use paramcheck_interface::{
     About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family,
     Instances, Kind, Model, Options, Property, Selection, StateSpace, Summary, WithSimulator,
 };
-use paramcheck_rewriting_model::statistics::Statistics;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::statistics::Statistics;
 use paramcheck_text::source::SourceFile;
 
 use super::all_sizes::AllSizes;

@@ -11,9 +11,8 @@ use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
     Verdict,
 };
-use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::counters::equations;
 use paramcheck_rewriting_strategy::instances::encoded::search_limits;
 use paramcheck_rewriting_strategy::instances::sweep::{Query, Sweep, Totals, Unsearched};
@@ -22,6 +21,7 @@ use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
+use paramcheck_rewriting_unfolding::term::print_term;
 
 use self::firing::Unfired;
 use super::engines::MONA;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
-use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
+use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_text::source::SourceFile;
 
 use super::Dialect;

@@ -5,10 +5,10 @@ use paramcheck_interface::{
     Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId, Reason,
     Selection, Unknown, Verdict,
 };
-use paramcheck_rewriting_instance::term::WITH;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
+use paramcheck_rewriting_unfolding::term::WITH;
 
 use super::conclusion::Concluder;
 

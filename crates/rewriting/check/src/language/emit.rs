@@ -10,8 +10,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::export;
 use paramcheck_interface::{About, Failure, PropertyId};
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 

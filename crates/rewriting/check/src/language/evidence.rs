@@ -3,10 +3,10 @@
 use std::sync::{Arc, OnceLock};
 
 use paramcheck_interface::{Advice, CheckResult};
+use paramcheck_rewriting_automata::direct::live::Limit;
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::Start;
-use paramcheck_rewriting_direct::direct::live::Limit;
-use paramcheck_rewriting_model::live::NamedLiveness;
+use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_strategy::Verdict;
 use paramcheck_rewriting_strategy::task::Proof;
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use paramcheck_interface::{Detail, Fairness as Level};
-use paramcheck_rewriting_model::live::{Strength, print};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_rules::live::{Strength, print};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::live::{granted, level, strongest};
 
 use super::model::RewritingModel;

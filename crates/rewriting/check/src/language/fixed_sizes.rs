@@ -4,14 +4,14 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Detail, Failure, Options, PropertyId};
-use paramcheck_rewriting_engine::nets::system::search::Reduction;
-use paramcheck_rewriting_engine::system::symmetry::preserved_relations;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::encoded::reduction;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep, Totals};
 use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_strategy::task::Exhaustive;
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
+use paramcheck_rewriting_successors::system::symmetry::preserved_relations;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};

@@ -10,21 +10,21 @@ use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_interface::{
     CheckResult, Extent, Failure, Fairness as Level, Inclusion, Property, Scope, Selection, Settings, Status,
 };
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::lower::Constants;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::live::{level, strongest};
 use paramcheck_rewriting_strategy::subject::{Invalid, Subject};
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::source::{SourceFile, Span};

@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Failure, Selection, Symbolic};
-use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_protocol::codes::{CONTRADICTORY, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
+use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::instance::{self, Selected};

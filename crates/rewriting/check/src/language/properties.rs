@@ -3,10 +3,10 @@
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId};
-use paramcheck_rewriting_model::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
+use paramcheck_rewriting_rules::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_strategy::protocol::Violation;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;

@@ -13,17 +13,14 @@ use paramcheck_interface::{
     Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
     PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
 };
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::rule;
-use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State, component};
 use paramcheck_rewriting_protocol::model::{Domain, Expr};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
+use paramcheck_rewriting_rules::rule;
+use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::protocol::bounds::is_doubtful;
 use paramcheck_rewriting_strategy::protocol::numbers::realize;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, judge};
@@ -31,6 +28,9 @@ use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, violate
 use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 

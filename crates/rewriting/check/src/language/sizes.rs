@@ -10,10 +10,10 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_driver::text::{plural, with_bounds};
 use paramcheck_interface::{Bound, Extent};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
+use paramcheck_rewriting_unfolding::net::Net;
 
 /// The maximum number of additions in [`maximum_counts`].
 const MAX_WORK: usize = 500_000;

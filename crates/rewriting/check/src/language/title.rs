@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_model::rule::{PredicateId, Rule};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::rule::{PredicateId, Rule};
+use paramcheck_rewriting_rules::system::System;
 
 use super::words;
 

@@ -8,10 +8,10 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Halt, Property, Validation};
 use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering, Replay};
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Step;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::instances::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
 

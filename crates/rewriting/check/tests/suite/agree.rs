@@ -5,8 +5,8 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 

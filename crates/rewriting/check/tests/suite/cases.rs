@@ -3,18 +3,18 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::outcome::NoExplorer;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::outcome::NoExplorer;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::print::print_formula;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
 

@@ -11,7 +11,7 @@ use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, ErrorState, ParameterSet, Part, Place, PredicateSet, Proof, Refuting,
 };
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 

@@ -3,17 +3,17 @@
 
 use brute::{Components, truth};
 use itertools::Itertools;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, evaluate};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::lower::lower_formula;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::error::print::print_formula;
+use paramcheck_rewriting_rules::lower::lower_formula;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_syntax::ast::ComponentFormula;
 use paramcheck_rewriting_syntax::ast::data::{Kind, SafetyKind};
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, evaluate};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};

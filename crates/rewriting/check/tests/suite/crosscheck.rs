@@ -6,7 +6,7 @@ use std::path::Path;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Settings;
-use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_test_support::root;

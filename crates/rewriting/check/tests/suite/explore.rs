@@ -8,20 +8,20 @@ use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Goal, Wide};
-use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
-use paramcheck_rewriting_engine::nets::system::search::{
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_successors::nets::system::petri::{MarkingLayout, NetSystem};
+use paramcheck_rewriting_successors::nets::system::search::{
     ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed,
 };
-use paramcheck_rewriting_engine::nets::system::symmetry::Family;
-use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
-use paramcheck_rewriting_instance::marking::{ErrorCheck, evaluate};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_successors::nets::system::symmetry::Family;
+use paramcheck_rewriting_successors::nets::system::trace::{Trace, replay};
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, evaluate};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support::plain::{Plain, numbers};

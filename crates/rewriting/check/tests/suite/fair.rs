@@ -12,17 +12,17 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{
     CheckResult, Language, Model, Options, PropertyId, Settings, Truth, Unknown, Verdict,
 };
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check, judge};
 use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system};
+use paramcheck_rewriting_successors::system::ProtocolSystem;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 

@@ -1,9 +1,9 @@
 //! Compares instances of the corpus and of small models with counts made by hand.
 
-use paramcheck_rewriting_instance::enumerate::{smallest_size, smallest_tree, trees};
-use paramcheck_rewriting_instance::term::{parse_term, print_term};
-use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, smallest_tree, trees};
+use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
+use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
 use paramcheck_test_support::scale::seeds;
 
 use super::support::{case, random, system};

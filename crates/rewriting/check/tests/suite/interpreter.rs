@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_instance::enumerate::smallest_tree;
-use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering, Replay};
-use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::property::{Definitions, Kind};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
 

@@ -2,14 +2,14 @@
 //! lemmas.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, from_tree};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking, from_tree};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support;

@@ -5,17 +5,17 @@ mod rule;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::live::{LivenessOutcome, Problem, decide};
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_direct::direct::live::{LivenessOutcome, Problem, decide};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
+use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_strategy::NetModel;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, is_long, seeds};
 use rule::{Mistake, Rule};
@@ -49,7 +49,7 @@ pub(super) fn prove(
         fairness,
         invariants,
         reachable: |net, max_states, budget, each| {
-            paramcheck_rewriting_engine::nets::system::search::reachable(net, max_states, budget, each)
+            paramcheck_rewriting_successors::nets::system::search::reachable(net, max_states, budget, each)
         },
         effort,
         budget,

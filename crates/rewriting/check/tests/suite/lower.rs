@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use paramcheck_driver::codes::explanation;
-use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_model::lower::Lowered;
 use paramcheck_rewriting_protocol::lower::lower;
+use paramcheck_rewriting_rules::lower::Constants;
+use paramcheck_rewriting_rules::lower::Lowered;
 use paramcheck_rewriting_syntax::ast::{Atom, Item, Model};
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_translation::product::load;
@@ -148,9 +148,9 @@ pub(super) fn example(explanation: &str, heading: &str) -> String {
 
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    for code in paramcheck_rewriting_model::codes::errors::ALL
+    for code in paramcheck_rewriting_rules::codes::errors::ALL
         .iter()
-        .chain(paramcheck_rewriting_model::codes::warnings::ALL)
+        .chain(paramcheck_rewriting_rules::codes::warnings::ALL)
     {
         let wrong = example(explanation(code), "Wrong:");
         let right = example(explanation(code), "Right:");
@@ -168,9 +168,9 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
 
 #[test]
 fn codes_are_unique_and_in_order() {
-    let all = paramcheck_rewriting_model::codes::errors::ALL
+    let all = paramcheck_rewriting_rules::codes::errors::ALL
         .iter()
-        .chain(paramcheck_rewriting_model::codes::warnings::ALL);
+        .chain(paramcheck_rewriting_rules::codes::warnings::ALL);
     let ids: Vec<&str> = all.map(|code| code.id).collect();
     let mut sorted = ids.clone();
     sorted.sort_unstable();

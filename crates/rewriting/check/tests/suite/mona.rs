@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_direct::outcome::MonaFailure;
+use paramcheck_rewriting_automata::outcome::MonaFailure;
 use paramcheck_rewriting_wsks::formula::{
     Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable,
 };

@@ -4,12 +4,12 @@
 use std::fs;
 
 use paramcheck_expected::Expectation;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
-use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, from_tree};
+use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::normalize;
@@ -184,7 +184,7 @@ fn the_papers_definitions_mean_the_same() {
 #[test]
 fn the_library_reports_that_mona_is_missing() {
     use paramcheck_base::limits::Budget;
-    use paramcheck_rewriting_direct::outcome::MonaFailure;
+    use paramcheck_rewriting_automata::outcome::MonaFailure;
     use paramcheck_rewriting_wsks::formula::Store;
     use paramcheck_rewriting_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
 

@@ -1,14 +1,14 @@
 //! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 use super::support::naive::{NaiveResult, decide, decide_all, product};

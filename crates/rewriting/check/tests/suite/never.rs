@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_quantified;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support::{plain, random};

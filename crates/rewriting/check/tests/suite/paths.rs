@@ -1,11 +1,11 @@
 //! Path automata against the unfolding of instances, and the names in the formulas that encode them.
 
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::paths::{PathAutomata, Visit};
 use paramcheck_rewriting_wsks::query::query;

@@ -3,13 +3,13 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Selection, Settings};
-use paramcheck_rewriting_instance::enumerate::{smallest_tree, trees};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::term::{parse_term, print_term};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_tree, trees};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::picture::{
     boxes, chart, check_frame, check_keys, draw, example_paths, groups, read, title, try_draw, walk, words,
 };

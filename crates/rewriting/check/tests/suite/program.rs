@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use paramcheck_emulation::backend::z3::Z3;
 use paramcheck_reference::Schedule;
-use paramcheck_rewriting_engine::export::instance::encode;
-use paramcheck_rewriting_engine::export::query::query_of_error;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_successors::export::instance::encode;
+use paramcheck_rewriting_successors::export::query::query_of_error;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::unfold::unfold_within;
 use paramcheck_test_support::program::bounded::assert_exact_depths;
 use paramcheck_test_support::program::growth::{
     assert_horn_clauses_are_linear, assert_programs_in_c_are_linear,

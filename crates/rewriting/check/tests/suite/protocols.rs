@@ -32,10 +32,10 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::support::ALL;

@@ -7,10 +7,10 @@ use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
 use paramcheck_interface::{
     CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
 };
-use paramcheck_rewriting_instance::marking::{Marking, evaluate};
-use paramcheck_rewriting_instance::term::parse_term;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::marking::{Marking, evaluate};
+use paramcheck_rewriting_unfolding::term::parse_term;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every};
 use paramcheck_text::source::SourceFile;

@@ -1,15 +1,15 @@
 //! The searches on one instance of a rewriting system.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_engine::runs::Runs;
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_successors::runs::Runs;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_syntax::parser::parse_property;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::searches::exercise;
 
 use crate::suite::support::system;

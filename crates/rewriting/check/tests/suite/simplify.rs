@@ -2,8 +2,8 @@
 //! queries keep their results.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::unfold::check_tree;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_unfolding::unfold::check_tree;
 use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
 use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Query, Worker, decide};
 use paramcheck_rewriting_wsks::print::mathematics;

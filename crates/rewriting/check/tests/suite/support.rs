@@ -2,20 +2,20 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-pub(super) use paramcheck_rewriting_direct::outcome::NoExplorer;
-use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_model::live::fairness::Subject;
-use paramcheck_rewriting_model::system::System;
+pub(super) use paramcheck_rewriting_automata::outcome::NoExplorer;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::model::Initial;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_rules::live::fairness::Subject;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_successors::nets::system::search::reachable;
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 pub(super) mod edits;
 pub(super) mod evaluate;

@@ -6,12 +6,12 @@ mod reference;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 

@@ -1,11 +1,11 @@
 //! Uniform invariants: the engine restarts with them when the smallest invariants do not generalize.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::outcome::NoExplorer;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::check;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::outcome::NoExplorer;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
 
 use super::support::case;
 

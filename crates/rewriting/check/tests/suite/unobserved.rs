@@ -2,13 +2,13 @@
 //! unsound merges.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::Direct;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::outcome::{NoExplorer, Outcome};
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::{Certificate, UNOBSERVED};
-use paramcheck_rewriting_direct::direct::Direct;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::outcome::{NoExplorer, Outcome};
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use paramcheck_expected::Expectation;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::{
     InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide,

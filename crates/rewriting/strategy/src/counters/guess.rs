@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_protocol::instance::reference;
 use paramcheck_rewriting_protocol::model::{Domain, Initial, Local, LocalId, Protocol, VariableId};
+use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
 
 use super::features::{self, Feature, read_text};

@@ -3,12 +3,12 @@
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::validation::initial_state;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::subject::Subject;
 

@@ -7,14 +7,14 @@ use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
-use paramcheck_rewriting_engine::nets::system::search::{Reduction, symmetry_pays};
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
+use paramcheck_rewriting_successors::nets::system::search::{Reduction, symmetry_pays};
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::net::ProductNet;
 use crate::protocol::foreign::run_verifier;

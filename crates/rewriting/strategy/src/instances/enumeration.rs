@@ -6,12 +6,12 @@ use std::ops::RangeInclusive;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::grouped;
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_instance::enumerate::{Trees, trees_within};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_within};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::structure::Signature;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 
 use super::sizes::counts_of;
 use crate::instances::sizes::Counts;

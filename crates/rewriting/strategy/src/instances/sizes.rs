@@ -9,12 +9,12 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_rewriting_instance::enumerate::{smallest_size, smallest_tree};
-use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
-use paramcheck_rewriting_model::rule::{Rule, RuleId};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
+use paramcheck_rewriting_rules::rule::{Rule, RuleId};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::{RewritingTree, TreeNode};
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, smallest_tree};
 
 /// The largest size that is considered unless the user selects it.
 pub const MAX_SIZE: usize = 1_000;
@@ -226,10 +226,10 @@ fn derivations(system: &System, fits: impl Fn(&[usize]) -> bool) -> BTreeMap<Cou
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_rewriting_instance::unfold::check_tree;
-    use paramcheck_rewriting_model::lower::Constants;
     use paramcheck_rewriting_protocol::lower::lower;
+    use paramcheck_rewriting_rules::lower::Constants;
     use paramcheck_rewriting_syntax::parse;
+    use paramcheck_rewriting_unfolding::unfold::check_tree;
 
     use super::*;
 

@@ -6,12 +6,12 @@ use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
-use paramcheck_rewriting_instance::enumerate::balanced_tree;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_unfolding::enumerate::balanced_tree;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::instances::encoded::Encoded;
 use crate::instances::enumeration::Enumeration;

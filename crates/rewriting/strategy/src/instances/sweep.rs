@@ -7,14 +7,14 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
-use paramcheck_rewriting_engine::nets::system::search::Reduction;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
+use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::source::Span;
 
 use super::encoded::{reduction, search_limits, withdraw};

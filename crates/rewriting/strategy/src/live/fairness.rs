@@ -1,8 +1,8 @@
 //! The fairness under which a property is checked, and the weaker levels that are tried before it.
 
 use paramcheck_interface::Fairness as Level;
-use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 
 /// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
 /// are declared `unfair` stay so.

@@ -10,11 +10,11 @@ use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{self as clauses, Outcome, Outcomes};
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_logic::proof;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::methods::{JointMethod, Turn};

@@ -6,11 +6,11 @@ use std::collections::VecDeque;
 
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Property;
+use paramcheck_rewriting_automata::direct::live::{Limit, LivenessOutcome};
 use paramcheck_rewriting_certificate::check::live::Claim;
-use paramcheck_rewriting_direct::direct::live::{Limit, LivenessOutcome};
-use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::product::Variables;
 use rustc_hash::FxHashSet;

@@ -1,7 +1,7 @@
 //! The same sets of states as in `sets`, as WSkS formulas that MONA decides.
 
 use paramcheck_interface::{Bug, Reason, Unknown};
-use paramcheck_rewriting_direct::outcome::Outcome;
+use paramcheck_rewriting_automata::outcome::Outcome;
 use paramcheck_rewriting_wsks::engine::{Solver, Wsks};
 use paramcheck_rewriting_wsks::mona::Means;
 

@@ -7,8 +7,8 @@ use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_rewriting_certificate::check::ranking::check_monitors;
 use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate};
 use paramcheck_rewriting_clauses::Depth;
-use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_ranking::{Gap, explain};
+use paramcheck_rewriting_rules::live::Fairness;
 
 use crate::live::{below, granted, strongest};
 use crate::methods::Method;

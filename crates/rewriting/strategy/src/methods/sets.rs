@@ -4,9 +4,9 @@ mod assuming;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Reason;
-use paramcheck_rewriting_direct::direct::Search;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_automata::direct::Search;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 
 use self::assuming::Assuming;
 use crate::methods::Method;

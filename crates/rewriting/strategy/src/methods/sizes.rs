@@ -2,8 +2,8 @@
 //! each type, the smallest that the assumptions allow, and those in which a prover could not exclude a violation.
 
 use itertools::Itertools;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::Status;
 use crate::instances::encoded::Finder;

@@ -2,8 +2,8 @@
 //! in order of size, because the search heads for the state.
 
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_engine::nets::system::Reach;
-use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
+use paramcheck_rewriting_successors::nets::system::Reach;
+use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 
 use crate::methods::{Method, Turn};
 use crate::problem::{Problem, SystemView};

@@ -6,7 +6,6 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
-use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_protocol::lower::hints::hinted_set;
 use paramcheck_rewriting_protocol::lower::history::{unrecorded, with_definitions};
 use paramcheck_rewriting_protocol::lower::lower_safety;
@@ -14,6 +13,7 @@ use paramcheck_rewriting_protocol::model::hints::Hints;
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
+use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
 

@@ -6,12 +6,12 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::data::document::ProvedLemma;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::Reads;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, UNSET};
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use super::Problem;
 use crate::PotentialCounterexample;

@@ -6,12 +6,12 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;

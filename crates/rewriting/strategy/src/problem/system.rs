@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Unknown};
-use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_model::live::violation::Violation as LiveViolation;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_rules::live::violation::Violation as LiveViolation;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 

@@ -7,10 +7,10 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 
 use super::{Reduction, Searched, Violation, search};
 use crate::Status;

@@ -1,11 +1,11 @@
 //! The reasons why the cycle of a counterexample is fair, and the declarations that would exclude it.
 
 use itertools::Itertools;
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, Participant, State};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Unit};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::FxHashSet;
 
 use super::temporal::{Lasso, unfair_cycle};

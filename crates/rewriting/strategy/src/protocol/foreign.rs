@@ -8,11 +8,11 @@ use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_explicit::result::Run;
 use paramcheck_interface::Bug;
 use paramcheck_reference::Schedule;
-use paramcheck_rewriting_engine::ground::error_condition;
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_successors::ground::error_condition;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
+use paramcheck_rewriting_successors::triples::Triples;
 use paramcheck_temporal::system::End;
 
 use super::bounds::{certain, doubtful_deadlock};

@@ -6,10 +6,10 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_emulation::expression::terms::is;
 use paramcheck_emulation::expression::{Expression, Reference, VariableId};
-use paramcheck_rewriting_engine::ground::{self, Command, Effect, Values, all, any, not};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNIT};
+use paramcheck_rewriting_successors::ground::{self, Command, Effect, Values, all, any, not};
 
 /// The initial valuations that no `init` condition rejects, including those with a runtime error.
 struct Valuations {

@@ -6,13 +6,13 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_engine::nets::system::trace::ReachedError;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State, signature};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Step, UNSET};
+use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 use paramcheck_rewriting_translation::product::Product;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use rustc_hash::FxHashSet;
 
 use super::{Counterexample, Violation, renumbered, violates};

@@ -13,13 +13,13 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
-use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
+use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 

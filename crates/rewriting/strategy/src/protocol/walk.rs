@@ -7,9 +7,9 @@ use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_temporal::system::End;
 
 use super::{Counterexample, Violation, recheck, violates};

@@ -2,14 +2,14 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
-use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
-use paramcheck_rewriting_engine::nets::system::trace::Trace;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_successors::nets::system::trace::Trace;
 use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::recheck;
 

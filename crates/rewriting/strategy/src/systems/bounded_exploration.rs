@@ -4,18 +4,18 @@
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
-use paramcheck_rewriting_direct::outcome::BoundedExplorer;
-use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
-use paramcheck_rewriting_engine::nets::system::Reach;
-use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net, find_directed};
-use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
-use paramcheck_rewriting_instance::marking::{self, Marking};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{NotUnfolded, check_tree, try_unfold};
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_rewriting_automata::outcome::BoundedExplorer;
+use paramcheck_rewriting_automata::strategy::SHALLOW_STATES;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::{RewritingTree, TreeMarking};
+use paramcheck_rewriting_successors::nets::system::Reach;
+use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net, find_directed};
+use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::marking::{self, Marking};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{NotUnfolded, check_tree, try_unfold};
 
 use crate::PotentialCounterexample;
 

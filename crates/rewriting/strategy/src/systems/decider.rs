@@ -5,15 +5,15 @@
 use std::cell::{Cell, OnceCell, RefCell};
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_direct::direct::Direct;
-use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
-use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::{check_tree, try_unfold};
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_automata::direct::Direct;
+use paramcheck_rewriting_automata::strategy::SHALLOW_STATES;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_successors::nets::system::search::reachable;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::{check_tree, try_unfold};
 use rustc_hash::FxHashMap;
 
 use super::vacuity::Open;

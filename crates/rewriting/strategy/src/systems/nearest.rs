@@ -1,9 +1,9 @@
 //! The reachable marking nearest to a potential counterexample.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_successors::nets::system::search::reachable;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use crate::PotentialCounterexample;
 

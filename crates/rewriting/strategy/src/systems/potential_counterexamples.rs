@@ -6,11 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::system::System;
 
 use super::bounded_exploration::Explorer;
 use crate::{PotentialCounterexample, Reach, Unresolved};

@@ -3,10 +3,10 @@
 
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::{Bug, Reason, Unknown};
+use paramcheck_rewriting_automata::outcome::{MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
-use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_rules::error::NamedError;
 
 use crate::recheck::{accepted, recheck};
 use crate::systems::bounded_exploration::Explorer;

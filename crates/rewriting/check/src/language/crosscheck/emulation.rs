@@ -5,10 +5,10 @@ use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Emulated, Options, Reason, Unknown, Verdict};
-use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, Wanted};
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
 
 use super::Row;
 use crate::language::counterexample;

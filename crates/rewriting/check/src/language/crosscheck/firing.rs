@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Unknown;
-use paramcheck_rewriting_engine::nets::system::search::Reduction;
-use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_protocol::model::{ActionId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_rules::component::{PortId, TypeId};
 use paramcheck_rewriting_strategy::instances::encoded::Prepared;
 use paramcheck_rewriting_strategy::protocol::search;
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
 
 /// The parts of a model that have not fired so far.
 pub(super) struct Unfired {

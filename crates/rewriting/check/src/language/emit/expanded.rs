@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Failure, Language, Needs, Output};
-use paramcheck_rewriting_model::lower::expand_shape;
+use paramcheck_rewriting_rules::lower::expand_shape;
 use paramcheck_rewriting_syntax::ast::{Item, Model};
 use paramcheck_rewriting_syntax::{parser, print};
 use paramcheck_text::source::SourceFile;

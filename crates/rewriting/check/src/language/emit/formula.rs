@@ -1,9 +1,9 @@
 //! The verification condition for all sizes, as a WSkS formula or as proof obligations.
 
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::parse_invariants;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;

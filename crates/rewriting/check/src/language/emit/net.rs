@@ -6,12 +6,12 @@ use paramcheck_driver::text::plural;
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_reference::Schedule;
-use paramcheck_rewriting_engine::export::emit;
-use paramcheck_rewriting_engine::export::emit::{MAX_EXPANDED, NotEmitted};
-use paramcheck_rewriting_engine::export::instance::encode;
-use paramcheck_rewriting_engine::export::query::query_of_error;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_successors::export::emit;
+use paramcheck_rewriting_successors::export::emit::{MAX_EXPANDED, NotEmitted};
+use paramcheck_rewriting_successors::export::instance::encode;
+use paramcheck_rewriting_successors::export::query::query_of_error;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 
 use crate::language::instance::{SelectedInstance, too_large};

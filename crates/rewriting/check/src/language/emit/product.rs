@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure};
-use paramcheck_rewriting_model::component::{State, Transition};
-use paramcheck_rewriting_model::rule::Atom;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::component::{State, Transition};
+use paramcheck_rewriting_rules::rule::Atom;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 
 use super::{net, no_product};

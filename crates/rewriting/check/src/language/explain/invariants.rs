@@ -2,12 +2,12 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember};
-use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_explanation::{Explained, Set, ShownSet};
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::Proved;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::term::print_term;
 
 use super::{Explainer, with_list};
 use crate::language::instance::SelectedInstance;

@@ -3,7 +3,6 @@
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Advice, CheckResult, Detail};
-use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_ranking::examples::{Example, Helpful, Role};
@@ -11,6 +10,7 @@ use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_strategy::live::granted;
 use paramcheck_rewriting_strategy::protocol::ranking::examples;
 use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::{Fact, Reachability, Reporter, Row, rows, shown};
 use crate::language::model::RewritingModel;

@@ -3,9 +3,9 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bounds, Failure, Selection};
-use paramcheck_rewriting_instance::enumerate::smallest_size;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
+use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::reading::shortened;
 

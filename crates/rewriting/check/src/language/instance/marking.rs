@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use paramcheck_interface::Failure;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::diagnostic::codes::input::BAD_MARKING;
 use rustc_hash::FxHashSet;
 

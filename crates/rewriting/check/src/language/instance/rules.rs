@@ -4,8 +4,8 @@
 use std::iter::repeat_n;
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_model::lower::expand_shape;
-use paramcheck_rewriting_model::rule::{InteractionId, Rule};
+use paramcheck_rewriting_rules::lower::expand_shape;
+use paramcheck_rewriting_rules::rule::{InteractionId, Rule};
 use paramcheck_rewriting_syntax::ast::{Body, Interaction, Item};
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::source::Span;

@@ -7,18 +7,18 @@ use std::ops::RangeInclusive;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{grouped, plural, with_bounds};
 use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
-use paramcheck_rewriting_instance::enumerate::{
-    balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_within,
-};
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_instance::term::{parse_term, print_term};
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
 use paramcheck_rewriting_strategy::instances::sizes::{MAX_SIZE, counts_of};
+use paramcheck_rewriting_unfolding::enumerate::{
+    balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_within,
+};
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::structure::Signature;
+use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 

@@ -4,9 +4,9 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_picture::dot::{BOX, FONT};
 use paramcheck_picture::palette;
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_model::quantified_interaction::Quantifier;
-use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::dot::Graph;
 
 use super::architecture::links;

@@ -12,14 +12,14 @@ use paramcheck_interface::{About, Event, Failure, Needs};
 use paramcheck_picture::automata::{Automaton, INTERNAL, Transition};
 use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::{automata, key};
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
+use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::reading::excerpt;
 
 use super::{PICTURES, Scene, Valuation, component_key, interaction_key, quantified_key};

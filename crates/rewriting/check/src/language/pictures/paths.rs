@@ -4,9 +4,9 @@ use itertools::Itertools;
 use paramcheck_interface::{About, Failure};
 use paramcheck_picture::Bound;
 use paramcheck_picture::automata::{self, Automaton};
-use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
-use paramcheck_rewriting_model::rule::{Rule, VariableId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_rules::rule::{Rule, VariableId};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_wsks::normalize::normalize;
 use paramcheck_rewriting_wsks::paths::{Direction, PathAutomata, State};
 

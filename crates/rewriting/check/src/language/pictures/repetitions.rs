@@ -4,7 +4,7 @@
 
 use std::hash::Hash;
 
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use rustc_hash::FxHashMap;
 
 /// The number of nodes that are drawn at each end of a repetition.

@@ -15,7 +15,7 @@ use paramcheck_picture::palette::{
     FAINT, INK, WHITE, {self},
 };
 use paramcheck_picture::{Bound, TooLarge};
-use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::repetitions::{
     ellipsis, {self},

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_interface::{About, Bug};
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId};
 use paramcheck_rewriting_protocol::model::{Domain, Initial, NONE};
 use paramcheck_rewriting_protocol::semantics::{Entry, UNIT};
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::FxHashMap;
 
 /// The value of a variable that has several initial values.

@@ -1,7 +1,7 @@
 //! The reference semantics of formulas over components. Sets are bit masks over a list of components.
 
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_syntax::ast::{Order, WsksFormula, WsksName, WsksRelation};
 
 /// The type and the state of each component.

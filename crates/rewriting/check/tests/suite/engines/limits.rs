@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
-use paramcheck_rewriting_direct::record::Finding;
-use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_automata::outcome::{MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_automata::record::Finding;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_wsks::engine::Wsks;
 use paramcheck_rewriting_wsks::mona::{Means, Worker};
 use paramcheck_test_support::process::Watched;

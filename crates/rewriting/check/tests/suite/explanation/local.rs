@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
-use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_model::lower::{expand_shape, lower_architecture};
+use paramcheck_rewriting_rules::lower::{expand_shape, lower_architecture};
 use paramcheck_rewriting_syntax::parser::parse;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::*;
 

@@ -2,9 +2,9 @@
 //! errors.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 

@@ -3,8 +3,8 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransitionId};
-use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
+use paramcheck_rewriting_rules::live::{Liveness, Places, Strength};
+use paramcheck_rewriting_unfolding::net::{ComponentId, Net, NetTransitionId};
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::Session;
 

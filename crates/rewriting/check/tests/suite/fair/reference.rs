@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_instance::action::FairAction;
-use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_rewriting_model::live::{Fairness, Liveness, Places, Strength};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::live::{Fairness, Liveness, Places, Strength};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::action::FairAction;
+use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Net, NetTransitionId};
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
 

@@ -1,7 +1,7 @@
 //! NuSMV on emitted instances.
 
 use itertools::Itertools;
-use paramcheck_rewriting_engine::export::emit::smv;
+use paramcheck_rewriting_successors::export::emit::smv;
 use paramcheck_test_support::tools::Session;
 
 use super::Explored;

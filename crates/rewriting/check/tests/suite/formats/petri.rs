@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_engine::export::emit::pnml;
+use paramcheck_rewriting_successors::export::emit::pnml;
 use paramcheck_test_support::scale::is_sampled;
 use roxmltree::{Document, Node};
 

@@ -3,9 +3,9 @@
 use std::fs;
 
 use itertools::Itertools;
-use paramcheck_rewriting_engine::export::emit::promela;
-use paramcheck_rewriting_instance::term::parse_term;
-use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_successors::export::emit::promela;
+use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_test_support::scale::is_long;
 use paramcheck_test_support::tools::{Scratch, Session, output, program};
 

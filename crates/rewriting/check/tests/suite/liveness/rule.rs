@@ -6,9 +6,9 @@ use std::collections::{BTreeSet, HashSet};
 use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, NetTransitionId};
-use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Move, NetTransitionId};
 
 use crate::suite::fair::reference::{Action, Semantics};
 

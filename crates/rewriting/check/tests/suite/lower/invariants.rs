@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::quantified_interaction::Region;
-use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::quantified_interaction::Region;
+use paramcheck_rewriting_rules::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
+use paramcheck_rewriting_rules::system::System;
 
 /// Panics if the system is not well formed.
 pub(super) fn check(system: &System) {

@@ -1,8 +1,8 @@
 //! The semantics of `live`, `fair` and `unfair`, and their diagnostics.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::live::{Liveness, Places, print};
-use paramcheck_rewriting_model::lower::lower_live;
+use paramcheck_rewriting_rules::live::{Liveness, Places, print};
+use paramcheck_rewriting_rules::lower::lower_live;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::parse_live_definition;
 use paramcheck_rewriting_translation::product::load;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
-use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region};
-use paramcheck_rewriting_model::rule::Ownership;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_quantified;
+use paramcheck_rewriting_rules::quantified_interaction::{Quantifier, Region};
+use paramcheck_rewriting_rules::rule::Ownership;
 use paramcheck_rewriting_translation::product::load;
 
 use super::{codes_of, invariants, models};

@@ -2,11 +2,11 @@
 //! mistakes.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::SafetyKind;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::product::load;

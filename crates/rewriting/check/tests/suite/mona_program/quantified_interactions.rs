@@ -4,12 +4,12 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::{Move, Net};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::{Move, Net};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};

@@ -3,10 +3,10 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_instance::marking::{Marking, evaluate};
-use paramcheck_rewriting_instance::net::{Component, Net};
-use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::marking::{Marking, evaluate};
+use paramcheck_rewriting_unfolding::net::{Component, Net};
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::normalize::normalize;
 use paramcheck_test_support::scale::{count, is_sampled, seeds};

@@ -10,16 +10,16 @@ use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_reference::Schedule;
-use paramcheck_rewriting_engine::export::instance::encode;
-use paramcheck_rewriting_engine::export::query::query_of_error;
-use paramcheck_rewriting_engine::nets::system::search::{
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_successors::export::instance::encode;
+use paramcheck_rewriting_successors::export::query::query_of_error;
+use paramcheck_rewriting_successors::nets::system::search::{
     ErrorReach, NetExploration, Reduction, Until, explore_net, reachable,
 };
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::unfold::unfold_within;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold_within;
 use paramcheck_test_support::program::bounded::is_reached;
 use paramcheck_test_support::program::{Subject, examples};
 use paramcheck_test_support::root;

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_model::live::Liveness;
 use paramcheck_rewriting_protocol::goal::{LiveGoal, SafetyGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::live::Liveness;
 use paramcheck_rewriting_syntax::ast::data::{
     Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind, StatementKind, Topology,
     Type, TypeBody,

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
+use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
 
 use super::differential::Context;
 use super::nets;
@@ -364,7 +364,7 @@ fn exponential_and_deep_values_are_rejected() {
             "var s: set of P = any; component P {{ }} system many P; action a() {{ let x0 = {first}; {chain} }}"
         );
         let codes = load(&text).diagnostics.into_iter().map(|error| error.code).collect_vec();
-        assert_eq!(codes, [&paramcheck_rewriting_model::codes::errors::TOO_LARGE]);
+        assert_eq!(codes, [&paramcheck_rewriting_rules::codes::errors::TOO_LARGE]);
     }
 }
 

@@ -10,18 +10,18 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{
     About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
 };
-use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace};
-use paramcheck_rewriting_instance::marking::ErrorCheck;
-use paramcheck_rewriting_instance::net::{Marking, Net};
-use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::protocol::{Violation, projected};
+use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
+use paramcheck_rewriting_unfolding::marking::ErrorCheck;
+use paramcheck_rewriting_unfolding::net::{Marking, Net};
+use paramcheck_rewriting_unfolding::unfold::{unfold, unfold_within};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::source::{SourceFile, Span};

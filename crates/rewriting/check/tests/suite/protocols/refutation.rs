@@ -6,10 +6,10 @@ use std::time::Duration;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::term::parse_term;
 use paramcheck_rewriting_interpreter::comparison::Lowering;
-use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
+use paramcheck_rewriting_rules::bounds::DEFAULT_BOUND;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
 

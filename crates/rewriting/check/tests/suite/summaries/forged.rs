@@ -1,12 +1,12 @@
 //! The checker rejects certificates that claim too little or too much about quantified interactions.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::{Certificate, Values};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::component::Transition;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::Transition;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every};
 

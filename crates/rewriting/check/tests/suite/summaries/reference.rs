@@ -6,16 +6,16 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_direct::direct::Outcome;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
-use paramcheck_rewriting_instance::net::{Marking, Move, Net};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::direct::Outcome;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
+use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_rewriting_unfolding::marking::{ErrorCheck, from_tree};
+use paramcheck_rewriting_unfolding::net::{Marking, Move, Net};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::outcome;

@@ -7,8 +7,8 @@
 //! the effect of simplification on these formulas.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{InstanceAtom, RuleId, VariableId};
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::rule::{InstanceAtom, RuleId, VariableId};
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_rewriting_wsks::flow::{Case, Firing};
 use paramcheck_rewriting_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};

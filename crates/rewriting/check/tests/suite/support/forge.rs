@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, ErrorState, PredicateSet, Proof, Refuting,
 };
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 
 /// The invariant kinds that edits try. Certificates may have others.
 const KINDS: [&str; 10] = [

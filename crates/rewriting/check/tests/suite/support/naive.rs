@@ -14,11 +14,11 @@ use std::collections::{BTreeMap, HashMap};
 use std::rc::Rc;
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::rule::{PatternGroupId, PredicateId, Rule, RuleId, VariableId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::rule::{PatternGroupId, PredicateId, Rule, RuleId, VariableId};
+use paramcheck_rewriting_rules::system::System;
 
 /// The result of the reference implementation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,7 +89,7 @@ struct ErrorState {
 
 /// The comparisons and the groups of patterns in a formula.
 struct Queries<'a> {
-    counts: Vec<&'a paramcheck_rewriting_model::error::Count>,
+    counts: Vec<&'a paramcheck_rewriting_rules::error::Count>,
     patterns: Vec<PatternGroupId>,
     deadlock: bool,
 }

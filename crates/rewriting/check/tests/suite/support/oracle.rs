@@ -7,16 +7,16 @@ use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
-use paramcheck_rewriting_engine::nets::system::trace::{ReachedError, Trace, replay};
-use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
-use paramcheck_rewriting_instance::marking::evaluate;
-use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, unfold, unfold_within};
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::{Reach, Status, Verdict};
+use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace, replay};
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_unfolding::marking::evaluate;
+use paramcheck_rewriting_unfolding::structure::Signature;
+use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, unfold, unfold_within};
 
 /// The bounds of an exploration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

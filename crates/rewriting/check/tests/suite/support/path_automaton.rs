@@ -3,7 +3,7 @@
 //! Queries encode the same automata by local constraints, which are much easier for MONA. Tests show that both
 //! encodings define the nets of the instances.
 
-use paramcheck_rewriting_model::rule::{RuleId, VariableId};
+use paramcheck_rewriting_rules::rule::{RuleId, VariableId};
 use paramcheck_rewriting_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 use paramcheck_rewriting_wsks::paths::{Direction, State, Transition};
 

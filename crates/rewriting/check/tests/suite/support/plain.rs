@@ -3,9 +3,9 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::{Move, Net};
-use paramcheck_rewriting_instance::quantified_interaction::QuantifiedInteraction;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::{Move, Net};
+use paramcheck_rewriting_unfolding::quantified_interaction::QuantifiedInteraction;
 
 /// The result of an exploration: every reachable marking with its distance from the initial marking.
 pub(crate) struct Plain {

@@ -15,11 +15,11 @@ use paramcheck_rewriting_certificate::check::{self, Rejection};
 use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, ErrorState, ParameterSet, Part, Place, PredicateSet, Proof, Refuting,
 };
-use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::rule::{Ownership, VariableId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::error::print::print_formula;
+use paramcheck_rewriting_rules::rule::{Ownership, VariableId};
+use paramcheck_rewriting_rules::system::System;
 
 /// The outcome of an attempt.
 pub(crate) enum Outcome {

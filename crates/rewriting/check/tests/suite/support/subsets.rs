@@ -2,9 +2,9 @@
 //! The naive reference implementation is tested against this.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_direct::kind::InvariantKind;
-use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::net::Net;
 
 /// The maximum number of places for which subsets are enumerated.
 pub(crate) const MAX_PLACES: usize = 16;

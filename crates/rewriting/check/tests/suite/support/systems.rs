@@ -1,8 +1,8 @@
 //! The rewriting systems of the corpus. The tests of the command line share this file.
 
 use paramcheck_expected::{Case, Expectation};
-use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::corpus;

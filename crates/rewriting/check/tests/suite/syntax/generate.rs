@@ -2,8 +2,8 @@
 //!
 //! All spans are empty, because only the printed text matters.
 
-use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::quantified_interaction::{self, Side};
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::quantified_interaction::{self, Side};
 use paramcheck_rewriting_syntax::ast::data::{Safety, SafetyKind};
 use paramcheck_rewriting_syntax::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, States, Transitions,

@@ -1,13 +1,13 @@
 //! The checker rejects certificates with incomplete or malformed terms, each for the right reason.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::Outcome;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Proof;
 use paramcheck_rewriting_certificate::data::terms::{Position, Term};
-use paramcheck_rewriting_direct::direct::Outcome;
-use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::error::print::print_formula;
 
 use super::{outcome, proof};
 use crate::suite::support;

@@ -6,22 +6,22 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_automata::direct::{Direct, Outcome};
 use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
 use paramcheck_rewriting_certificate::check::{Rejection, check};
-use paramcheck_rewriting_direct::direct::{Direct, Outcome};
-use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
-use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::error::structure::terms::steps::{Part, Partial, parts, steps};
-use paramcheck_rewriting_model::error::structure::terms::{TermId, Terms};
-use paramcheck_rewriting_model::error::structure::{
+use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_rules::error::print::print_formula;
+use paramcheck_rewriting_rules::error::structure::terms::steps::{Part, Partial, parts, steps};
+use paramcheck_rewriting_rules::error::structure::terms::{TermId, Terms};
+use paramcheck_rewriting_rules::error::structure::{
     Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId,
 };
-use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
-use paramcheck_rewriting_model::rule;
-use paramcheck_rewriting_model::rule::{PredicateId, VariableId};
-use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::rule;
+use paramcheck_rewriting_rules::rule::{PredicateId, VariableId};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::{RewritingTree, TreeMarking};
+use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::outcome;

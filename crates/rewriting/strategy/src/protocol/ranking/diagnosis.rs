@@ -6,11 +6,11 @@ use paramcheck_rewriting_certificate::data::ranking::Argument;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::{Options, Outcome, Property};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
-use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_ranking::examples::{Example, Examples, Role, confirm};
 use paramcheck_rewriting_ranking::{Gap, Samples};
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
 use super::{RankingProver, lemmas};

@@ -1,5 +1,5 @@
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_automata::kind::InvariantKind;
 
 use super::*;
 use crate::NetModel;

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::structure::{Set, StructuralFormula};
-use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
-use paramcheck_rewriting_model::rule::{Pattern, PatternGroupId};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::error::structure::{Set, StructuralFormula};
+use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula};
+use paramcheck_rewriting_rules::rule::{Pattern, PatternGroupId};
+use paramcheck_rewriting_rules::system::System;
 
 type States = BTreeSet<(TypeId, StateId)>;
 

@@ -10,7 +10,7 @@ use paramcheck_picture::geometry::{Area, Point, point};
 use paramcheck_picture::palette::{
     FAINT, FRAMES, MARK, WHITE, {self},
 };
-use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::diagram::{ComponentBox, Diagram};
 use crate::language::pictures::repetitions::ellipsis;

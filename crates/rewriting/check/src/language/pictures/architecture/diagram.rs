@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_driver::text::plural;
 use paramcheck_picture::font;
-use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::variables::Rows;

@@ -16,11 +16,11 @@ use paramcheck_picture::font::{
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
 use paramcheck_picture::palette::{FAINT, INK, WHITE};
 use paramcheck_picture::{Bound, TooLarge};
-use paramcheck_rewriting_instance::choices::Roles;
-use paramcheck_rewriting_instance::quantified_interaction::{Menu, QuantifiedInteraction};
-use paramcheck_rewriting_model::quantified_interaction::Quantifier;
-use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
+use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_unfolding::choices::Roles;
+use paramcheck_rewriting_unfolding::quantified_interaction::{Menu, QuantifiedInteraction};
 
 use super::diagram::Diagram;
 use crate::language::pictures::repetitions::ellipsis;

@@ -10,9 +10,9 @@ use paramcheck_picture::font::{
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
 use paramcheck_picture::palette::{CHANGED, FAINT, REFERENCE, WHITE};
 use paramcheck_picture::{key, layout};
-use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_protocol::instance::SlotId;
 use paramcheck_rewriting_protocol::model::Domain;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::BENDS;
 use super::diagram::Diagram;

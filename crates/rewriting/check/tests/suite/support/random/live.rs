@@ -1,10 +1,10 @@
 //! Random systems whose components cycle, with random fairness assumptions and liveness properties.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::component::Transition;
-use paramcheck_rewriting_model::live::fairness::{Declared, Grouping, Subject};
-use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::component::Transition;
+use paramcheck_rewriting_rules::live::fairness::{Declared, Grouping, Subject};
+use paramcheck_rewriting_rules::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Kind, Random, known_shape, random_grammar, write_system};

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Random, quantified_interaction};

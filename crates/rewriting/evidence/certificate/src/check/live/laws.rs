@@ -1,0 +1,333 @@
+//! The laws of limits for the actions of a junction: what is true of a limit if a step fires
+//! infinitely often, and what is true if no step of an action does. `docs/internals/liveness.md` proves them.
+//!
+//! A requirement whose feature the certificate does not list is left out, which is sound.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::live::action::{Action, Party, Role, Scope};
+use paramcheck_rewriting_rules::live::numbering::{SOURCE, Set, TARGET, complement};
+use paramcheck_rewriting_rules::rule::{RuleId, VariableId};
+
+use super::demands::Slot;
+use super::outline::{Outline, Requirement, Store};
+use super::query::{Query, hold, malformed};
+use crate::check::rejection::Rejection;
+use crate::data::live::{Closed, Feature, Flags, Labels, Moment, Test};
+
+/// A positive formula about a limit.
+pub(super) enum Law {
+    And(Vec<Law>),
+    Or(Vec<Law>),
+    /// The component in a slot satisfies these demands.
+    Demands(usize, u32),
+    /// These facts hold. They have no slots.
+    Facts(Box<Outline>),
+}
+
+const TRUTH: Law = Law::And(Vec::new());
+
+/// The laws of an action.
+pub(super) struct Laws {
+    /// The steps, each with the law that holds if it fires infinitely often.
+    pub(super) steps: Vec<(Vec<Party>, Law)>,
+    /// The law if none of them does, and the law otherwise.
+    pub(super) cases: [Law; 2],
+}
+
+/// The statement that some components take one of `takes` infinitely often, or pass a test for `places`.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Statement {
+    /// The component of a variable, `count` components of a scope, or all but `count`.
+    subject: Role,
+    count: usize,
+    takes: Set,
+    places: Set,
+}
+
+/// Statements that hold together.
+type Way = BTreeSet<Statement>;
+
+/// A parameter with its transitions. A candidate for the parameter does not count if it takes one of them.
+type Exempt<'e> = Option<(usize, &'e Set)>;
+
+/// Derives the laws for a junction whose slots have these variables and types.
+pub(super) struct Deriver<'d> {
+    pub(super) query: &'d Query<'d>,
+    pub(super) store: &'d mut Store,
+    pub(super) rule: RuleId,
+    pub(super) slots: &'d [(VariableId, TypeId)],
+}
+
+fn flags(flags: Flags) -> Law {
+    Law::Facts(Box::new(Outline { flags, ..Outline::default() }))
+}
+
+/// Returns the law that the limit has a kind of witness with this priority, whose own witness satisfies `law`.
+fn ranked(priority: usize, law: Law) -> Law {
+    let [other, own] = [0, 1].map(|is_own| Flags { rank: 2 * priority as u32 + is_own, ..Flags::default() });
+    Law::Or(vec![Law::And(vec![flags(own), law]), flags(other)])
+}
+
+/// Unites two ways that are about the states in one marking. Returns `None` if no marking satisfies both.
+fn at_once(one: &Way, other: &Way) -> Option<Way> {
+    let both = one | other;
+    let bounds = |own: &Statement, bound: &Statement| match (&own.subject, &bound.subject) {
+        (Role::Named(x), Role::Named(y)) => x == y,
+        (Role::Some(x), Role::All(y)) => x == y && bound.count == 0,
+        (Role::All(x), Role::All(y)) => x == y && own.count + bound.count == 0,
+        _ => false,
+    };
+    let each = both.iter().map(|own| {
+        let bounding = both.iter().filter(|bound| bounds(own, bound));
+        let places = bounding.fold(own.places.clone(), |places, bound| &places & &bound.places);
+        (!places.is_clear() || matches!(own.subject, Role::All(_)))
+            .then(|| Statement { places, ..own.clone() })
+    });
+    each.collect()
+}
+
+impl Deriver<'_> {
+    fn requirement(
+        &mut self,
+        Scope { region, named }: Scope,
+        feature: &Feature<Set>,
+        count: usize,
+    ) -> Option<Law> {
+        let rule = &self.query.system.rules[self.rule];
+        let requirement = Requirement {
+            feature: self.query.features.iter().position(|own| own == feature)?,
+            count: count as u8,
+            atoms: (0..rule.atoms.len()).filter(|atom| region.covers(*atom)).collect(),
+            named,
+            beyond: region.beyond(rule.head),
+        };
+        Some(Law::Facts(Box::new(self.store.require(self.query, requirement))))
+    }
+
+    /// A named component with transitions must take one of them.
+    fn law(&mut self, Statement { subject, count, takes, places }: Statement, test: Test) -> Law {
+        let (scope, is_negated) = match subject {
+            Role::Named(variable) => {
+                let slot = self.slots.partition_point(|(other, _)| *other < variable);
+                let free = Slot::free(self.query, self.slots[slot].1);
+                let demands =
+                    if takes.is_clear() { free.passing(test, &places) } else { free.taking(&takes) };
+                return Law::Demands(slot, self.store.slots.intern(self.query, demands));
+            }
+            Role::Some(_) if takes.is_clear() && places.is_clear() => return Law::Or(Vec::new()),
+            // Counts end at two.
+            Role::All(_) if count >= 2 => return TRUTH,
+            Role::Some(scope) => (scope, false),
+            Role::All(scope) => (scope, true),
+        };
+        self.requirement(scope, &Feature::Atom { is_negated, takes, test, places }, count).unwrap_or(TRUTH)
+    }
+
+    fn one_of(&mut self, ways: impl IntoIterator<Item = Way>, test: Test) -> Law {
+        let law = |way: Way| Law::And(way.into_iter().map(|statement| self.law(statement, test)).collect());
+        Law::Or(ways.into_iter().map(law).collect())
+    }
+
+    fn states(&self, subject: Role, count: usize, places: Set) -> Statement {
+        Statement { subject, count, takes: self.query.numbering.moves([]), places }
+    }
+
+    /// Returns the law that each participant takes one of its `moving` transitions, or passes `test` for one `end` of the
+    /// others. A member of an `all` may be picked instead, or have another type.
+    fn taking_part(&mut self, parties: &[Party], moving: &[Set], end: usize, test: Test) -> Law {
+        let numbering = self.query.numbering;
+        let each = parties.iter().enumerate().map(|(position, party)| {
+            let roles =
+                (0..parties.len()).filter(|at| *at == position || party.is_all() && parties[*at].is_picked());
+            let takes = numbering.moves(roles.clone().flat_map(|at| moving[at].ones()));
+            let others = roles.flat_map(|at| parties[at].moves.difference(&moving[at]));
+            let mut places = numbering.places(others.map(|edge| numbering.ends[edge][end]));
+            places.extend(party.states.zeroes().filter(|_| party.is_all()));
+            self.law(
+                Statement { subject: party.role.clone(), count: party.is_picked().into(), takes, places },
+                test,
+            )
+        });
+        Law::And(each.collect())
+    }
+
+    fn priority(&self, moment: Moment, parties: &[Party]) -> Option<usize> {
+        let mut kinds = self.query.witness.iter().flat_map(|witness| &witness.preferred);
+        let labels = || parties.iter().map(|party| &party.moves);
+        kinds.position(|kind| kind.moment == moment && kind.labels.iter().eq(labels())).map(|at| at + 2)
+    }
+
+    /// Whether a step may take from a trap without giving to it, or give to a siphon without taking from it.
+    fn opens(&self, parties: &[Party], Closed { is_trap, places }: &Closed<Set>) -> bool {
+        let inside = |edge: usize| self.query.numbering.ends[edge].map(|end| places[end]);
+        let (one, other) = if *is_trap { (SOURCE, TARGET) } else { (TARGET, SOURCE) };
+        parties.iter().all(|party| party.is_all() || party.moves.ones().any(|edge| !inside(edge)[other]))
+            && parties
+                .iter()
+                .flat_map(|it| it.moves.ones())
+                .any(|edge| inside(edge)[one] && !inside(edge)[other])
+    }
+
+    /// Returns the law for a step that fires infinitely often.
+    fn firing(&mut self, parties: &[Party]) -> Result<Law, Rejection> {
+        let query = self.query;
+        let numbering = self.query.numbering;
+        query.spend(parties.len() * numbering.states.len() * (1 + query.exclusions.len()))?;
+        let is_excluded =
+            |end| query.exclusions.iter().any(|it| it.contains(numbering, self.rule, parties, end));
+        if is_excluded(SOURCE) || is_excluded(TARGET) {
+            return Ok(Law::Or(Vec::new()));
+        }
+        // A type whose transitions are all self-loops only has to visit one of their states.
+        let moving = parties.iter().map(|party| {
+            let by_type =
+                party.moves.ones().into_group_map_by(|edge| numbering.transition(*edge).0).into_values();
+            numbering
+                .moves(by_type.filter(|edges| !edges.iter().all(|edge| numbering.is_loop(*edge))).flatten())
+        });
+        let moving = moving.collect_vec();
+        let closed = query.witness.iter().flat_map(|witness| &witness.closed);
+        let opened = closed.rfold(0, |bits, set| bits << 1 | u32::from(self.opens(parties, set)));
+        let mut laws = vec![flags(Flags { has_steps: true, opened, ..Flags::default() })];
+        laws.push(self.taking_part(parties, &moving, SOURCE, Test::Meets));
+        for (party, _) in
+            parties.iter().zip(&moving).filter(|(it, own)| it.parameter.is_some() || !own.is_clear())
+        {
+            if let Role::Some(scope) | Role::All(scope) = party.role.clone() {
+                let offer = self.requirement(scope, &Feature::Need(party.moves.clone()), 0);
+                laws.push(
+                    offer.ok_or_else(|| malformed("features", "a quantified participant has no need"))?,
+                );
+            }
+        }
+        if query.witness.is_some() {
+            let [before, after] =
+                [Moment::Before, Moment::After].map(|it| self.priority(it, parties).unwrap_or(1));
+            let none = vec![numbering.moves([]); parties.len()];
+            let end = if after > before { TARGET } else { SOURCE };
+            laws.push(ranked(before.max(after), self.taking_part(parties, &none, end, Test::Witness)));
+        }
+        Ok(Law::And(laws))
+    }
+
+    /// Returns the statement that a participant is not ready.
+    fn unready(&self, parties: &[Party], party: &Party, exempt: Exempt<'_>) -> Statement {
+        let others = complement(&party.ready);
+        match party.role.clone() {
+            Role::Named(_) => self.states(party.role.clone(), 0, &others & &party.states),
+            Role::All(scope) => self.states(Role::Some(scope), 1, &others & &party.states),
+            Role::Some(scope) => {
+                // Each other pick that competes for the same components may take one that is ready.
+                let picks =
+                    parties.iter().filter(|it| it.is_picked() && !it.states.is_disjoint(&party.states));
+                let mut all = self.states(Role::All(scope), picks.count().clamp(1, 3) - 1, others);
+                all.takes.extend(
+                    exempt.iter().filter(|it| Some(it.0) == party.parameter).flat_map(|it| it.1.ones()),
+                );
+                all
+            }
+        }
+    }
+
+    /// Returns the ways for a member to be disabled: some participant is not ready, or there is none.
+    fn disabled(&self, parties: &[Party], exempt: Exempt<'_>) -> Vec<Way> {
+        let empty = |party: &Party| {
+            party.is_all().then(|| self.states(party.role.clone(), 0, complement(&party.states)))
+        };
+        let each = parties.iter().map(|party| Way::from([self.unready(parties, party, exempt)]));
+        each.chain(parties.iter().map(empty).collect::<Option<_>>()).collect()
+    }
+
+    /// Returns the law for one member of an idle action.
+    fn idle(&mut self, parties: &[Party], strength: Strength, exempt: Exempt<'_>) -> Law {
+        let ways = self.disabled(parties, exempt);
+        if strength < Strength::Strong {
+            return if strength == Strength::Weak { self.one_of(ways, Test::Meets) } else { TRUTH };
+        }
+        let each = parties.iter().map(|party| self.unready(parties, party, exempt));
+        let of_all = each.clone().filter(|it| matches!(it.subject, Role::Some(_)));
+        let of_all = of_all.map(|statement| Way::from([Statement { count: 2, ..statement }]));
+        let two = each.combinations(2).map(Way::from_iter).chain(of_all).collect_vec();
+        let in_witness = self.query.witness.as_ref().map(|_| self.one_of(ways.clone(), Test::Witness));
+        let sometimes = [self.one_of(two, Test::Meets)].into_iter().chain(in_witness).collect();
+        Law::Or(vec![self.one_of(ways, Test::Within), Law::And(sometimes)])
+    }
+
+    /// Returns the law that some recurring marking disables all `members`.
+    fn disabled_at_once(&mut self, members: &[&[Party]]) -> Result<Law, Rejection> {
+        let mut ways = BTreeSet::from([Way::new()]);
+        for parties in members {
+            let own = self.disabled(parties, None);
+            self.query.spend(ways.len() * own.len() * self.query.numbering.states.len())?;
+            for way in std::mem::take(&mut ways) {
+                let all: BTreeSet<Way> = own.iter().filter_map(|more| at_once(&way, more)).collect();
+                ways.extend(if all.contains(&way) { [way].into() } else { all });
+            }
+            hold(ways.len(), members.len())?;
+        }
+        let mut laws = vec![self.one_of(ways, Test::Meets)];
+        if let Some(priority) = self.priority(Moment::Disabled, members[0]) {
+            let each = members.iter().map(|parties| self.one_of(self.disabled(parties, None), Test::Witness));
+            laws.push(ranked(priority, Law::And(each.collect())));
+        }
+        Ok(Law::And(laws))
+    }
+
+    pub(super) fn action(&mut self, Action { strength, members }: &Action) -> Result<Laws, Rejection> {
+        let query = self.query;
+        let mut steps = Vec::new();
+        let mut busy = Vec::new();
+        let members = members.iter().map(|member| &member.parties[..]).collect_vec();
+        let split = |party: &Party| match query.labels == Labels::Transitions && party.variable().is_some() {
+            true => party
+                .moves
+                .ones()
+                .map(|it| Party { moves: query.numbering.moves([it]), ..party.clone() })
+                .collect(),
+            false => vec![party.clone()],
+        };
+        // An exclusion has no transitions, so it never fires.
+        for parties in
+            members.iter().filter(|parties| parties.iter().all(|it| it.is_all() || !it.moves.is_clear()))
+        {
+            for step in parties.iter().map(split).multi_cartesian_product() {
+                let law = self.firing(&step)?;
+                steps.push((step, law));
+                hold(steps.len(), parties.len())?;
+            }
+        }
+        // Where a pick is a parameter, the action of a component that takes none of its transitions is idle.
+        let parameters =
+            members.iter().copied().flatten().filter_map(|party| Some((party.parameter?, &party.moves)));
+        for (parameter, labels) in parameters.into_group_map().into_iter().sorted() {
+            let takes = query.numbering.moves(labels.into_iter().flat_map(Set::ones));
+            let own =
+                members.iter().filter(|parties| parties.iter().any(|it| it.parameter == Some(parameter)));
+            busy.extend(own.map(|parties| self.idle(parties, *strength, Some((parameter, &takes)))));
+        }
+        let idle = match strength {
+            Strength::Weak if busy.is_empty() => self.disabled_at_once(&members)?,
+            _ => Law::And(members.iter().map(|parties| self.idle(parties, *strength, None)).collect()),
+        };
+        Ok(Laws { steps, cases: [idle, Law::And(busy)] })
+    }
+
+    /// Returns the laws for a whole instance. The witness marks each trap or siphon that the limit preserves and visits.
+    pub(super) fn whole(&mut self) -> Law {
+        let global = self.query.actions().global(&self.query.exclusions);
+        let mut laws =
+            global.iter().map(|it| self.idle(&it.members[0].parties, it.strength, None)).collect_vec();
+        for (position, set) in self.query.witness.iter().flat_map(|witness| &witness.closed).enumerate() {
+            laws.push(Law::Or(vec![
+                flags(Flags { opened: 1 << position, ..Flags::default() }),
+                self.law(self.states(Role::All(Scope::EVERYWHERE), 0, complement(&set.places)), Test::Within),
+                self.law(self.states(Role::Some(Scope::EVERYWHERE), 1, set.places.clone()), Test::Witness),
+            ]));
+        }
+        Law::And(laws)
+    }
+}

@@ -1,0 +1,413 @@
+//! Checks a liveness proof by rankings. It derives the obligations of each lemma, which are safety properties of the
+//! monitor, and checks their proofs by clauses. `docs/internals/rankings.md` has the soundness argument.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::theory::ErrorStates;
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::lower::lower_safety;
+use paramcheck_rewriting_protocol::model::build::{all, any, equal, exists, forall, is, none, truth, values};
+use paramcheck_rewriting_protocol::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
+use paramcheck_rewriting_syntax::parser::parse_safety;
+use paramcheck_rewriting_translation::monitor::{
+    Condition, Inexpressible, Monitor, Rewriter, StepKind, Time,
+};
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
+use paramcheck_text::source::Span;
+
+use super::clauses::Invariant;
+use super::{Rejection, compare};
+use crate::data::clauses::ClauseCertificate;
+use crate::data::ranking::{Argument, Assumed, Claim, Premise, Ranking, RankingCertificate, Set};
+
+fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
+    Err(Rejection::Ranking(problem.into()))
+}
+
+impl From<Inexpressible> for Rejection {
+    fn from(reason: Inexpressible) -> Self {
+        Rejection::Ranking(reason.to_string())
+    }
+}
+
+impl From<Assumed> for Strength {
+    fn from(assumed: Assumed) -> Self {
+        match assumed {
+            Assumed::Progress => Strength::Progress,
+            Assumed::Weak => Strength::Weak,
+            Assumed::Strong => Strength::Strong,
+        }
+    }
+}
+
+/// Checks that `certificate` proves `goal` for all instances of `protocol`, under the `granted` fairness.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check(
+    protocol: &Protocol,
+    goal: LiveGoal<'_>,
+    granted: &Fairness,
+    certificate: &RankingCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    check_monitors(&Monitor::all(protocol, goal)?, granted, certificate, budget)
+}
+
+/// Like [`check`], for the monitors of a property. The caller must have proofs of their liveness lemmas.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check_monitors(
+    monitors: &[Monitor],
+    granted: &Fairness,
+    certificate: &RankingCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    compare([("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string())])?;
+    for (monitor, Ranking { argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
+        Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
+    }
+    Ok(())
+}
+
+/// Reads a set. Its first names are the [waiters](Monitor::waiters).
+///
+/// # Errors
+/// The text is not a condition on these components.
+pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
+    let invalid = || reject(format!("`{}` is not a condition on its components", set.condition));
+    let binders = set.names.iter().map(|name| format!("exists {name}: ")).join("");
+    let (written, diagnostics) =
+        parse_safety(&format!("member = {binders}({})", set.condition), SafetyKind::Error);
+    let Some(written) = written.filter(|_| diagnostics.is_empty()) else { return invalid() };
+    let Ok((lowered, _)) = lower_safety(&monitor.protocol, &written) else { return invalid() };
+    let mut names = Vec::new();
+    let mut body = &lowered.error;
+    for _ in &set.names {
+        let ExprKind::Quantified(_, name, inner) = &body.kind else { return invalid() };
+        names.push(name.clone());
+        body = inner;
+    }
+    let condition = Condition::new(&monitor.protocol, &names, body)?;
+    let has_waiters =
+        names.get(..monitor.waiters().len()).is_some_and(|first| have_same_types(first, monitor.waiters()));
+    // A set must be finite, or it could shrink forever.
+    let is_finite = names.iter().all(|name| name.ty.component().is_some());
+    if has_waiters && is_finite && !condition.is_only_for_properties() { Ok(condition) } else { invalid() }
+}
+
+fn have_same_types(left: &[Local], right: &[Local]) -> bool {
+    left.iter().map(|name| &name.ty).eq(right.iter().map(|name| &name.ty))
+}
+
+/// A safety property on which an argument depends.
+pub struct Obligation {
+    /// The position of its lemma; `None` for the property that a helpful action is enabled.
+    pub lemma: Option<usize>,
+    /// The name of the property.
+    pub name: String,
+    /// The error condition.
+    pub error: Expr,
+}
+
+/// The safety properties on which an argument depends.
+pub struct Obligations {
+    /// The protocol of the monitor, with one more action for each *probe*. A probe changes nothing, and is enabled
+    /// wherever a helpful action is. So the provers of deadlock freedom can show that one of these is enabled.
+    protocol: Protocol,
+    /// The position of the first probe among the actions.
+    first_probe: usize,
+    /// The properties. That without a lemma is only about the states in which no probe is enabled.
+    pub all: Vec<Obligation>,
+}
+
+impl Obligations {
+    /// Derives the obligations of an argument.
+    ///
+    /// # Errors
+    /// The argument is malformed or assumes more fairness than is granted, or the budget is exhausted.
+    pub fn new(
+        monitor: &Monitor,
+        granted: &Fairness,
+        argument: &Argument,
+        budget: &Budget,
+    ) -> Result<Self, Rejection> {
+        // Each lemma may rely only on earlier ones, and must hold for every step that is not known to stop.
+        let mut known = Known { monitor, claims: Vec::new() };
+        let mut all = Vec::new();
+        for (position, lemma) in argument.lemmas.iter().enumerate() {
+            let mut claim = lemma.claim.try_map(|set| read_set(monitor, set))?;
+            known.check_side_conditions(&claim, granted)?;
+            if let Claim::Disabled { action, set, .. } = &mut claim {
+                *set = monitor.restricted(&monitor.actions[*action], set.clone())?;
+            }
+
+            for step in known.remaining_steps() {
+                budget.check()?;
+                let error = known.counterexample(&claim, step, &lemma.premises)?;
+                if !is(&error, false) {
+                    let name = format!("lemma {position} for {}", monitor.step_name(step));
+                    all.push(Obligation { lemma: Some(position), name, error });
+                }
+            }
+            known.claims.push(claim);
+        }
+
+        // The lemmas must contradict an infinite run, or an endless wait.
+        let mut protocol = monitor.protocol.clone();
+        if monitor.is_termination {
+            known.check_that_all_steps_stop()?;
+        } else {
+            let error = known.blocked(&argument.helpful, &mut protocol)?;
+            all.push(Obligation { lemma: None, name: "a helpful action is enabled".to_owned(), error });
+        }
+        Ok(Obligations { protocol, first_probe: monitor.protocol.actions.len(), all })
+    }
+
+    /// Returns the theory, and the goal of each obligation.
+    ///
+    /// # Errors
+    /// There is no translation, or the budget is exhausted.
+    pub fn translate(&self, budget: &Budget) -> Result<(Translation<'_>, Vec<ErrorStates>), NoTheory> {
+        let mut translation = Translation::new(&self.protocol, budget)?;
+        // Only the probes prevent a deadlock.
+        for (step, action) in translation.theory.steps.iter_mut().zip_eq(&translation.actions) {
+            if action.is_none_or(|id| id.index() < self.first_probe) {
+                step.enabled = Formula::constant(false);
+            }
+        }
+        let mut goals = Vec::new();
+        for obligation in &self.all {
+            let mut goal = translation.goal(goal::SafetyGoal::Condition(&obligation.error))?;
+            goal.is_deadlock = obligation.lemma.is_none() && self.protocol.actions.len() > self.first_probe;
+            goals.push(goal);
+        }
+        Ok((translation, goals))
+    }
+
+    fn check(&self, proofs: &[ClauseCertificate], budget: &Budget) -> Result<(), Rejection> {
+        compare([("number of proofs", proofs.len().to_string(), self.all.len().to_string())])?;
+        let Some(first) = proofs.first() else { return Ok(()) };
+        let (translation, goals) = match self.translate(budget) {
+            Ok(translated) => translated,
+            Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
+            Err(reason) => return reject(reason.to_string()),
+        };
+        let invariant = Invariant::check(&translation.theory, first, budget)?;
+        for ((Obligation { name, .. }, goal), proof) in self.all.iter().zip(&goals).zip(proofs) {
+            let ClauseCertificate { witnesses, clauses, start, .. } = first.clone();
+            let proof = ClauseCertificate { error: name.clone(), witnesses, clauses, start, ..proof.clone() };
+            match invariant.excludes(name, goal, &proof, budget) {
+                Ok(()) => {}
+                Err(Rejection::Stopped(stop)) => return Err(stop.into()),
+                Err(reason) => return reject(format!("{name}: {reason}")),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The lemmas that are established so far.
+struct Known<'a> {
+    monitor: &'a Monitor,
+    claims: Vec<Claim<Condition>>,
+}
+
+impl Known<'_> {
+    /// Returns the kinds of steps that are not known to stop.
+    fn remaining_steps(&self) -> Vec<usize> {
+        let stops =
+            |step| self.claims.iter().any(|claim| matches!(claim, Claim::Stops(stopped) if *stopped == step));
+        (0..self.monitor.steps.len()).filter(|step| !stops(*step)).collect()
+    }
+
+    fn check_that_all_steps_stop(&self) -> Result<(), Rejection> {
+        match self.remaining_steps().first() {
+            Some(step) => reject(format!("{} may fire forever", self.monitor.step_name(*step))),
+            None => Ok(()),
+        }
+    }
+
+    fn check_side_conditions(&self, claim: &Claim<Condition>, granted: &Fairness) -> Result<(), Rejection> {
+        let monitor = self.monitor;
+        let Claim::Disabled { action, set, by } = claim else { return Ok(()) };
+        let Some(action) = monitor.actions.get(*action) else {
+            return reject(format!("there is no action {action}"));
+        };
+        let name = monitor.fair_name(action);
+        if !have_same_types(&set.names[monitor.waiters().len()..], &action.enabled.names) {
+            reject(format!("a set does not have the components of {name}"))
+        } else if monitor.strength(action, granted) < Strength::from(*by) {
+            reject(format!("the certificate assumes more fairness than is granted, for {name}"))
+        } else if *by == Assumed::Progress {
+            self.check_that_all_steps_stop()
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Returns the members of `set` for which an action is enabled.
+    fn enabled(&self, action: usize, set: &Condition) -> Result<Condition, Inexpressible> {
+        let mut rewriter = Rewriter::new(&self.monitor.protocol);
+        let names = rewriter.names(&set.names);
+        let components = values(&names[self.monitor.waiters().len()..]);
+        let is_enabled = rewriter.apply(&self.monitor.actions[action].enabled, &components)?;
+        let body = all([rewriter.apply(set, &values(&names))?, is_enabled]);
+        Ok(Condition { names, body })
+    }
+
+    /// Returns the condition that a step of one kind, in the middle of a wait, satisfies its premises and refutes `claim`.
+    fn counterexample(
+        &self,
+        claim: &Claim<Condition>,
+        step: usize,
+        premises: &[Premise],
+    ) -> Result<Expr, Rejection> {
+        let monitor = self.monitor;
+        let kind = &monitor.steps[step];
+        let mut wait = Wait::new(monitor);
+        let parameters = wait.rewriter.names(&kind.fires.names);
+        let arguments = &values(&parameters);
+        let after = Time::After(kind, arguments);
+
+        // The step does what the claim excludes.
+        let refutes = match claim {
+            Claim::Stops(stopped) => truth(*stopped == step),
+            Claim::Constant { set, grows } => wait.changes(set, *grows, kind, arguments),
+            Claim::Disabled { action, set, by } => {
+                let is_member = kind.action.is_some_and(|id| monitor.actions[*action].members.contains(&id));
+                let fires = if is_member { wait.contains(set, arguments) } else { truth(false) };
+                let lasting = if *by == Assumed::Strong { set } else { &self.enabled(*action, set)? };
+                any([fires, wait.changes(lasting, true, kind, arguments)])
+            }
+        };
+
+        // It fires while the subjects wait, and does not end their wait.
+        let mut conjuncts = vec![wait.rewriter.apply(&kind.fires, arguments)?, refutes, wait.is_on()?];
+        if kind.affects(&monitor.goes_on) {
+            conjuncts.push(wait.rewriter.may_be(true, &monitor.goes_on, &values(&wait.subjects), after));
+        }
+
+        // It respects the earlier lemmas. A set that has become constant does not change in its own direction either.
+        for premise in premises.iter().filter(|premise| premise.step == step) {
+            conjuncts.push(match self.claims.get(premise.lemma) {
+                Some(Claim::Constant { set, grows }) => wait.keeps(set, !grows, after),
+                Some(Claim::Disabled { action, set, .. }) => {
+                    let time = if premise.is_after { after } else { Time::Now };
+                    wait.is_empty(&self.enabled(*action, set)?, time)
+                }
+                Some(Claim::Stops(_)) | None => {
+                    return reject(format!(
+                        "lemma {} cannot be a premise of lemma {}",
+                        premise.lemma,
+                        self.claims.len()
+                    ));
+                }
+            });
+        }
+        Ok(exists(&wait.subjects, exists(&parameters, all(conjuncts))))
+    }
+
+    /// Returns the condition that some subjects wait, and no helpful action is enabled. Those that do not depend on the
+    /// subjects are added to `protocol` as probes instead.
+    fn blocked(&self, helpful: &[usize], protocol: &mut Protocol) -> Result<Expr, Rejection> {
+        let monitor = self.monitor;
+        let waiters = monitor.waiters().len();
+        let mut wait = Wait::new(monitor);
+        let mut conjuncts = vec![wait.is_on()?];
+        for lemma in helpful.iter().unique() {
+            let Some(Claim::Disabled { action, set, .. }) = self.claims.get(*lemma) else {
+                return reject(format!("lemma {lemma} is not about a fair action"));
+            };
+            let enabled = self.enabled(*action, set)?;
+            if enabled.mentions_first(waiters) {
+                conjuncts.push(wait.is_empty(&enabled, Time::Now));
+                continue;
+            }
+            let mut rewriter = Rewriter::new(&monitor.protocol);
+            let parameters = rewriter.names(&enabled.names[waiters..]);
+            let guard = rewriter.apply(&enabled, &[vec![none(); waiters], values(&parameters)].concat())?;
+            protocol.actions.push(Action {
+                name: format!("probe {lemma}"),
+                arrow: None,
+                parameters,
+                body: Body { guard, block: Vec::new() },
+                span: Span::default(),
+            });
+        }
+        Ok(exists(&wait.subjects, all(conjuncts)))
+    }
+}
+
+/// Builds the parts of an error condition about the wait of some subjects. Each is a necessary condition for what its
+/// method describes.
+struct Wait<'a> {
+    monitor: &'a Monitor,
+    rewriter: Rewriter<'a>,
+    subjects: Vec<Local>,
+}
+
+impl<'a> Wait<'a> {
+    fn new(monitor: &'a Monitor) -> Self {
+        let mut rewriter = Rewriter::new(&monitor.protocol);
+        let subjects = rewriter.names(monitor.subjects());
+        Wait { monitor, rewriter, subjects }
+    }
+
+    /// The subjects wait.
+    fn is_on(&mut self) -> Result<Expr, Inexpressible> {
+        let subjects = &values(&self.subjects);
+        Ok(all([
+            self.rewriter.apply(&self.monitor.goes_on, subjects)?,
+            self.rewriter.apply(&self.monitor.has_begun, subjects)?,
+        ]))
+    }
+
+    fn tuple(&mut self, set: &Condition) -> Vec<Local> {
+        self.rewriter.names(&set.names[self.monitor.waiters().len()..])
+    }
+
+    /// The membership of `tuple` in `set` has this value.
+    fn has(&mut self, value: bool, set: &Condition, tuple: &[Local], time: Time<'_>) -> Expr {
+        let names = [&self.subjects[..self.monitor.waiters().len()], tuple].concat();
+        self.rewriter.may_be(value, set, &values(&names), time)
+    }
+
+    /// The first components among `arguments` are in `set`.
+    fn contains(&mut self, set: &Condition, arguments: &[Expr]) -> Expr {
+        let tuple = self.tuple(set);
+        let components = arguments.iter().filter(|argument| argument.ty.component().is_some());
+        let is_chosen = all(values(&tuple)
+            .into_iter()
+            .zip(components)
+            .map(|(name, component)| equal(name, component.clone())));
+        exists(&tuple, all([is_chosen, self.has(true, set, &tuple, Time::Now)]))
+    }
+
+    /// The membership of some tuple has the value `from` before a step, but not after it.
+    fn changes(&mut self, set: &Condition, from: bool, kind: &StepKind, arguments: &[Expr]) -> Expr {
+        if !kind.affects(set) {
+            return truth(false);
+        }
+        let tuple = self.tuple(set);
+        let before = self.has(from, set, &tuple, Time::Now);
+        exists(&tuple, all([before, self.has(!from, set, &tuple, Time::After(kind, arguments))]))
+    }
+
+    /// Each membership that has this value keeps it.
+    fn keeps(&mut self, set: &Condition, value: bool, after: Time<'_>) -> Expr {
+        let tuple = self.tuple(set);
+        forall(&tuple, any([self.has(!value, set, &tuple, Time::Now), self.has(value, set, &tuple, after)]))
+    }
+
+    /// The set has no members.
+    fn is_empty(&mut self, set: &Condition, time: Time<'_>) -> Expr {
+        let tuple = self.tuple(set);
+        forall(&tuple, self.has(false, set, &tuple, time))
+    }
+}

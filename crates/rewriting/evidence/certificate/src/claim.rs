@@ -1,0 +1,382 @@
+//! The entry point: from a model and the text of a certificate to the claim that it proves.
+//!
+//! Both `paramcheck certify` and `paramcheck-certify` call [`certify`], and only word its result.
+
+use std::fmt::Display;
+
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::lower::history::with_definitions;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
+use paramcheck_rewriting_translation::counters::Reduction;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product, Variables};
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
+use paramcheck_text::printable::blank_json;
+use serde::Deserialize;
+
+use crate::check::{self, Rejection, clauses, live, ranking};
+use crate::data::document::{AnyProof, Document, Extension, FORMAT, ProvedLemma, Side, VERSION};
+use crate::premise::{Start, every_instance_starts};
+
+/// The model that a certificate is checked against.
+#[derive(Clone, Copy)]
+pub struct Subject<'a> {
+    /// The lowered model.
+    pub protocol: &'a Protocol,
+    /// The properties that the model and the user have defined, by name.
+    pub properties: &'a [(&'a str, &'a Goal)],
+    /// The fairness that the user has chosen instead of the declared one, if any.
+    pub fairness: Option<Strength>,
+}
+
+/// The claim of an accepted certificate. In every instance that satisfies the model's assumptions, the property holds
+/// and no runtime error is reachable. At least one such instance has an initial state.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Claim {
+    /// The position of the property in [`Subject::properties`].
+    pub property: usize,
+    /// The proof of the property.
+    pub proof: AnyProof,
+    /// An initial state.
+    pub start: Start,
+    /// Whether some of these instances may have no initial state. The verdict must then say so.
+    pub may_exclude_instances: bool,
+}
+
+/// The reason why [`certify`] has no claim.
+#[derive(Debug, thiserror::Error)]
+pub enum NoClaim {
+    /// The text is not a certificate.
+    #[error(transparent)]
+    Unreadable(#[from] serde_json::Error),
+    /// The certificate is invalid for this model, or a limit stopped its check.
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+}
+
+/// The fields that every version of the format has.
+#[derive(Deserialize)]
+struct Header {
+    format: String,
+    version: u32,
+}
+
+/// Checks the certificate whose JSON is `text`.
+///
+/// # Errors
+/// See [`NoClaim`]. [`Rejection::Stopped`] implies nothing about the certificate.
+pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Claim, NoClaim> {
+    // Messages quote strings from the file, so these must not contain control characters.
+    let text = blank_json(text);
+    let header: Header = serde_json::from_str(&text)?;
+    check::compare([
+        ("format", header.format, FORMAT.to_owned()),
+        ("version", header.version.to_string(), VERSION.to_string()),
+    ])?;
+    let document: Document = serde_json::from_str(&text)?;
+
+    // The certificate selects a property, but has no influence on its meaning.
+    let position = subject.properties.iter().position(|(name, _)| *name == document.property);
+    let property = position.ok_or(Rejection::UndefinedProperty(document.property))?;
+    let (name, goal) = subject.properties[property];
+
+    // A step with a runtime error does not fire, and an instance without an initial state has no run. Either would
+    // make a proof vacuous.
+    let start = Start::read(subject.protocol, document.initial.as_ref(), budget)?;
+    subject.check_safety(FAULT, &Violation::Fault, &document.fault, budget).map_err(
+        |reason| match reason {
+            Rejection::Stopped(_) => reason,
+            _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
+        },
+    )?;
+
+    match (goal, &document.proof) {
+        (Goal::Safety(Violation::Fault), None) => {}
+        (Goal::Safety(violation), Some(proof)) => subject.check_safety(name, violation, proof, budget)?,
+        (Goal::Temporal(temporal), Some(proof)) => subject.check_liveness(name, temporal, proof, budget)?,
+        (_, None) => return Err(inapplicable("it has no `proof`").into()),
+    }
+
+    let proof = document.proof.unwrap_or(document.fault);
+    Ok(Claim { property, proof, start, may_exclude_instances: !every_instance_starts(subject.protocol) })
+}
+
+impl Subject<'_> {
+    /// Returns the fairness that a liveness proof may assume.
+    pub fn granted(&self) -> Fairness {
+        self.protocol.fairness.granted(self.fairness)
+    }
+
+    /// Returns the monitors of the property `name` in the extended model. The proofs of the lemmas are not checked.
+    ///
+    /// # Errors
+    /// The extension is invalid, or there are no monitors.
+    pub fn monitors(
+        &self,
+        name: &str,
+        goal: LiveGoal<'_>,
+        extension: &Extension,
+    ) -> Result<Vec<Monitor>, Rejection> {
+        let extended = with_definitions(self.protocol, &extension.definitions).map_err(inapplicable)?;
+        let mut monitors = Monitor::all(&extended, goal)?;
+
+        let mut assumed = Vec::new();
+        for ProvedLemma { property, .. } in &extension.lemmas {
+            let lemma = self.temporal(property)?.goal().ok_or_else(|| wrong_kind(property))?;
+            assumed.push((property.as_str(), lemma, None));
+        }
+        assumed.extend(extension.induction.map(|side| (name, goal, Some(side == Side::Left))));
+
+        for monitor in &mut monitors {
+            for &(name, lemma, is_left) in &assumed {
+                let added = monitor.assume(name, lemma, is_left);
+                added.map_err(|reason| {
+                    Rejection::Ranking(format!("`{name}` cannot be a lemma, since {reason}"))
+                })?;
+            }
+        }
+        Ok(monitors)
+    }
+
+    fn goal(&self, name: &str) -> Result<&Goal, Rejection> {
+        let found = self.properties.iter().find(|(known, _)| *known == name);
+        found.map(|(_, goal)| *goal).ok_or_else(|| Rejection::UndefinedProperty(name.to_owned()))
+    }
+
+    fn temporal(&self, name: &str) -> Result<&Temporal, Rejection> {
+        let Goal::Temporal(temporal) = self.goal(name)? else { return Err(wrong_kind(name)) };
+        Ok(temporal)
+    }
+
+    /// Checks the proof of a safety property, against the translation that its kind is about.
+    fn check_safety(
+        &self,
+        name: &str,
+        violation: &Violation,
+        proof: &AnyProof,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        let protocol = self.protocol;
+        match proof {
+            AnyProof::Types => match violation {
+                Violation::Fault if protocol.can_fault() => {
+                    Err(inapplicable("the types allow a runtime error"))
+                }
+                Violation::Fault => Ok(()),
+                Violation::Condition(_) => Err(wrong_kind(name)),
+            },
+
+            AnyProof::Sets(sets) => {
+                let product = TrivialProduct::new(protocol)
+                    .ok_or_else(|| inapplicable("it is about a model without variables"))?;
+                let error = product.error(name, violation.goal()).ok_or_else(|| wrong_kind(name))?;
+                check::check(&product.system, &error, sets, budget)
+            }
+
+            AnyProof::Product { is_coarse, proof } => {
+                let AnyProof::Sets(sets) = &**proof else {
+                    return Err(inapplicable("a safety proof about a product must be by sets"));
+                };
+                let variables = if *is_coarse { Variables::Control } else { Variables::Cone };
+                let product = Product::new(protocol, &[(name, violation.goal())], variables, budget);
+                let product = product.map_err(no_product)?.system;
+                check::check(&product, &product.errors.as_slice()[0], sets, budget)
+            }
+
+            AnyProof::Clauses(clauses) => {
+                let mut translation = Translation::new(protocol, budget).map_err(no_theory)?;
+                let goal = translation.goal(violation.goal()).map_err(no_theory)?;
+                clauses::check(&translation.theory, name, &goal, clauses, budget)
+            }
+
+            AnyProof::Assuming { lemmas, proof } => {
+                let mut remaining = violation.clone();
+                for lemma in lemmas {
+                    remaining = self.assume(&remaining, lemma, budget)?;
+                }
+                self.check_safety(name, &remaining, proof, budget)
+            }
+
+            AnyProof::Extended { extension, proof } => {
+                if !extension.lemmas.is_empty() || extension.induction.is_some() {
+                    return Err(wrong_kind(name));
+                }
+                let extended = with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
+                Subject { protocol: &extended, ..*self }.check_safety(name, violation, proof, budget)
+            }
+
+            AnyProof::Counters { equations, obligations, proof } => {
+                let reduction = self.check_reduction(equations, obligations, budget)?;
+                let violation = reduction.violation(violation).map_err(inapplicable)?;
+                Subject { protocol: &reduction.protocol, ..*self }
+                    .check_safety(name, &violation, proof, budget)
+            }
+
+            AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
+        }
+    }
+
+    /// Checks the proof of a safety lemma, and returns the part of `violation` that it does not exclude.
+    fn assume(
+        &self,
+        violation: &Violation,
+        lemma: &ProvedLemma,
+        budget: &Budget,
+    ) -> Result<Violation, Rejection> {
+        let ProvedLemma { property, proof } = lemma;
+        let Goal::Safety(excluded) = self.goal(property)? else { return Err(wrong_kind(property)) };
+
+        // The model's properties read the counters, which a reduced model no longer updates.
+        let has_all_variables = self.protocol.counters.eliminated.is_empty();
+        let Some(remaining) = violation.assuming(excluded, self.protocol).filter(|_| has_all_variables)
+        else {
+            return Err(inapplicable(format!("`{property}` cannot be assumed in this proof")));
+        };
+
+        // This check inherits no assumption, so a proof cannot be circular.
+        match self.check_safety(property, excluded, proof, budget) {
+            Ok(()) => Ok(remaining),
+            Err(Rejection::Stopped(stop)) => Err(stop.into()),
+            Err(reason) => Err(Rejection::Lemma { property: property.clone(), reason: reason.into() }),
+        }
+    }
+
+    /// Eliminates the counters that `equations` define, and checks the proofs of all obligations.
+    fn check_reduction(
+        &self,
+        equations: &[String],
+        proofs: &[AnyProof],
+        budget: &Budget,
+    ) -> Result<Reduction, Rejection> {
+        if !self.protocol.counters.eliminated.is_empty() {
+            return Err(inapplicable("it eliminates counters twice"));
+        }
+        let reduction = Reduction::new(self.protocol, equations).map_err(inapplicable)?;
+        let expected = reduction.obligations.len();
+        if proofs.len() != expected {
+            return Err(inapplicable(format!(
+                "its equations have {expected} obligations, not {}",
+                proofs.len()
+            )));
+        }
+
+        for (obligation, proof) in reduction.obligations.iter().zip(proofs) {
+            let subject = Subject { protocol: reduction.protocol_of(obligation.claim), ..*self };
+            subject.check_safety(
+                &obligation.name,
+                &Violation::Condition(obligation.error.clone()),
+                proof,
+                budget,
+            )?;
+        }
+        Ok(reduction)
+    }
+
+    /// Like [`Subject::check_safety`], for a liveness property.
+    fn check_liveness(
+        &self,
+        name: &str,
+        temporal: &Temporal,
+        proof: &AnyProof,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        // Every run of an instance may end at its bounds, although the model goes on forever.
+        let protocol = self.protocol;
+        if protocol.has_passive_types() {
+            return Err(inapplicable("the proof rules for liveness assume that every instance is finite"));
+        }
+
+        let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
+        if let (AnyProof::Liveness(limits), Temporal::Liveness(property)) = (proof, temporal)
+            && let Some(product) = TrivialProduct::new(protocol)
+            && product.violation(goal).is_some()
+        {
+            return live::check(
+                &product.system,
+                property,
+                &product.fairness(&self.granted()),
+                limits,
+                budget,
+            );
+        }
+
+        let (product, limits) = match proof {
+            AnyProof::Ranking(rankings) => {
+                return ranking::check(protocol, goal, &self.granted(), rankings, budget);
+            }
+            AnyProof::Extended { extension, proof } => {
+                let AnyProof::Ranking(rankings) = &**proof else { return Err(wrong_kind(name)) };
+                for lemma in &extension.lemmas {
+                    self.check_liveness(
+                        &lemma.property,
+                        self.temporal(&lemma.property)?,
+                        &lemma.proof,
+                        budget,
+                    )?;
+                }
+                return ranking::check_monitors(
+                    &self.monitors(name, goal, extension)?,
+                    &self.granted(),
+                    rankings,
+                    budget,
+                );
+            }
+            AnyProof::Counters { equations, obligations, proof } => {
+                let reduction = self.check_reduction(equations, obligations, budget)?;
+                let temporal = reduction.temporal(temporal).map_err(inapplicable)?;
+
+                // The other properties may serve as lemmas.
+                let goals: Result<Vec<_>, _> =
+                    self.properties.iter().map(|(_, goal)| reduction.goal(goal)).collect();
+                let goals = goals.map_err(inapplicable)?;
+                let properties: Vec<_> = self.properties.iter().map(|(name, _)| *name).zip(&goals).collect();
+                let reduced = Subject { protocol: &reduction.protocol, properties: &properties, ..*self };
+                return reduced.check_liveness(name, &temporal, proof, budget);
+            }
+            AnyProof::Liveness(limits) => (LiveProduct::new(protocol, goal, budget), limits),
+            AnyProof::Product { is_coarse: true, proof } => {
+                let AnyProof::Liveness(limits) = &**proof else { return Err(wrong_kind(name)) };
+                (LiveProduct::control(protocol, goal, budget), limits)
+            }
+            AnyProof::Types
+            | AnyProof::Sets(_)
+            | AnyProof::Clauses(_)
+            | AnyProof::Assuming { .. }
+            | AnyProof::Product { .. } => {
+                return Err(wrong_kind(name));
+            }
+        };
+
+        let product = product.map_err(no_product)?;
+        let claim = live::Claim {
+            system: &product.system,
+            name,
+            text: temporal.text(),
+            violation: &product.violation,
+            granted: &product.fairness(&self.granted()),
+        };
+        live::check_claim(&claim, limits, budget)
+    }
+}
+
+fn inapplicable(reason: impl Display) -> Rejection {
+    Rejection::Inapplicable(reason.to_string())
+}
+
+fn wrong_kind(name: &str) -> Rejection {
+    inapplicable(format!("the model's `{name}` is a different kind of property"))
+}
+
+fn no_product(reason: NoProduct) -> Rejection {
+    if let NoProduct::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
+}
+
+fn no_theory(reason: NoTheory) -> Rejection {
+    if let NoTheory::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
+}

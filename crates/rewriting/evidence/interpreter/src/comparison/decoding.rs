@@ -1,0 +1,392 @@
+//! Reads a lowered instance and its states in the terms of the interpreter.
+//!
+//! Rules and variables are matched by their names, and components by document order.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
+use paramcheck_rewriting_protocol::model::{self, Domain, Initial, NONE};
+use paramcheck_rewriting_rules::rule::Atom;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use super::{Compared, Exit};
+use crate::architecture::{Architecture, Derivation, Member};
+use crate::declarations::Declarations;
+use crate::state::{Element, State, SyntaxInterpreter};
+use crate::value::{NAT, Sort, Type, Value};
+
+/// Builds the interpreter's architecture for the rewriting tree of `instance`.
+pub(super) fn architecture<'a>(
+    declarations: &'a Declarations<'a>,
+    instance: &Instance<'a>,
+) -> Compared<Architecture<'a>> {
+    let system = &instance.protocol.architecture;
+    let mut architecture = match (&declarations.shape, declarations.start) {
+        (Some(shape), _) => {
+            let members = members(instance);
+            let parts = members.iter().map(|member| member.part).dedup_with_count().collect_vec();
+            let is_listed = parts.iter().map(|(_, part)| *part).eq(0..shape.parts.len());
+            if !is_listed || parts.iter().any(|&(count, part)| count > 1 && !shape.parts[part].is_many) {
+                return Err(Exit::Mismatch("does not have the parts of the shape".to_owned()));
+            }
+            Architecture::of_shape(declarations, shape, &members)?
+        }
+        (None, Some(start)) => {
+            // With passive types, a recursive start predicate is the only child of a new root.
+            let tree = &instance.net.tree().nodes;
+            let mut roots =
+                [0].iter().chain(tree[0].children.first().filter(|_| instance.protocol.has_passive_types()));
+            let root =
+                roots.find(|node| system.predicates[system.rules[tree[**node].rule].head].name == start);
+            let root = root.ok_or_else(|| Exit::Mismatch("has another start predicate".to_owned()))?;
+            Architecture::of_rules(declarations, start, &derivation(instance, *root))?
+        }
+        (None, None) => Architecture::default(),
+    };
+
+    let types =
+        document_order(instance, 0).into_iter().map(|id| system.types[instance.type_of(id)].name.as_str());
+    if !types.eq(architecture.components.iter().map(|component| component.ty.name)) {
+        return Err(Exit::Mismatch("has other components".to_owned()));
+    }
+
+    for passive in &instance.protocol.passive.types {
+        let capacity = instance.values(&Domain::Component(passive.ty).into()).count();
+        architecture.capacities.insert(&system.types[passive.ty].name, capacity as i64);
+    }
+    Ok(architecture)
+}
+
+/// Returns the user's components at and below a node, from left to right.
+fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
+    let own = &instance.net.tree().nodes[node];
+    let mut created = (0..).map_while(|atom| instance.net.component_at(node, atom));
+    let mut subtrees = own.children.iter().map(|child| document_order(instance, *child));
+
+    let mut order = Vec::new();
+    for atom in &instance.protocol.architecture.rules[own.rule].atoms {
+        match atom {
+            Atom::Instance(_) => order.extend(created.next()),
+            Atom::Predicate(_) => order.extend(subtrees.next().into_iter().flatten()),
+        }
+    }
+    order.retain(|id| instance.protocol.passive_type(instance.type_of(*id)).is_none());
+    order
+}
+
+fn derivation(instance: &Instance<'_>, node: usize) -> Derivation {
+    let node = &instance.net.tree().nodes[node];
+    let label = &instance.protocol.architecture.rules[node.rule].label;
+    let Some(Ok(number)) = label.rsplit('.').next().map(str::parse::<usize>) else {
+        unreachable!("the label of a rule ends with its number")
+    };
+    Derivation {
+        alternative: number - 1,
+        children: node.children.iter().map(|child| derivation(instance, *child)).collect(),
+    }
+}
+
+/// Describes an instance of a shape. The predicate of a part has its number, except at the root and in a tree.
+fn members(instance: &Instance<'_>) -> Vec<Member> {
+    let system = &instance.protocol.architecture;
+    let tree = &instance.net.tree().nodes;
+    let nodes =
+        document_order(instance, 0).into_iter().map(|id| instance.net.components()[id].node).collect_vec();
+
+    let mut members = Vec::new();
+    for &node in &nodes {
+        let predicate = &system.predicates[system.rules[tree[node].rule].head].name;
+        let number = predicate.trim_matches(|letter: char| !letter.is_ascii_digit()).parse();
+        let ancestors = std::iter::successors(Some(node), |child| {
+            tree.iter().position(|own| own.children.contains(child))
+        });
+        members.push(Member {
+            part: number.unwrap_or(usize::from(node > 0)),
+            parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|own| *own == ancestor)),
+        });
+    }
+    members
+}
+
+/// The slots that store a value.
+enum Layout<'a> {
+    Scalar(SlotId),
+    Record(Vec<(&'a str, Layout<'a>)>),
+    /// A Boolean slot for each possible member.
+    Set(Vec<(Value<'a>, SlotId)>),
+    Sequence {
+        length: SlotId,
+        element: Type<'a>,
+        cells: Vec<Layout<'a>>,
+    },
+}
+
+impl Layout<'_> {
+    /// Returns the slots of an element of a sequence.
+    fn slots(&self) -> Vec<SlotId> {
+        match self {
+            Layout::Scalar(slot) => vec![*slot],
+            Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
+            Layout::Set(_) | Layout::Sequence { .. } => unreachable!("an element consists of scalars"),
+        }
+    }
+}
+
+/// A slot, or the common part of the slots of a value.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Address<'a> {
+    owner: Option<usize>,
+    variable: String,
+    indices: Vec<Value<'a>>,
+}
+
+impl<'a> Address<'a> {
+    fn extended(&self, suffix: &str, indices: &[Value<'a>]) -> Self {
+        Address {
+            owner: self.owner,
+            variable: format!("{}{suffix}", self.variable),
+            indices: [&self.indices[..], indices].concat(),
+        }
+    }
+}
+
+/// The one-to-one correspondence between the states of a lowered instance and those of the interpreter.
+pub(super) struct Decoder<'a> {
+    instance: &'a Instance<'a>,
+    /// The components in document order.
+    order: Vec<ComponentId>,
+    /// The name and the layout of each element of the interpreter.
+    elements: Vec<(String, Layout<'a>)>,
+}
+
+impl<'a> Decoder<'a> {
+    pub(super) fn new(written: &SyntaxInterpreter<'a>, instance: &'a Instance<'a>) -> Compared<Self> {
+        let mut decoder = Decoder { instance, order: document_order(instance, 0), elements: Vec::new() };
+        let mut unused = BTreeMap::new();
+        for (id, slot) in instance.slots.enumerate() {
+            if instance.protocol.is_arithmetic(slot.variable) {
+                continue;
+            }
+            let variable = &instance.protocol.variables[slot.variable];
+            let indices =
+                variable.indices.iter().zip(&slot.indices).map(|(ty, index)| decoder.scalar(ty, *index));
+            let owner = slot.owner.map(|owner| decoder.position(owner));
+            unused.insert(Address { owner, variable: variable.name.clone(), indices: indices.collect() }, id);
+        }
+
+        for Element { variable, indices, ty } in &written.elements {
+            let address = Address {
+                owner: variable.owner,
+                variable: variable.name.to_owned(),
+                indices: indices.clone(),
+            };
+            let layout = decoder.layout(&address, ty, &written.architecture, &mut unused)?;
+            decoder.elements.push((decoder.name(&address), layout));
+        }
+
+        match unused.keys().next() {
+            Some(address) => {
+                Err(Exit::Mismatch(format!("has the additional variable `{}`", decoder.name(address))))
+            }
+            None => Ok(decoder),
+        }
+    }
+
+    fn name(&self, address: &Address<'a>) -> String {
+        let owner = address.owner.map(|owner| self.text(&Value::Component(owner)) + ".");
+        format!("{}{}{}", owner.unwrap_or_default(), address.variable, self.subscript(&address.indices))
+    }
+
+    fn layout(
+        &self,
+        address: &Address<'a>,
+        ty: &Type<'a>,
+        architecture: &Architecture<'a>,
+        unused: &mut BTreeMap<Address<'a>, SlotId>,
+    ) -> Compared<Layout<'a>> {
+        let mut take = |address: &Address<'a>| {
+            unused
+                .remove(address)
+                .ok_or_else(|| Exit::Mismatch(format!("lacks the variable `{}`", self.name(address))))
+        };
+
+        match ty {
+            Type::Record(fields) => {
+                let mut layouts = Vec::new();
+                for (field, ty) in fields {
+                    let address = address.extended(&format!(".{field}"), &[]);
+                    layouts.push((*field, self.layout(&address, ty, architecture, unused)?));
+                }
+                Ok(Layout::Record(layouts))
+            }
+            Type::Set(ty) => {
+                let mut slots = Vec::new();
+                for member in ty.values(architecture.universe(0), &[])? {
+                    let slot = take(&address.extended("", &scalars(ty, &member)))?;
+                    slots.push((member, slot));
+                }
+                Ok(Layout::Set(slots))
+            }
+            Type::Sequence(element) => {
+                let length = take(address)?;
+                let mut cells = Vec::new();
+                for position in Type::Natural(NAT).values(architecture.universe(0), &[])? {
+                    cells.push(self.layout(
+                        &address.extended("[]", &[position]),
+                        element,
+                        architecture,
+                        unused,
+                    )?);
+                }
+                Ok(Layout::Sequence { length, element: (**element).clone(), cells })
+            }
+            Type::Bool
+            | Type::Range(..)
+            | Type::Natural(_)
+            | Type::Enumeration(_)
+            | Type::Component(_)
+            | Type::Data(_)
+            | Type::Optional(_) => take(address).map(Layout::Scalar),
+        }
+    }
+
+    /// Turns arbitrary values of the slots into the encoding of a state. An encoding is returned unchanged.
+    pub(super) fn normalized(&self, mut state: instance::State) -> instance::State {
+        for (id, slot) in self.instance.slots.enumerate() {
+            if self.instance.protocol.is_arithmetic(slot.variable) {
+                self.reset(id, &mut state);
+            }
+        }
+        self.elements.iter().for_each(|(_, layout)| self.normalize(layout, &mut state));
+        state
+    }
+
+    /// Ends each sequence before its first invalid element, and resets its unused cells.
+    fn normalize(&self, layout: &Layout<'a>, state: &mut instance::State) {
+        match layout {
+            Layout::Scalar(_) | Layout::Set(_) => {}
+            Layout::Record(fields) => fields.iter().for_each(|(_, field)| self.normalize(field, state)),
+            Layout::Sequence { length, element, cells } => {
+                let used = &cells[..self.number(state[*length])];
+                let valid =
+                    used.iter().take_while(|cell| element.contains(&self.stored(cell, state))).count();
+                let numbers = self.instance.values(self.instance.slot_type(*length)).collect_vec();
+                state[*length] = numbers[valid];
+                cells[valid..].iter().flat_map(Layout::slots).for_each(|slot| self.reset(slot, state));
+            }
+        }
+    }
+
+    fn reset(&self, slot: SlotId, state: &mut instance::State) {
+        let Initial::OneOf(values) = &self.instance.slots[slot].initial else {
+            unreachable!("the slots of the encoding start with a constant")
+        };
+        state[slot] = values[0];
+    }
+
+    /// Returns the number of a value of a passive type.
+    fn number(&self, value: i64) -> usize {
+        self.instance.ordinal(component(value).unwrap_or_else(|| unreachable!("a number is never `none`")))
+    }
+
+    pub(super) fn state(&self, state: &instance::State) -> State<'a> {
+        self.elements.iter().map(|(_, layout)| self.stored(layout, state)).collect()
+    }
+
+    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> {
+        match layout {
+            Layout::Scalar(slot) => self.scalar(self.instance.slot_type(*slot), state[*slot]),
+            Layout::Record(fields) => {
+                Value::Record(fields.iter().map(|(name, field)| (*name, self.stored(field, state))).collect())
+            }
+            Layout::Sequence { length, cells, .. } => {
+                let used = &cells[..self.number(state[*length])];
+                Value::Sequence(used.iter().map(|cell| self.stored(cell, state)).collect())
+            }
+            Layout::Set(slots) => {
+                let members = slots.iter().filter(|(_, slot)| state[*slot] != 0);
+                Value::Set(members.map(|(member, _)| member.clone()).collect())
+            }
+        }
+    }
+
+    pub(super) fn scalar(&self, ty: &model::Type, value: i64) -> Value<'a> {
+        let protocol = self.instance.protocol;
+        match &ty.domain {
+            Domain::Bool => Value::Bool(value != 0),
+            Domain::Range { .. } => Value::Integer(value),
+            Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
+            Domain::Component(own) if protocol.is_passive(ty) && value != NONE => {
+                match protocol.natural(ty) {
+                    Some(_) => Value::Integer(self.number(value) as i64),
+                    None => Value::Opaque(&protocol.architecture.types[*own].name, self.number(value) as i64),
+                }
+            }
+            Domain::Component(_) => {
+                component(value).map_or(Value::None, |id| Value::Component(self.position(id)))
+            }
+            Domain::Subset(member) => {
+                let members = self.instance.members_of(ty, value).into_iter();
+                Value::Set(members.map(|value| self.scalar(member, value)).collect())
+            }
+            Domain::Sort(sort) if value != NONE => {
+                let sort = &protocol.sorts[*sort];
+                Value::Data(Sort { name: &sort.name, is_ordered: sort.is_ordered }, value)
+            }
+            Domain::Sort(_) | Domain::Empty => Value::None,
+        }
+    }
+
+    /// Returns the position of a component in document order.
+    pub(super) fn position(&self, component: ComponentId) -> usize {
+        self.order.iter().take_while(|own| **own != component).count()
+    }
+
+    pub(super) fn text(&self, value: &Value<'_>) -> String {
+        let net = self.instance.net;
+        match value {
+            Value::None => "none".to_owned(),
+            Value::Bool(truth) => truth.to_string(),
+            Value::Integer(number) => number.to_string(),
+            Value::Symbol(name) => (*name).to_owned(),
+            Value::Component(position) => net.components()[self.order[*position]].name.clone(),
+            Value::Data(sort, rank) => format!("{}#{}", sort.name, rank + 1),
+            Value::Record(fields) => {
+                format!(
+                    "{{{}}}",
+                    fields.iter().map(|(name, field)| format!("{name}: {}", self.text(field))).join(", ")
+                )
+            }
+            Value::Opaque(ty, number) => format!("{ty}#{}", number + 1),
+            Value::Sequence(elements) => format!("[{}]", self.list(elements)),
+            Value::Set(members) => format!("{{{}}}", self.list(members)),
+        }
+    }
+
+    pub(super) fn list<'v>(&self, values: impl IntoIterator<Item = &'v Value<'v>>) -> String {
+        values.into_iter().map(|value| self.text(value)).join(", ")
+    }
+
+    fn subscript(&self, indices: &[Value<'_>]) -> String {
+        if indices.is_empty() { String::new() } else { format!("[{}]", self.list(indices)) }
+    }
+
+    pub(super) fn state_text(&self, state: &[Value<'_>]) -> String {
+        self.elements
+            .iter()
+            .zip(state)
+            .map(|((name, _), value)| format!("{name} = {}", self.text(value)))
+            .join(", ")
+    }
+}
+
+/// Returns the values that a parameter or a member of a set is lowered to: one for each field.
+pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
+    match (ty, value) {
+        (Type::Record(types), Value::Record(fields)) => {
+            types.iter().flat_map(|(name, ty)| scalars(ty, &fields[name])).collect()
+        }
+        _ => vec![value.clone()],
+    }
+}

@@ -1,0 +1,430 @@
+//! Grounds an instance: turns its actions and interactions into guarded commands over its slots.
+//!
+//! There is one command for each choice of component parameters. Everything else that a step can choose becomes a
+//! [`Choice`]: its other parameters, the transition of each participant, and the value of each `any`. Variable
+//! number `i` of an expression is slot `i`, and the choices of a command follow the slots.
+//!
+//! Every expression has a value in every state. Runtime errors are separate conditions, which fold to `false` where
+//! the types exclude them.
+
+mod logic;
+mod terms;
+
+use itertools::Itertools;
+pub use logic::{all, any, not};
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
+use paramcheck_emulation::expression::{Expression, VariableId};
+use paramcheck_rewriting_protocol::instance::{
+    Instance, NotBuilt, Participant, SlotId, component, reference,
+};
+use paramcheck_rewriting_protocol::model::{
+    Action, Body, Domain, Expr, ExprKind, Initial, PortTransitionId, Protocol, Relation, SortId, Statement,
+    Type,
+};
+use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_rules::error::structure::Relation::Left;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use terms::{Grounder, Term};
+
+/// The maximum depth of the value of a `let`, in which earlier ones are expanded. It bounds the recursion.
+const MAX_LET_DEPTH: usize = 400;
+
+/// The maximum number of commands into which `each` divides one.
+const MAX_PARTS: usize = 1 << 12;
+
+/// A step for one choice of component parameters.
+#[derive(Clone, Debug)]
+pub struct Command {
+    /// The action or the interaction; `None` for the command that creates the initial states.
+    pub origin: Option<Origin>,
+    /// The component parameters of an action, in order.
+    pub arguments: Vec<ComponentId>,
+    /// The components that take a transition on a port.
+    pub participants: Vec<Participant>,
+    /// The transition of each participant, if `each` divides its port.
+    pub transitions: Vec<Option<PortTransitionId>>,
+    /// The values to choose, in order.
+    pub choices: Vec<Choice>,
+    /// The conjuncts of the condition under which the step fires or has a fault.
+    pub guard: Vec<Expression>,
+    /// The condition under which the step has a fault instead of firing, given that the guard holds.
+    pub fault: Expression,
+    /// The assignments. All expressions read the state before the step, and the last assignment takes effect.
+    pub effects: Vec<Effect>,
+}
+
+/// A value that a step chooses.
+#[derive(Clone, Debug)]
+pub struct Choice {
+    /// The possible values.
+    pub values: Values,
+    /// The condition under which the value matters. Otherwise, it suffices to try one. It may use earlier choices.
+    pub is_needed: Expression,
+}
+
+/// The values of a slot or a choice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Values {
+    /// The integers between two inclusive bounds.
+    Range(i64, i64),
+    /// Some integers in ascending order. A reference to a type without components may have none.
+    Listed(Vec<i64>),
+    /// The values of an opaque or ordered type.
+    Sort {
+        /// The type.
+        sort: SortId,
+        /// Whether `none` is a value.
+        is_optional: bool,
+    },
+}
+
+impl Values {
+    /// Returns the values of a type in an instance.
+    pub fn of(instance: &Instance<'_>, ty: &Type) -> Values {
+        match ty.domain {
+            Domain::Range { low, high } => Values::Range(low, high),
+            Domain::Subset(ref member) => Values::Range(0, instance.subsets(member) - 1),
+            Domain::Sort(sort) => Values::Sort { sort, is_optional: ty.is_optional },
+            _ => Values::Listed(instance.values(ty).collect()),
+        }
+    }
+}
+
+/// A part of a step's effect.
+#[derive(Clone, Debug)]
+pub enum Effect {
+    /// An assignment. The value is in the slot's type unless the step has a fault.
+    Set(SlotId, Expression),
+    /// A condition and the effects if it is true and if it is false.
+    If(Expression, Vec<Effect>, Vec<Effect>),
+}
+
+/// An error condition, which also holds where it has a fault.
+#[derive(Clone, Debug)]
+pub struct ErrorCondition {
+    /// The condition in the states in which no step is enabled and none has a fault.
+    pub if_dead: Expression,
+    /// The condition in all other states.
+    pub if_live: Expression,
+}
+
+/// Returns the variable of a slot.
+pub fn slot_variable(slot: SlotId) -> VariableId {
+    VariableId::new(slot.index())
+}
+
+/// Whether `expression` is the order of two natural numbers of the same type.
+pub(crate) fn compares_numbers(protocol: &Protocol, expression: &Expr) -> bool {
+    let ExprKind::Related(Relation::Tree(Left), both) = &expression.kind else { return false };
+    protocol.natural(&both[0].ty).is_some() && both[0].ty.domain == both[1].ty.domain
+}
+
+/// Returns the commands of all actions, then those of all interactions. Commands that are never enabled may be left
+/// out.
+///
+/// # Errors
+/// The commands are too large, or the budget is exhausted.
+pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>, NotBuilt> {
+    let mut grounder = Grounder::new(instance, budget);
+    let mut commands = Vec::new();
+    for (id, action) in instance.protocol.actions.enumerate() {
+        let references = action.parameters.iter().filter(|parameter| parameter.ty.component().is_some());
+        let references = references.map(|parameter| instance.values(&parameter.ty).filter_map(component));
+        for arguments in references.multi_cartesian_product() {
+            grounder.action(Origin::Action(id), action, arguments, &mut commands)?;
+        }
+    }
+    for (id, interaction) in instance.interactions.enumerate() {
+        grounder.start(0)?;
+        let mut command = Command::new(Some(Origin::Interaction(id)), Vec::new());
+        let chosen = grounder.participants(&interaction.participants, &mut command)?;
+        grounder.finish(command, &chosen, &mut commands)?;
+    }
+    Ok(commands)
+}
+
+/// Returns the command whose outcomes are the initial states. It reads no slot, and assigns all of them. Its fault is
+/// that of the `init` conditions.
+///
+/// # Errors
+/// The command is too large, or the budget is exhausted.
+pub fn initial(instance: &Instance<'_>, budget: &Budget) -> Result<Command, NotBuilt> {
+    let mut grounder = Grounder::new(instance, budget);
+    let mut command = Command::new(None, Vec::new());
+    for (id, slot) in instance.slots.enumerate() {
+        let value = match &slot.initial {
+            Initial::OneOf(values) if values.len() == 1 => number(values[0]),
+            Initial::OneOf(values) => grounder.choose(Values::Listed(values.clone()), TRUE),
+            _ => grounder.choose(Values::of(instance, instance.slot_type(id)), TRUE),
+        };
+        grounder.slots[id] = value.clone();
+        command.effects.push(Effect::Set(id, value));
+    }
+    let Term { value, fault } = grounder.junction(&instance.protocol.initial, false)?;
+    let guard = logic::conjuncts(any([fault.clone(), value]));
+    Ok(Command { guard, fault, choices: grounder.choices, ..command })
+}
+
+/// Grounds an error condition.
+///
+/// # Errors
+/// The condition is too large, or the budget is exhausted.
+pub fn error_condition(
+    instance: &Instance<'_>,
+    error: &Expr,
+    budget: &Budget,
+) -> Result<ErrorCondition, NotBuilt> {
+    let mut grounder = Grounder::new(instance, budget);
+    let mut ground = |deadlock| {
+        grounder.deadlock = deadlock;
+        grounder.term(error).map(|Term { value, fault }| any([fault, value]))
+    };
+    Ok(ErrorCondition { if_live: ground(FALSE)?, if_dead: ground(not(is_final(instance)))? })
+}
+
+/// Returns the condition under which a state without steps does not count as a deadlock: every component is in a final
+/// state, `final when` holds, or the bounds may hide a step.
+///
+/// # Errors
+/// The condition is too large, or the budget is exhausted.
+pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
+    let mut reasons = vec![is_final(instance)];
+    for condition in instance.protocol.termination.iter().chain(&instance.protocol.passive.open) {
+        let Term { value, fault } = Grounder::new(instance, budget).term(condition)?;
+        reasons.push(all([value, not(fault)]));
+    }
+    Ok(any(reasons))
+}
+
+/// Returns the condition that every component is in a final state.
+pub fn is_final(instance: &Instance<'_>) -> Expression {
+    all(instance.net.components().indices().map(|component| {
+        let states = &instance.protocol.architecture.types[instance.type_of(component)].states;
+        let Some(slot) = instance.state_slot(component).map(slot_variable) else {
+            // A type without states has one in the architecture.
+            return if states.iter().all(|state| state.is_final) { TRUE } else { FALSE };
+        };
+        any(instance
+            .state_values(component, |state| states[state].is_final)
+            .into_iter()
+            .map(|value| is(slot, value)))
+    }))
+}
+
+impl Command {
+    fn new(origin: Option<Origin>, arguments: Vec<ComponentId>) -> Self {
+        Command {
+            origin,
+            arguments,
+            participants: Vec::new(),
+            transitions: Vec::new(),
+            choices: Vec::new(),
+            guard: Vec::new(),
+            fault: FALSE,
+            effects: Vec::new(),
+        }
+    }
+
+    fn require(&mut self, condition: Expression) {
+        self.guard.extend(logic::conjuncts(condition));
+    }
+
+    fn add_fault(&mut self, fault: Expression) {
+        self.fault = any([std::mem::replace(&mut self.fault, FALSE), fault]);
+    }
+}
+
+impl Grounder<'_> {
+    /// Adds the commands of `action` for these component parameters.
+    fn action(
+        &mut self,
+        origin: Origin,
+        action: &Action,
+        arguments: Vec<ComponentId>,
+        commands: &mut Vec<Command>,
+    ) -> Result<(), NotBuilt> {
+        self.start(arguments.len())?;
+        let mut references = arguments.iter().copied();
+        for parameter in &action.parameters {
+            let own = parameter.ty.component().and_then(|_| references.next());
+            let value = match own {
+                Some(own) => number(reference(own)),
+                None => self.choose(Values::of(self.instance, &parameter.ty), TRUE),
+            };
+            self.bind(parameter.id, value);
+        }
+        let mut command = Command::new(Some(origin), arguments);
+        let guard = self.term(&action.body.guard)?;
+        if guard.fault != FALSE {
+            let guard = logic::conjuncts(guard.fault.clone());
+            commands.push(Command { guard, fault: TRUE, choices: self.choices.clone(), ..command.clone() });
+        }
+        command.require(all([guard.value, not(guard.fault)]));
+        if command.guard.contains(&FALSE) {
+            return Ok(());
+        }
+        let (effects, fault) = self.block(&action.body.block, &TRUE)?;
+        command.effects.extend(effects);
+        command.add_fault(fault);
+        self.finish(command, &[], commands)
+    }
+
+    /// Adds `command`, once for each choice of the transitions that `each` distinguishes.
+    fn finish(
+        &mut self,
+        command: Command,
+        chosen: &[Expression],
+        commands: &mut Vec<Command>,
+    ) -> Result<(), NotBuilt> {
+        let instance = self.instance;
+        let choices = std::mem::take(&mut self.choices);
+        let participants = command.participants.clone();
+        let mut parts = vec![Command { choices, transitions: vec![None; participants.len()], ..command }];
+        for (at, (Participant { component, port }, chosen)) in
+            participants.into_iter().zip(chosen).enumerate()
+        {
+            let ty = instance.type_of(component);
+            if !instance.protocol.is_divided(ty, port) {
+                continue;
+            }
+            let transitions = (0..).zip(instance.protocol.transitions_on(ty, port)).collect_vec();
+            if parts.len() * transitions.len() > MAX_PARTS {
+                return Err(NotBuilt::TooLarge("actions"));
+            }
+            let divide = |(mut part, (position, (id, _))): (Command, (i64, (PortTransitionId, _)))| {
+                part.require(Expression::same(chosen.clone(), number(position)));
+                part.transitions[at] = Some(id);
+                part
+            };
+            parts = parts.into_iter().cartesian_product(transitions).map(divide).collect();
+        }
+        commands.extend(parts.into_iter().filter(|part| !part.guard.contains(&FALSE)));
+        Ok(())
+    }
+
+    /// Adds the transitions of the participants to `command`. Returns the position of the one that each takes.
+    fn participants(
+        &mut self,
+        participants: &[Participant],
+        command: &mut Command,
+    ) -> Result<Vec<Expression>, NotBuilt> {
+        let mut positions = Vec::new();
+        let instance = self.instance;
+        command.participants = participants.to_vec();
+        for &Participant { component, port } in participants {
+            let transitions =
+                instance.protocol.transitions_on(instance.type_of(component), port).collect_vec();
+            let chosen = match transitions.len() {
+                1 => number(0),
+                count => self.choose(Values::Range(0, count as i64 - 1), TRUE),
+            };
+            let mut ready = Vec::new();
+            for (position, (_, transition)) in transitions.into_iter().enumerate() {
+                let Body { guard, block } = &transition.body;
+                let is_chosen = Expression::same(chosen.clone(), number(position as i64));
+                self.locals = vec![number(reference(component))];
+                let guard = self.term(guard)?;
+                let (effects, fault) = self.block(block, &is_chosen)?;
+                ready.push(all([is_chosen.clone(), any([guard.fault.clone(), guard.value])]));
+                command.add_fault(all([is_chosen.clone(), any([guard.fault, fault])]));
+                command.effects.extend(conditional(is_chosen, effects, Vec::new()));
+            }
+            command.require(any(ready));
+            positions.push(chosen);
+        }
+        Ok(positions)
+    }
+
+    /// Returns the effects and the fault of a block, which is executed if `path` holds.
+    fn block(
+        &mut self,
+        block: &[Statement],
+        path: &Expression,
+    ) -> Result<(Vec<Effect>, Expression), NotBuilt> {
+        let instance = self.instance;
+        let mut effects = Vec::new();
+        let mut faults = Vec::new();
+        // The type of a counter in an instance already has its bounds.
+        for statement in block.iter().filter(|statement| !statement.is_counter_check()) {
+            match statement {
+                Statement::Assign { place, value } => {
+                    let ty = instance.variable_type(place.variable);
+                    let value = match value {
+                        Some(value) => self.checked(value, ty)?,
+                        // No state has a slot of a type without values, so the place has a fault.
+                        None if ty.sort().is_none() && instance.values(ty).next().is_none() => {
+                            Term::total(FALSE)
+                        }
+                        None => {
+                            let path = self.copy(path)?;
+                            Term::total(self.choose(Values::of(instance, ty), path))
+                        }
+                    };
+                    let (address, fault) = self.address(place)?;
+                    faults.extend([fault, value.fault]);
+                    let set = &mut |grounder: &mut Self, slot| {
+                        Ok(vec![Effect::Set(slot, grounder.copy(&value.value)?)])
+                    };
+                    effects.extend(self.select(place, &address, set, conditional)?.into_iter().flatten());
+                }
+                Statement::Fail(..) => faults.push(TRUE),
+                Statement::Let(local, value) => {
+                    let Term { value, fault } = self.term(value)?;
+                    if is_deeper(&value, MAX_LET_DEPTH) {
+                        return Err(NotBuilt::TooLarge("nested operations in a `let`"));
+                    }
+                    self.bind(local.id, value);
+                    faults.push(fault);
+                }
+                Statement::If(condition, then, otherwise) => {
+                    let Term { value, fault } = self.term(condition)?;
+                    faults.push(fault);
+                    let mut branch = |block, condition: Expression| {
+                        if condition == FALSE {
+                            return Ok::<_, NotBuilt>(Vec::new());
+                        }
+                        let path = all([self.copy(path)?, self.copy(&condition)?]);
+                        let (effects, fault) = self.block(block, &path)?;
+                        faults.push(all([condition, fault]));
+                        Ok(effects)
+                    };
+                    let then = branch(then, value.clone())?;
+                    let otherwise = branch(otherwise, not(value.clone()))?;
+                    effects.extend(conditional(value, then, otherwise));
+                }
+                Statement::For(local, body) => {
+                    for value in instance.values(&local.ty) {
+                        self.charge(1)?;
+                        self.bind(local.id, number(value));
+                        let (round, fault) = self.block(body, path)?;
+                        effects.extend(round);
+                        faults.push(fault);
+                    }
+                }
+            }
+        }
+        Ok((effects, any(faults)))
+    }
+
+    /// Adds a choice to the current command, and returns its value.
+    fn choose(&mut self, values: Values, is_needed: Expression) -> Expression {
+        self.choices.push(Choice { values, is_needed });
+        variable(VariableId::new(self.slots.len() + self.choices.len() - 1))
+    }
+}
+
+fn is_deeper(expression: &Expression, depth: usize) -> bool {
+    depth == 0 || expression.operands().iter().any(|operand| is_deeper(operand, depth - 1))
+}
+
+/// Builds a conditional effect, and folds a constant condition.
+fn conditional(condition: Expression, then: Vec<Effect>, otherwise: Vec<Effect>) -> Vec<Effect> {
+    match condition {
+        Expression::Constant(0) => otherwise,
+        Expression::Constant(_) => then,
+        _ if then.is_empty() && otherwise.is_empty() => then,
+        _ => vec![Effect::If(condition, then, otherwise)],
+    }
+}

@@ -1,0 +1,500 @@
+//! Grounds expressions. A quantifier becomes a conjunction or a disjunction, and an access through a reference or
+//! an index becomes a balanced decision tree over its values.
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::Budget;
+use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
+use paramcheck_emulation::expression::{Expression, Operator};
+use paramcheck_emulation::query::{Condition, Demand};
+use paramcheck_emulation::triple::{CounterId, LocationId};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
+use paramcheck_rewriting_protocol::model::{
+    Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type, VariableId,
+};
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use super::logic::{all, any, branch, not};
+use super::{Choice, compares_numbers, slot_variable};
+use crate::export::query::query_of_error;
+
+/// The maximum number of subexpressions that are built for one instance.
+const MAX_SIZE: usize = 8_000_000;
+
+/// A ground expression, and the condition under which its evaluation has a fault. If it has, the value is arbitrary
+/// within the expression's type.
+pub(super) struct Term {
+    pub(super) value: Expression,
+    pub(super) fault: Expression,
+}
+
+impl Term {
+    pub(super) fn total(value: Expression) -> Term {
+        Term { value, fault: FALSE }
+    }
+}
+
+/// An expression that selects one of several values.
+pub(super) struct Selector {
+    value: Expression,
+    /// The valid values in ascending order; only the value itself if it is constant.
+    cases: Vec<i64>,
+}
+
+/// The state of grounding.
+pub(super) struct Grounder<'a> {
+    pub(super) instance: &'a Instance<'a>,
+    /// The value that reading each slot gives.
+    pub(super) slots: IndexVec<SlotId, Expression>,
+    pub(super) locals: Vec<Expression>,
+    /// The choices of the current command.
+    pub(super) choices: Vec<Choice>,
+    /// The value of `deadlock`.
+    pub(super) deadlock: Expression,
+    budget: &'a Budget,
+    size: usize,
+}
+
+impl<'a> Grounder<'a> {
+    pub(super) fn new(instance: &'a Instance<'a>, budget: &'a Budget) -> Self {
+        let mut slots = IndexVec::new();
+        for (id, slot) in instance.slots.enumerate() {
+            slots.push(match &slot.initial {
+                Initial::OneOf(values) if instance.protocol.is_arithmetic(slot.variable) => number(values[0]),
+                _ => variable(slot_variable(id)),
+            });
+        }
+        Grounder {
+            instance,
+            slots,
+            locals: Vec::new(),
+            choices: Vec::new(),
+            deadlock: FALSE,
+            budget,
+            size: 0,
+        }
+    }
+
+    /// Starts a command that has this number of arguments.
+    pub(super) fn start(&mut self, arguments: usize) -> Result<(), NotBuilt> {
+        self.choices.clear();
+        self.charge(4 + arguments)
+    }
+
+    /// Accounts for `size` new subexpressions.
+    pub(super) fn charge(&mut self, size: usize) -> Result<(), NotBuilt> {
+        let before = self.size;
+        self.size += size;
+        if self.size > MAX_SIZE {
+            return Err(NotBuilt::TooLarge("cases in its steps or properties"));
+        }
+        if before >> 12 != self.size >> 12 {
+            self.budget.check()?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn copy(&mut self, expression: &Expression) -> Result<Expression, NotBuilt> {
+        self.charge(expression.size())?;
+        Ok(expression.clone())
+    }
+
+    pub(super) fn bind(&mut self, local: LocalId, value: Expression) {
+        self.locals.resize(self.locals.len().max(local.index() + 1), FALSE);
+        self.locals[local.index()] = value;
+    }
+
+    pub(super) fn term(&mut self, expression: &Expr) -> Result<Term, NotBuilt> {
+        self.charge(1)?;
+        let instance = self.instance;
+        Ok(match &expression.kind {
+            ExprKind::Constant(value) => Term::total(number(*value)),
+            ExprKind::Local(local) => {
+                self.charge(self.locals[local.index()].size())?;
+                Term::total(self.locals[local.index()].clone())
+            }
+            ExprKind::Read(place)
+                if instance.protocol.is_arithmetic(place.variable)
+                    && place
+                        .owner
+                        .as_ref()
+                        .is_some_and(|owner| owner.kind.variable() == Some(place.variable)) =>
+            {
+                self.shifted(expression, place.variable)?
+            }
+            ExprKind::Read(place) => {
+                let (address, fault) = self.address(place)?;
+                let value = self.select(
+                    place,
+                    &address,
+                    &mut |grounder, slot| Ok(grounder.slots[slot].clone()),
+                    branch,
+                )?;
+                // Without any valid case, the read always has a fault.
+                Term {
+                    value: value
+                        .unwrap_or_else(|| number(instance.values(&expression.ty).next().unwrap_or(NONE))),
+                    fault,
+                }
+            }
+            ExprKind::Not(inner) => {
+                let Term { value, fault } = self.term(inner)?;
+                Term { value: not(value), fault }
+            }
+            ExprKind::And(operands) => self.junction(operands, false)?,
+            ExprKind::Or(operands) => self.junction(operands, true)?,
+            ExprKind::Arithmetic(operator, both) => {
+                let left = self.term(&both[0])?;
+                let right = self.term(&both[1])?;
+                Term {
+                    value: arithmetic(*operator, &both[0].ty, left.value, right.value),
+                    fault: any([left.fault, right.fault]),
+                }
+            }
+            ExprKind::Compare(comparison, both) => {
+                let left = self.term(&both[0])?;
+                let right = self.term(&both[1])?;
+                Term {
+                    value: compare(*comparison, left.value, right.value),
+                    fault: any([left.fault, right.fault]),
+                }
+            }
+            ExprKind::If(parts) => {
+                let condition = self.term(&parts[0])?;
+                let then = self.term(&parts[1])?;
+                let otherwise = self.term(&parts[2])?;
+                let fault =
+                    any([condition.fault, branch(self.copy(&condition.value)?, then.fault, otherwise.fault)]);
+                Term { value: branch(condition.value, then.value, otherwise.value), fault }
+            }
+            ExprKind::Quantified(Quantifier::Forall, local, body) => self.unrolled(local, body, all)?,
+            ExprKind::Quantified(Quantifier::Exists, local, body) => self.unrolled(local, body, any)?,
+            ExprKind::Sum(local, body) => {
+                let summand =
+                    |value| if body.ty == Type::BOOL { branch(value, number(1), number(0)) } else { value };
+                self.unrolled(local, body, |values| sum(values.into_iter().map(summand)))?
+            }
+            ExprKind::Member(both) => self.member(both)?,
+            ExprKind::Size(ty) => Term::total(number(instance.size(*ty))),
+            ExprKind::Related(_, numbers) if compares_numbers(instance.protocol, expression) => {
+                self.less(&numbers[0], &numbers[1])?
+            }
+            ExprKind::Related(relation, arguments) => {
+                let mut selectors = Vec::new();
+                let mut faults = Vec::new();
+                for argument in arguments {
+                    let Term { value, fault } = self.term(argument)?;
+                    selectors.push(self.selector(value, &argument.ty)?);
+                    faults.push(fault);
+                }
+                let holds = &mut |_: &mut Self, references: &[i64]| {
+                    let components: Option<Vec<_>> = references.iter().copied().map(component).collect();
+                    Ok(Some(number(
+                        components.is_some_and(|components| instance.holds(*relation, &components)).into(),
+                    )))
+                };
+                Term {
+                    value: self.decide(&selectors, &mut Vec::new(), holds, branch)?.unwrap_or(FALSE),
+                    fault: any(faults),
+                }
+            }
+            ExprKind::Count(places) => {
+                self.charge(instance.net.components().len())?;
+                let is_counted =
+                    |own| self.is_in(own, |state| places.contains(&(instance.type_of(own), state)));
+                Term::total(sum(instance
+                    .net
+                    .components()
+                    .indices()
+                    .map(|own| branch(is_counted(own), number(1), number(0)))))
+            }
+            ExprKind::Formula(formula) => Term::total(self.formula(formula)?),
+            ExprKind::Deadlock => {
+                self.charge(self.deadlock.size())?;
+                Term::total(self.deadlock.clone())
+            }
+        })
+    }
+
+    /// Grounds repeated reads of a number's `neighbor` as one decision tree. Nested trees would be exponentially large.
+    fn shifted(&mut self, mut base: &Expr, neighbor: VariableId) -> Result<Term, NotBuilt> {
+        let mut distance = 0;
+        while let ExprKind::Read(Place { variable, owner: Some(owner), .. }) = &base.kind
+            && *variable == neighbor
+        {
+            base = owner;
+            distance += 1;
+        }
+
+        // The result for one value of the base; `None` for a fault.
+        let instance = self.instance;
+        let follow = |mut reference: i64| {
+            for _ in 0..distance {
+                let slot = instance.slot(neighbor, Some(component(reference)?), &[])?;
+                let Initial::OneOf(values) = &instance.slots[slot].initial else {
+                    unreachable!("a neighbor is constant")
+                };
+                reference = values[0];
+            }
+            Some(reference)
+        };
+
+        let Term { value, fault } = self.term(base)?;
+        let selector = [self.selector(value, &base.ty)?];
+        let value =
+            self.decide(&selector, &mut Vec::new(), &mut |_, base| Ok(follow(base[0]).map(number)), branch)?;
+        let is_outside = &mut |_: &mut Self, base: &[i64]| Ok(Some(number(follow(base[0]).is_none().into())));
+        let is_outside = self.decide(&selector, &mut Vec::new(), is_outside, branch)?;
+        Ok(Term { value: value.unwrap_or(number(NONE)), fault: any([fault, is_outside.unwrap_or(TRUE)]) })
+    }
+
+    /// Grounds the order of two natural numbers, which is that of their references. It is false for `none`.
+    fn less(&mut self, left: &Expr, right: &Expr) -> Result<Term, NotBuilt> {
+        let is_optional = left.ty.is_optional;
+        let left = self.term(left)?;
+        let right = self.term(right)?;
+        let exists = if is_optional {
+            compare(Comparison::NotEqual, self.copy(&left.value)?, number(NONE))
+        } else {
+            TRUE
+        };
+        Ok(Term {
+            value: all([exists, compare(Comparison::Less, left.value, right.value)]),
+            fault: any([left.fault, right.fault]),
+        })
+    }
+
+    /// Tests the bit of a value in the mask of a subset.
+    fn member(&mut self, [set, subject]: &[Expr; 2]) -> Result<Term, NotBuilt> {
+        let Some(ty) = set.ty.member() else { unreachable!("only a subset has members") };
+        let mask = self.term(set)?.value;
+        let Term { value, fault } = self.term(subject)?;
+
+        let mut cases = Vec::new();
+        for (bit, member) in self.instance.values(ty).enumerate() {
+            let lower_bits = Expression::binary(Operator::Remainder, mask.clone(), number(2 << bit));
+            let is_subject = compare(Comparison::Equal, self.copy(&value)?, number(member));
+            cases.push(all([is_subject, compare(Comparison::AtLeast, lower_bits, number(1 << bit))]));
+        }
+        Ok(Term { value: any(cases), fault })
+    }
+
+    /// Grounds `body` for every value of `local`, and combines the results.
+    fn unrolled(
+        &mut self,
+        local: &Local,
+        body: &Expr,
+        combine: impl FnOnce(Vec<Expression>) -> Expression,
+    ) -> Result<Term, NotBuilt> {
+        let mut values = Vec::new();
+        let mut faults = Vec::new();
+        for value in self.instance.values(&local.ty) {
+            self.bind(local.id, number(value));
+            let Term { value, fault } = self.term(body)?;
+            values.push(value);
+            faults.push(fault);
+        }
+        Ok(Term { value: combine(values), fault: any(faults) })
+    }
+
+    /// Grounds a conjunction or, if the `decisive` value is true, a disjunction.
+    pub(super) fn junction(&mut self, operands: &[Expr], decisive: bool) -> Result<Term, NotBuilt> {
+        let mut values = Vec::new();
+        let mut faults = Vec::new();
+        for operand in operands {
+            let Term { value, fault } = self.term(operand)?;
+            if fault != FALSE {
+                // An operand is evaluated only if the earlier ones have not decided the result.
+                let earlier: Vec<_> = values.iter().map(|value| self.copy(value)).try_collect()?;
+                faults.push(all([if decisive { not(any(earlier)) } else { all(earlier) }, fault]));
+            }
+            let is_decided = value == number(decisive.into());
+            values.push(value);
+            if is_decided {
+                break;
+            }
+        }
+        Ok(Term { value: if decisive { any(values) } else { all(values) }, fault: any(faults) })
+    }
+
+    /// Grounds an expression whose value must be in `ty`.
+    pub(super) fn checked(&mut self, expression: &Expr, ty: &Type) -> Result<Term, NotBuilt> {
+        let Term { value, fault } = self.term(expression)?;
+        let is_outside = match (&value, &ty.domain) {
+            _ if ty.includes(&expression.ty) => FALSE,
+            (Expression::Constant(constant), _) => number((!ty.contains(*constant)).into()),
+            (_, Domain::Range { low, high }) => any([
+                compare(Comparison::Less, self.copy(&value)?, number(*low)),
+                compare(Comparison::Greater, self.copy(&value)?, number(*high)),
+            ]),
+            _ => {
+                let invalid = self.instance.values(&expression.ty).filter(|value| !ty.contains(*value));
+                any(invalid
+                    .map(|invalid| Ok(Expression::same(self.copy(&value)?, number(invalid))))
+                    .collect::<Result<Vec<_>, NotBuilt>>()?)
+            }
+        };
+        Ok(Term { value, fault: any([fault, is_outside]) })
+    }
+
+    fn selector(&mut self, value: Expression, ty: &Type) -> Result<Selector, NotBuilt> {
+        let cases = match value {
+            Expression::Constant(constant) => Vec::from_iter(ty.contains(constant).then_some(constant)),
+            _ => self.instance.values(ty).collect(),
+        };
+        self.charge(cases.len())?;
+        Ok(Selector { value, cases })
+    }
+
+    /// Returns a selector for the owner and each index of a place, and the fault of the place.
+    pub(super) fn address(&mut self, place: &Place) -> Result<(Vec<Selector>, Expression), NotBuilt> {
+        let declared = &self.instance.protocol.variables[place.variable];
+        let owner = declared.owner.map(|owner| Type::from(Domain::Component(owner)));
+        let mut selectors = Vec::new();
+        let mut faults = Vec::new();
+        for (operand, ty) in place.operands().zip(owner.iter().chain(&declared.indices)) {
+            let Term { value, fault } = self.checked(operand, ty)?;
+            selectors.push(self.selector(value, ty)?);
+            faults.push(fault);
+        }
+        Ok((selectors, any(faults)))
+    }
+
+    /// Builds the decision tree whose leaves are `leaf` of each slot that the place can denote.
+    pub(super) fn select<T>(
+        &mut self,
+        place: &Place,
+        address: &[Selector],
+        leaf: &mut impl FnMut(&mut Self, SlotId) -> Result<T, NotBuilt>,
+        node: fn(Expression, T, T) -> T,
+    ) -> Result<Option<T>, NotBuilt> {
+        let leaf = &mut |grounder: &mut Self, values: &[i64]| {
+            let (owner, indices) = values.split_at(usize::from(place.owner.is_some()));
+            let slot =
+                grounder.instance.slot(place.variable, owner.first().copied().and_then(component), indices);
+            slot.map(|slot| leaf(grounder, slot)).transpose()
+        };
+        self.decide(address, &mut Vec::new(), leaf, node)
+    }
+
+    /// Builds a decision tree over the cases of `selectors`, whose first ones have the `chosen` values. Returns `None`
+    /// if it has no leaf.
+    fn decide<T>(
+        &mut self,
+        selectors: &[Selector],
+        chosen: &mut Vec<i64>,
+        leaf: &mut impl FnMut(&mut Self, &[i64]) -> Result<Option<T>, NotBuilt>,
+        node: fn(Expression, T, T) -> T,
+    ) -> Result<Option<T>, NotBuilt> {
+        self.charge(1)?;
+        let Some(Selector { value, cases }) = selectors.get(chosen.len()) else { return leaf(self, chosen) };
+        let mut subtrees = Vec::new();
+        for &case in cases {
+            chosen.push(case);
+            subtrees.extend(self.decide(selectors, chosen, leaf, node)?.map(|subtree| (case, subtree)));
+            chosen.pop();
+        }
+        self.charge(value.size().saturating_mul(subtrees.len().saturating_sub(1)))?;
+        let join = |(first, left), (middle, right)| {
+            (first, node(compare(Comparison::Less, value.clone(), number(middle)), left, right))
+        };
+        Ok(subtrees.into_iter().tree_reduce(join).map(|(_, tree)| tree))
+    }
+
+    /// Returns the condition that a component is in a state that satisfies `test`.
+    fn is_in(
+        &self,
+        own: ComponentId,
+        test: impl Fn(paramcheck_rewriting_rules::component::StateId) -> bool,
+    ) -> Expression {
+        match self.instance.state_slot(own) {
+            Some(slot) => any(self
+                .instance
+                .state_values(own, test)
+                .into_iter()
+                .map(|value| is(slot_variable(slot), value))),
+            None => number(test(Idx::new(0)).into()),
+        }
+    }
+
+    /// Grounds a condition on states, by way of its translation for other verifiers.
+    fn formula(&mut self, formula: &ErrorFormula) -> Result<Expression, NotBuilt> {
+        let error = NamedError { name: String::new(), formula: formula.clone() };
+        match query_of_error(&self.instance.protocol.architecture, self.instance.net, &error)
+            .map(|query| query.demand)
+        {
+            Ok(Demand::Never(condition)) => {
+                let value = self.condition(&condition);
+                self.charge(value.size())?;
+                Ok(value)
+            }
+            _ => Err(NotBuilt::TooLarge("cases in a formula over components")),
+        }
+    }
+
+    fn condition(&self, condition: &Condition) -> Expression {
+        let is_at = |counter: CounterId, locations: &[LocationId]| {
+            self.is_in(ComponentId::new(counter.index()), |state| {
+                locations.contains(&LocationId::new(state.index()))
+            })
+        };
+        match condition {
+            Condition::Constant(value) => {
+                if *value {
+                    TRUE
+                } else {
+                    FALSE
+                }
+            }
+            Condition::At(counter, locations) => is_at(*counter, locations),
+            Condition::Count(terms, comparison, bound) => {
+                let terms = terms.iter().map(|term| {
+                    branch(is_at(term.counter, &term.locations), number(term.weight as i64), number(0))
+                });
+                compare(*comparison, sum(terms), number(*bound as i64))
+            }
+            Condition::Not(inner) => not(self.condition(inner)),
+            Condition::And(parts) => all(parts.iter().map(|part| self.condition(part))),
+            Condition::Or(parts) => any(parts.iter().map(|part| self.condition(part))),
+            _ => unreachable!("the formula has no `deadlock`, and concerns no step"),
+        }
+    }
+}
+
+fn sum(terms: impl Iterator<Item = Expression>) -> Expression {
+    let terms = terms.filter(|term| *term != number(0));
+    terms.tree_reduce(|left, right| Expression::binary(Operator::Add, left, right)).unwrap_or(number(0))
+}
+
+fn compare(comparison: Comparison, left: Expression, right: Expression) -> Expression {
+    match comparison {
+        Comparison::Equal => Expression::same(left, right),
+        Comparison::NotEqual => not(Expression::same(left, right)),
+        Comparison::Less => Expression::binary(Operator::Less, left, right),
+        Comparison::AtMost => Expression::binary(Operator::LessOrEqual, left, right),
+        Comparison::Greater => Expression::binary(Operator::Greater, left, right),
+        Comparison::AtLeast => Expression::binary(Operator::GreaterOrEqual, left, right),
+    }
+}
+
+/// Applies an operator whose left operand has the type `ty`.
+fn arithmetic(operator: Arithmetic, ty: &Type, left: Expression, right: Expression) -> Expression {
+    match operator {
+        Arithmetic::Add => Expression::binary(Operator::Add, left, right),
+        Arithmetic::Subtract => Expression::binary(Operator::Subtract, left, right),
+        Arithmetic::Multiply => Expression::binary(Operator::Multiply, left, right),
+        Arithmetic::Modulo if matches!(ty.domain, Domain::Range { low: 0.., .. }) => {
+            Expression::binary(Operator::Remainder, left, right)
+        }
+        Arithmetic::Modulo => {
+            let remainder = Expression::binary(Operator::Remainder, left, right.clone());
+            Expression::binary(
+                Operator::Remainder,
+                Expression::binary(Operator::Add, remainder, right.clone()),
+                right,
+            )
+        }
+    }
+}

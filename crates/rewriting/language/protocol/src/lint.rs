@@ -1,0 +1,79 @@
+//! Warnings about protocols that are valid, but may not mean what their authors intended.
+//!
+//! A lint takes shared references to the syntax tree or to the results of lowering, and returns warnings. It cannot
+//! change a protocol, so this module is not part of the trusted base.
+
+pub(crate) mod binders;
+
+use paramcheck_rewriting_rules::codes::warnings;
+use paramcheck_rewriting_rules::lint::unused_fairness;
+use paramcheck_rewriting_syntax::ast::Model;
+use paramcheck_text::diagnostic::Diagnostic;
+use rustc_hash::FxHashSet;
+
+use crate::codes;
+use crate::lower::architecture::states;
+use crate::lower::items;
+use crate::model::{Expr, Initial, Protocol, Statement};
+
+/// Adapts the warnings about the architecture of `model` to the protocol, which also has actions and `final when`.
+pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Diagnostic> {
+    let has_final_condition = items!(model, Final).next().is_some();
+    report.retain(|warning| *warning.code != warnings::NEVER_FINAL || !has_final_condition);
+
+    let stateless = items!(model, Component).filter(|component| states(component).next().is_none());
+    let stateless: FxHashSet<_> = stateless.map(|component| component.name.span).collect();
+    for warning in &mut report {
+        if *warning.code == warnings::NEVER_FINAL && stateless.contains(&warning.span()) {
+            *warning = warning
+                .clone()
+                .help("a type without `states` is never final; describe the end with `final when …;`");
+        }
+    }
+    report
+}
+
+/// Warns about unused fairness, about variables that are never read, and about those that have one constant value.
+pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic> {
+    let mut read = FxHashSet::default();
+    let mut note = |expression: &Expr| read.extend(expression.kind.variable());
+    protocol.visit(&mut note);
+    protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    protocol
+        .responses
+        .iter()
+        .flat_map(|own| own.from.iter().chain([&own.to]))
+        .for_each(|side| side.visit(&mut note));
+
+    let mut varying: FxHashSet<_> =
+        protocol.overrides.iter().flat_map(|own| &own.values).map(|(id, _)| *id).collect();
+    for body in protocol.bodies() {
+        Statement::visit(&body.block, &mut |statement| {
+            if let Statement::Assign { place, .. } = statement {
+                varying.insert(place.variable);
+            }
+        });
+    }
+
+    let mut report = Vec::from_iter(unused_fairness(model));
+    for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_state(*id)) {
+        if protocol.is_arithmetic(id) || protocol.length_of(id).is_some() {
+            continue;
+        }
+        let warning = |code, what| {
+            Diagnostic::new(code, format!("variable `{}` is never {what}", variable.name), variable.span, "")
+        };
+        if !read.contains(&id) {
+            report.push(
+                warning(&codes::NEVER_READ, "read").help("use it in a guard or a property, or remove it"),
+            );
+        } else if !varying.contains(&id) && matches!(variable.initial, Initial::OneOf(_) | Initial::Number(_))
+        {
+            report.push(
+                warning(&codes::NEVER_ASSIGNED, "assigned")
+                    .help("assign it in a step, or replace it by a constant"),
+            );
+        }
+    }
+    report
+}

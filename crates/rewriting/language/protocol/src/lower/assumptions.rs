@@ -1,0 +1,291 @@
+//! Lowers the assumptions to linear inequalities, and checks that they are satisfiable and bound the parameters.
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible, project};
+use paramcheck_rewriting_rules::rule::Rule;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_syntax::ast::Model;
+use paramcheck_rewriting_syntax::print;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+
+use super::counters;
+use super::expression::{Lowering, Scope, too_large};
+use super::items;
+use crate::codes;
+use crate::model::{
+    Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId, build,
+};
+
+/// The maximum number of parameters and component types together.
+const MAX_UNKNOWNS: usize = 32;
+
+/// The maximum number of rounds in which bounds on a size are propagated through the rules.
+const MAX_ROUNDS: usize = 32;
+
+/// Completes the parameters of `protocol`, and puts the assumptions before its `init` conditions.
+pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
+    let rows = Rows { protocol };
+    let mut spans = items!(model, Assumption)
+        .map(|item| item.span)
+        .chain(items!(model, Parameters).map(|item| item.span));
+    if rows.width() > MAX_UNKNOWNS {
+        let message = format!("the model has more than {MAX_UNKNOWNS} parameters and component types");
+        return spans.next().map_or(Ok(()), |span| Err(too_large(message, span)));
+    }
+
+    let mut scope = Scope::new(protocol);
+    let mut conditions: Vec<_> =
+        items!(model, Assumption).map(|item| scope.condition(&item.condition)).try_collect()?;
+    let mut assumptions = rows.background();
+    for condition in &conditions {
+        rows.add(condition, &mut assumptions)?;
+    }
+
+    // Some instance must satisfy the assumptions.
+    if let Some(last) = items!(model, Assumption).next_back()
+        && is_infeasible(assumptions.clone())
+    {
+        let error =
+            Diagnostic::new(&codes::CONTRADICTORY, "no instance satisfies the assumptions", last.span, "");
+        return Err(
+            error.help("weaken them; parameters are at least 0, and `many` creates at least 1 component")
+        );
+    }
+
+    // A value that the user has fixed is a further assumption.
+    for &parameter in &protocol.parameters.variables {
+        conditions.extend(rows.fix(parameter, &mut assumptions)?);
+    }
+
+    // An offset of natural numbers needs no bound, because every value is allowed in the instances with enough numbers.
+    let mut limits = Vec::new();
+    for (position, &parameter) in protocol.parameters.variables.iter().enumerate() {
+        if let Some(ty) = offset_type(protocol, parameter)
+            && rows.upper_bounds(position, &assumptions).is_err()
+        {
+            let value = build::read(protocol, parameter, Vec::new());
+            let size = Expr { kind: ExprKind::Size(ty), ..value.clone() };
+            let condition = build::compare(value, Comparison::AtMost, size);
+            rows.add(&condition, &mut assumptions)?;
+            conditions.push(condition);
+            let name = &protocol.variables[parameter].name;
+            limits.push(format!("{name} <= 1 + the bound of {}", protocol.architecture.types[ty].name));
+        }
+    }
+
+    let positions = 0..protocol.parameters.variables.len();
+    protocol.parameters.upper_bounds =
+        positions.map(|position| rows.upper_bounds(position, &assumptions)).try_collect()?;
+
+    protocol.passive.has_free_start |= !limits.is_empty();
+    protocol.parameters.limits = limits;
+    protocol.parameters.assumptions = assumptions;
+    protocol.parameters.texts =
+        items!(model, Assumption).map(|item| print::one_line(&item.condition)).collect();
+    protocol.parameters.conditions = conditions.len();
+    protocol.initial.splice(0..0, conditions);
+    Ok(())
+}
+
+/// Checks that each counter starts within its range, in every instance that the assumptions allow.
+pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
+    let rows = Rows { protocol };
+    for (counter, initial) in &protocol.counters.initial {
+        let value = &initial.value;
+        let bound = protocol.counters.bounds[counter];
+        let size = Expr { kind: ExprKind::Size(bound), ..value.clone() };
+        let limits = [
+            (Comparison::Less, build::constant(0, &value.ty), ">= 0".to_owned()),
+            (Comparison::Greater, size, format!("<= #{}", protocol.architecture.types[bound].name)),
+        ];
+
+        for (comparison, limit, required) in limits {
+            let mut outside = protocol.parameters.assumptions.clone();
+            outside.push(rows.bound(1, rows.size_position(bound), 0));
+            let exceeds = Expr::compare(value.clone(), comparison, limit, value.span);
+            rows.add(&exceeds, &mut outside).map_err(|_| counters::bad_initial_value(value.span))?;
+            if !is_infeasible(outside) {
+                let message = format!("this value may be outside `{}`", protocol.value_type_name(*counter));
+                let help = format!("choose another value, or add `assume {} {required};`", initial.text);
+                return Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "").help(help));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns a type of natural numbers to which the model adds `parameter`, or with which it compares it.
+fn offset_type(protocol: &Protocol, parameter: VariableId) -> Option<TypeId> {
+    let mut found = None;
+    let mut note = |part: &Expr| {
+        if matches!(part.kind, ExprKind::Arithmetic(..)) && part.mentions(|variable| variable == parameter) {
+            found = found.or(part.ty.component());
+        }
+    };
+    protocol.visit(&mut note);
+    protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    found
+}
+
+/// Returns a lower bound on the number of components of type `ty` in any instance and, if one is found, an upper bound.
+fn size_bounds(system: &System, ty: TypeId) -> (u32, Option<u32>) {
+    let created = |rule: &Rule, below: &IndexVec<_, u32>| {
+        let own = rule.instance_atoms().filter(|atom| atom.component == ty).count() as u32;
+        rule.predicate_atoms().map(|call| below[call.predicate]).fold(own, u32::saturating_add)
+    };
+    // Both iterations ascend from 0. Every iterate of the minimum is a lower bound, but only a fixpoint of the maximum
+    // is an upper bound.
+    let mut least: IndexVec<_, u32> = system.predicates.iter().map(|_| 0).collect();
+    let mut greatest = least.clone();
+    let mut is_stable = false;
+    for _ in 0..MAX_ROUNDS {
+        let before = greatest.clone();
+        for (id, predicate) in system.predicates.enumerate() {
+            let rules = predicate.rules.iter().map(|rule| &system.rules[*rule]);
+            least[id] = rules.clone().map(|rule| created(rule, &least)).min().unwrap_or(0);
+            greatest[id] = rules.map(|rule| created(rule, &greatest)).max().unwrap_or(0);
+        }
+        is_stable = before == greatest;
+    }
+    (least[system.root], Some(greatest[system.root]).filter(|bound| is_stable && *bound < u32::MAX))
+}
+
+/// A builder of rows over the parameters and sizes of a protocol.
+struct Rows<'a> {
+    protocol: &'a Protocol,
+}
+
+impl Rows<'_> {
+    fn width(&self) -> usize {
+        self.protocol.parameters.variables.len() + self.protocol.architecture.types.len()
+    }
+
+    fn size_position(&self, ty: TypeId) -> usize {
+        self.protocol.parameters.variables.len() + ty.index()
+    }
+
+    /// Returns `factor * unknown + constant >= 0`.
+    fn bound(&self, factor: i128, unknown: usize, constant: i128) -> Inequality {
+        let coefficients = (0..self.width()).map(|position| if position == unknown { factor } else { 0 });
+        Inequality { coefficients: coefficients.collect(), constant }
+    }
+
+    /// Returns the bounds that hold without any assumption.
+    fn background(&self) -> Vec<Inequality> {
+        let system = &self.protocol.architecture;
+        let mut rows = (0..self.protocol.parameters.variables.len())
+            .map(|position| self.bound(1, position, 0))
+            .collect_vec();
+        for ty in system.types.indices() {
+            let (least, greatest) = size_bounds(system, ty);
+            rows.push(self.bound(1, self.size_position(ty), -i128::from(least)));
+            rows.extend(greatest.map(|greatest| self.bound(-1, self.size_position(ty), greatest.into())));
+        }
+        rows
+    }
+
+    /// Appends the inequalities whose conjunction is `condition`.
+    fn add(&self, condition: &Expr, rows: &mut Vec<Inequality>) -> Lowering<()> {
+        let (comparison, both) = match &condition.kind {
+            ExprKind::And(conjuncts) => {
+                return conjuncts.iter().try_for_each(|conjunct| self.add(conjunct, rows));
+            }
+            ExprKind::Compare(comparison, both) => (comparison, both),
+            _ => return Err(self.not_linear(condition)),
+        };
+        let left = self.term(&both[0])?;
+        let right = self.term(&both[1])?;
+        let exceeds = |greater: &Inequality, smaller, margin: i128| {
+            let difference = greater.combined(1, smaller, -1).ok_or_else(|| self.not_linear(condition));
+            difference.map(|row| Inequality { constant: row.constant - margin, ..row })
+        };
+        match comparison {
+            Comparison::AtLeast => rows.push(exceeds(&left, &right, 0)?),
+            Comparison::Greater => rows.push(exceeds(&left, &right, 1)?),
+            Comparison::AtMost => rows.push(exceeds(&right, &left, 0)?),
+            Comparison::Less => rows.push(exceeds(&right, &left, 1)?),
+            Comparison::Equal => rows.extend([exceeds(&left, &right, 0)?, exceeds(&right, &left, 0)?]),
+            Comparison::NotEqual => return Err(self.not_linear(condition)),
+        }
+        Ok(())
+    }
+
+    /// Returns the row whose left side is `term`.
+    fn term(&self, term: &Expr) -> Lowering<Inequality> {
+        let row = match &term.kind {
+            ExprKind::Constant(value) => {
+                Some(Inequality { coefficients: vec![0; self.width()], constant: (*value).into() })
+            }
+            ExprKind::Size(ty) => Some(self.bound(1, self.size_position(*ty), 0)),
+            ExprKind::Read(place) => {
+                let position = self.protocol.parameters.variables.iter().position(|id| *id == place.variable);
+                position.map(|position| self.bound(1, position, 0))
+            }
+            ExprKind::Arithmetic(operator, both) => {
+                let left = self.term(&both[0])?;
+                let right = self.term(&both[1])?;
+                match operator {
+                    Arithmetic::Add => left.combined(1, &right, 1),
+                    Arithmetic::Subtract => left.combined(1, &right, -1),
+                    Arithmetic::Multiply if left.is_constant() => left.combined(0, &right, left.constant),
+                    Arithmetic::Multiply if right.is_constant() => left.combined(right.constant, &right, 0),
+                    Arithmetic::Multiply | Arithmetic::Modulo => None,
+                }
+            }
+            _ => None,
+        };
+        row.ok_or_else(|| self.not_linear(term))
+    }
+
+    fn not_linear(&self, part: &Expr) -> Diagnostic {
+        let is_variable = |id| !self.protocol.parameters.variables.contains(&id);
+        let message = match part.mentions(is_variable) {
+            true => "an assumption cannot read a variable",
+            false => "an assumption must be a conjunction of linear comparisons",
+        };
+        let help = "`assume` takes bounds such as `#Node > 3 * T`; state any other condition with `init`";
+        Diagnostic::new(&codes::NOT_LINEAR, message, part.span, "").help(help)
+    }
+
+    /// If the user has fixed a parameter, appends its equation to `rows` and returns it as a condition.
+    fn fix(&self, variable: VariableId, rows: &mut Vec<Inequality>) -> Lowering<Option<Expr>> {
+        let Variable { name, ty, span, .. } = self.protocol.variables[variable].clone();
+        let Some(value) = self.protocol.names.constants.fixed_parameter(&name) else { return Ok(None) };
+        let read = Expr::read(Place { variable, owner: None, indices: Vec::new(), span }, ty);
+        let condition = Expr::compare(
+            read,
+            Comparison::Equal,
+            Expr::constant(value, Type::range(value, value), span),
+            span,
+        );
+        self.add(&condition, rows)?;
+        if !(0..=MAX_COUNT).contains(&value) || is_infeasible(rows.clone()) {
+            let error =
+                Diagnostic::new(&codes::CONTRADICTORY, format!("no instance has {name} = {value}"), span, "");
+            return Err(error.help(format!("give a number from 0 to {MAX_COUNT} that the assumptions allow")));
+        }
+        Ok(Some(condition))
+    }
+
+    /// Returns the upper bounds on the parameter at `position` that mention no other parameter. There is at least one.
+    fn upper_bounds(&self, position: usize, assumptions: &[Inequality]) -> Lowering<Vec<Inequality>> {
+        let parameters = &self.protocol.parameters.variables;
+        let Variable { name, span, .. } = &self.protocol.variables[parameters[position]];
+        let others = (0..parameters.len()).filter(|other| *other != position);
+        let mut rows = project(assumptions.to_vec(), others)
+            .ok_or_else(|| too_large("the assumptions are too complex", *span))?;
+        rows.retain(|row| row.coefficients[position] < 0);
+        if rows.is_empty() { Err(self.unbounded(name, *span)) } else { Ok(rows) }
+    }
+
+    fn unbounded(&self, name: &str, span: Span) -> Diagnostic {
+        let ty = self.protocol.architecture.types.as_slice().last().map_or("Node", |ty| &ty.name);
+        let message = format!("the assumptions do not bound the parameter `{name}`");
+        Diagnostic::new(&codes::UNBOUNDED_PARAMETER, message, span, "")
+            .help(format!("add a bound such as `assume {name} <= #{ty};`"))
+    }
+}

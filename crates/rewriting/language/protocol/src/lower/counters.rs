@@ -1,0 +1,104 @@
+//! Lowers the type `0..#C`: its declaration, its initial values, and the test of its bounds after an assignment.
+
+use paramcheck_base::comparison::Comparison;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_syntax::ast::CountTerm;
+use paramcheck_rewriting_syntax::ast::data::{self, Expression, Kind, Variables};
+use paramcheck_rewriting_syntax::print;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+
+use super::did_you_mean;
+use super::expression::{Context, Lowering, Scope};
+use crate::codes;
+use crate::model::counters::{InitialCount, OUT_OF_RANGE};
+use crate::model::notation::DataType;
+use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId, build};
+
+/// Returns `C` if the variables have the type `0..#C`.
+pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
+    let data::Type::Range(bounds) = &variables.domain else { return Ok(None) };
+    let (Kind::Number(0), Kind::Count(CountTerm { component: None, state: name, .. }), false) =
+        (&bounds[0].kind, &bounds[1].kind, variables.is_optional)
+    else {
+        return Ok(None);
+    };
+
+    let ty = protocol.names.types.get(&name.text).and_then(DataType::component);
+    if ty.is_some_and(|ty| protocol.passive_type(ty).is_none()) {
+        return Ok(ty);
+    }
+
+    let others =
+        protocol.architecture.types.iter().map(|ty| ty.name.as_str()).filter(|own| *own != name.text);
+    let help = did_you_mean(&name.text, others)
+        .unwrap_or_else(|| "the bound of a counter is the number of components of one type".to_owned());
+    let message = format!("`{}` is not a component type", name.text);
+    Err(Diagnostic::new(&codes::WRONG_TYPE, message, name.span, "").help(help))
+}
+
+/// Rejects a `#` in a bound of a range that is not the type of a counter.
+pub(super) fn check_fixed(bound: &Expression) -> Lowering<()> {
+    if matches!(bound.kind, Kind::Count(_)) {
+        let error = Diagnostic::new(&codes::MISPLACED, "this range cannot depend on a size", bound.span, "");
+        return Err(error.help("only a counter can, and it is declared exactly as in `var n: 0..#Proc = 0;`"));
+    }
+    bound.operands().into_iter().try_for_each(check_fixed)
+}
+
+/// Returns the diagnostic for an initial value that no counter can have.
+pub(super) fn bad_initial_value(span: Span) -> Diagnostic {
+    let message = "a counter must start with one value, which its declaration gives";
+    Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "")
+        .help("use a number, a size, a `param` or a sum of these, as in `= 0` or `= #Proc - 1`")
+}
+
+/// Sets the initial value of a counter. The pass `assumptions` checks that it is linear and in range.
+pub(super) fn initialize(
+    protocol: &mut Protocol,
+    scope: &mut Scope<'_>,
+    counter: VariableId,
+    written: &Expression,
+) -> Lowering<()> {
+    if written.is_word("any") {
+        return Err(bad_initial_value(written.span));
+    }
+    scope.enter(Context::Step);
+    let value = scope.typed(written, &DataType::Scalar(Type::range(0, MAX_COUNT)))?;
+    let value = scope.scalar(value, written.span)?;
+
+    if let ExprKind::Constant(constant) = value.kind {
+        protocol.variables[counter].initial = Initial::OneOf(vec![constant]);
+    } else {
+        let names = protocol.operand_names(counter);
+        let current = build::read(protocol, counter, build::values(&names));
+        let condition = build::forall(&names, build::equal(current, value.clone()));
+        protocol.initial.push(Expr { span: written.span, ..condition });
+    }
+
+    let value = Expr { span: written.span, ..value };
+    protocol.counters.initial.insert(counter, InitialCount { value, text: print::one_line(written) });
+    Ok(())
+}
+
+/// Rejects `place := any` for a counter.
+pub(super) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lowering<()> {
+    if !protocol.counters.bounds.contains_key(&place.variable) {
+        return Ok(());
+    }
+    let error = Diagnostic::new(&codes::MISPLACED, "`any` does not apply to a counter", span, "");
+    Err(error.help("change it in steps, with `+= 1` and `-= 1`"))
+}
+
+/// Returns the test that `value` is within the bounds of `place`, if that is a counter.
+pub(super) fn range_check(protocol: &Protocol, place: &Place, value: &Expr) -> Option<Statement> {
+    let span = place.span;
+    let bound = *protocol.counters.bounds.get(&place.variable)?;
+    let size = Expr { kind: ExprKind::Size(bound), ty: Type::range(0, MAX_COUNT), span };
+    let zero = Expr::constant(0, Type::range(0, 0), span);
+
+    let is_below = Expr::compare(value.clone(), Comparison::Less, zero, span);
+    let is_above = Expr::compare(value.clone(), Comparison::Greater, size, span);
+    let fail = vec![Statement::Fail(span, OUT_OF_RANGE)];
+    Some(Statement::If(Expr::any(vec![is_below, is_above], span), fail, Vec::new()))
+}

@@ -1,0 +1,229 @@
+//! Lowers `count(…)`, and `#` before a state, a component type or a set.
+
+use itertools::Itertools;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::lower::counted_states;
+use paramcheck_rewriting_syntax::ast::data::{Binder, Expression, Kind};
+use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+
+use super::expression::{Context, Lowering, Scope, ambiguous, first_error, too_large};
+use super::places::not_local;
+use super::types::value_count;
+use super::value::Value;
+use crate::codes;
+use crate::model::names::Global;
+use crate::model::notation::DataType;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Place, Quantifier, Type};
+
+/// Returns the number of combinations of values of `locals` that satisfy `condition`.
+fn sum(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
+    let combinations = locals.iter().filter_map(|local| value_count(&local.ty)).fold(1, u64::saturating_mul);
+    if combinations > MAX_COUNT as u64 {
+        return Err(too_large("this count ranges over too many values", span));
+    }
+    let has_components = locals.iter().any(|local| local.ty.component().is_some());
+    let ty = Type::range(0, if has_components { MAX_COUNT } else { combinations as i64 });
+    Ok(locals.into_iter().rfold(condition, |body, local| Expr {
+        kind: ExprKind::Sum(local, Box::new(body)),
+        ty: ty.clone(),
+        span,
+    }))
+}
+
+/// Returns the condition that a sum is positive.
+fn is_positive(sum: Expr) -> Expr {
+    match sum.kind {
+        ExprKind::Sum(local, body) => {
+            Expr::quantified(Quantifier::Exists, local, is_positive(*body), sum.span)
+        }
+        _ => sum,
+    }
+}
+
+/// Builds a comparison. One that only tests whether a count is zero becomes a quantifier, which all provers support.
+pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
+    use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
+    let (ExprKind::Sum(..), &ExprKind::Constant(bound)) = (&left.kind, &right.kind) else {
+        return Expr::compare(left, comparison, right, span);
+    };
+    match (comparison, bound) {
+        (Greater | NotEqual, 0) | (AtLeast, 1) => is_positive(Expr { span, ..left }),
+        (Equal | AtMost, 0) | (Less, 1) => is_positive(Expr { span, ..left }).negated(),
+        _ => Expr::compare(left, comparison, right, span),
+    }
+}
+
+/// Returns the help for a state that is used without `#`.
+pub(super) fn count_hint(state: &str) -> String {
+    format!("to count the components in this state, write `#{state}`, as in `#{state} >= 1`")
+}
+
+/// Returns the diagnostic for a state in the place of something else that is `expected`.
+pub(super) fn uncounted_state(state: &str, expected: &str, span: Span) -> Diagnostic {
+    let message = format!("`{state}` is a state, not {expected}");
+    Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(count_hint(state))
+}
+
+/// The meaning of the names after `#`.
+enum Counted {
+    State,
+    Type(TypeId),
+    Set(Expression),
+}
+
+impl Scope<'_> {
+    /// Whether some component type has the state `name`.
+    pub(super) fn is_state(&self, name: &str) -> bool {
+        self.protocol.architecture.types.iter().any(|ty| ty.state_named(name).is_some())
+    }
+
+    /// Returns the name of the state that `value` is, if it is one.
+    pub(super) fn state_name(&self, value: &Expr) -> Option<&str> {
+        let (ExprKind::Constant(symbol), Domain::Enumeration(_)) = (&value.kind, &value.ty.domain) else {
+            return None;
+        };
+        Some(self.protocol.symbol(*symbol)).filter(|name| self.is_state(name))
+    }
+
+    /// Lowers `count(j in T: F)`.
+    pub(super) fn cardinality(
+        &mut self,
+        binder: &Binder,
+        written: &Expression,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let count = self.bindings.len();
+        let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a count")?.into_iter().unzip();
+        let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
+        self.bindings.truncate(count);
+        sum(locals, Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span), span)
+    }
+
+    /// Lowers the size of a set, or the length of a sequence.
+    pub(super) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
+        // This size is 1, but reads like the number of components in the state.
+        if let Kind::Set(members) = &written.kind
+            && let [Expression { kind: Kind::Name(name), .. }] = &members[..]
+            && self.is_state(&name.text)
+            && self.own_variable(&name.text).is_none()
+        {
+            return Err(uncounted_state(&name.text, "a set of components", written.span));
+        }
+
+        let set = match self.operand(written)? {
+            Value::Sequence(sequence) => return self.length(&sequence.form, span),
+            Value::Scalar(value) if let Some(state) = self.state_name(&value) => {
+                return Err(uncounted_state(state, "a set", value.span));
+            }
+            value => self.as_set(value, written.span)?,
+        };
+        let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
+        let (candidate, locals) = self.candidate(member, span)?;
+        let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
+        sum(locals, is_member, span)
+    }
+
+    fn classify(&self, term: &CountTerm) -> Lowering<Counted> {
+        let names = &self.protocol.names;
+        let first = term.component.as_ref().unwrap_or(&term.state);
+        let ty = names.types.get(&first.text).and_then(DataType::component);
+        let ty = ty.filter(|ty| self.protocol.passive_type(*ty).is_none());
+        let is_symbol = matches!(names.globals.get(&first.text), Some((Global::Symbol(_), _)));
+        let is_value =
+            self.is_declared(&first.text) && !is_symbol || self.own_variable(&first.text).is_some();
+        let is_state = self.is_state(&first.text);
+
+        let operand = Expression { kind: Kind::Name(first.clone()), span: first.span };
+        Ok(match (&term.component, ty) {
+            (_, Some(_)) if is_value => return Err(ambiguous(first, "type", "value")),
+            (None, Some(ty)) => Counted::Type(ty),
+            (None, None) if is_value => Counted::Set(operand),
+            (Some(_), None) if is_value => Counted::Set(Expression {
+                kind: Kind::Field(Box::new(operand), term.state.clone()),
+                span: first.span.to(term.span),
+            }),
+
+            // Two mistakes get a better message than that for an unknown state.
+            (None, None) if !is_state && names.types.contains_key(&first.text) => {
+                let error = Diagnostic::new(
+                    &codes::WRONG_TYPE,
+                    format!("`{}` is not a component type", first.text),
+                    term.span,
+                    "",
+                );
+                return Err(error.help("`#` applies to a component type, a state or a set"));
+            }
+            (None, None) if !is_state && names.fields.contains_key(&first.text) => {
+                return Err(self.unknown(first));
+            }
+            _ => Counted::State,
+        })
+    }
+
+    /// Lowers `#a` or `#a.b`.
+    pub(super) fn count(&mut self, term: &CountTerm) -> Lowering<Expr> {
+        match self.classify(term)? {
+            Counted::Type(ty) => {
+                Ok(Expr { kind: ExprKind::Size(ty), ty: Type::range(0, MAX_COUNT), span: term.span })
+            }
+            Counted::Set(set) => self.set_size(&set, term.span),
+            Counted::State => self.state_count(term),
+        }
+    }
+
+    /// Adds up at least one number.
+    fn total(&self, terms: Vec<Expr>, span: Span) -> Lowering<Expr> {
+        let total = terms
+            .into_iter()
+            .map(Ok)
+            .tree_reduce(|left, right| self.arithmetic(Arithmetic::Add, [left?, right?], span));
+        total.unwrap_or_else(|| unreachable!("there is a term"))
+    }
+
+    fn state_count(&mut self, term: &CountTerm) -> Lowering<Expr> {
+        let span = term.span;
+        let places = counted_states(&self.protocol.architecture, term).map_err(first_error)?;
+        match self.context {
+            Context::Property | Context::Definition => {
+                Ok(Expr { kind: ExprKind::Count(places), ty: Type::range(0, MAX_COUNT), span })
+            }
+            Context::Port => Err(not_local(span)),
+            Context::Step => {
+                let terms = places
+                    .into_iter()
+                    .map(|(owner, state)| self.occupants(owner, state, span))
+                    .try_collect()?;
+                self.total(terms, span)
+            }
+        }
+    }
+
+    /// Returns `count(j in owner: j.state == state)`.
+    fn occupants(&mut self, owner: TypeId, state: StateId, span: Span) -> Lowering<Expr> {
+        let protocol = self.protocol;
+        let Some(states) = &protocol.states[owner] else { unreachable!("the state has a name") };
+        let local = self.fresh("component".to_owned(), Domain::Component(owner).into());
+        let ty = &protocol.variables[states.variable].ty;
+        let place = Place {
+            variable: states.variable,
+            owner: Some(Box::new(Expr::local(&local, span))),
+            indices: Vec::new(),
+            span,
+        };
+        // The count reads the state of every component.
+        self.check_unwritten(&Place { owner: None, ..place.clone() })?;
+        let current = Expr::read(place, ty.clone());
+        sum(
+            vec![local],
+            Expr::compare(
+                current,
+                Comparison::Equal,
+                Expr::constant(states.values[state], ty.clone(), span),
+                span,
+            ),
+            span,
+        )
+    }
+}

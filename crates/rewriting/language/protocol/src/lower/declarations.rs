@@ -1,0 +1,499 @@
+//! Builds the symbol tables, the types and the variables of a protocol.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::codes::errors;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::lower::{Constants, used_first};
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_syntax::ast::data::{self, TypeBody, Variables};
+use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use super::architecture::states;
+use super::expression::Lowering;
+use super::passive::Extension;
+use super::sequences::unused_value;
+use super::types::{check_elements, nat, resolve, resolve_index, resolve_optional, resolve_record};
+use super::{BUILT_IN, FAULT, did_you_mean, items};
+use crate::codes;
+use crate::model::names::{Global, NamedCondition, Names};
+use crate::model::notation::{DataType, Elements, Part};
+use crate::model::{Domain, Initial, MAX_COUNT, NONE, Protocol, Sort, States, Type, Variable, VariableId};
+use crate::numbers::Numbers;
+
+/// The built-in names that are conditions, and so cannot name a property.
+const BUILT_IN_CONDITIONS: [&str; 5] = ["deadlock", FAULT, "false", "forbidden", "true"];
+
+/// Returns the protocol with all its declarations, but without initial values, steps and properties.
+pub(super) fn declare(
+    model: &Model,
+    system: System,
+    extension: &Extension<'_>,
+    constants: &Constants,
+    report: &mut Vec<Diagnostic>,
+) -> Protocol {
+    let mut protocol = Protocol {
+        architecture: Arc::new(system),
+        symbols: IndexVec::new(),
+        sorts: IndexVec::new(),
+        variables: IndexVec::new(),
+        states: IndexVec::new(),
+
+        overrides: Vec::new(),
+        actions: IndexVec::new(),
+        port_transitions: IndexVec::new(),
+        initial: Vec::new(),
+        properties: Vec::new(),
+        fairness: Default::default(),
+        responses: Vec::new(),
+        hints: Default::default(),
+        hinted_sets: Vec::new(),
+        histories: Vec::new(),
+        termination: None,
+        passive: Default::default(),
+        counters: Default::default(),
+        numbers: Numbers::default(),
+        parameters: Default::default(),
+        names: Names { constants: constants.clone(), ..Names::default() },
+    };
+
+    extension.declare(&mut protocol);
+    let mut declarer = Declarer { protocol: &mut protocol, report };
+    for item in &model.items {
+        declarer.globals(item);
+    }
+    declarer.parameter_values(model);
+    declarer.links(model);
+    declarer.types(model);
+
+    // The variables need valid types.
+    if !declarer.report.iter().any(Diagnostic::is_error) {
+        for name in items!(model, Parameters).flat_map(|parameters| &parameters.names) {
+            let id = declarer.add(name, None, &[], DataType::Scalar(Type::range(0, MAX_COUNT)));
+            declarer.protocol.parameters.variables.push(id);
+        }
+        items!(model, Variables).for_each(|variables| declarer.variables(variables, None));
+        for (position, component) in items!(model, Component).enumerate() {
+            declarer.component(TypeId::new(position), component);
+        }
+    }
+
+    declarer.check_type_names(model);
+    declarer.properties(model);
+    protocol
+}
+
+struct Declarer<'a> {
+    protocol: &'a mut Protocol,
+    report: &'a mut Vec<Diagnostic>,
+}
+
+/// Returns the diagnostic for a second definition of `name`.
+pub(super) fn defined_twice(what: &str, name: &Ident, first: Span) -> Diagnostic {
+    let message = format!("{what} `{}` is defined twice", name.text);
+    Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "defined again here")
+        .label(first, "first defined here")
+        .help("rename one of them")
+}
+
+/// Returns the diagnostic for a `name` that hides the one declared at `first`.
+pub(super) fn hidden(name: &Ident, first: Span) -> Diagnostic {
+    Diagnostic::new(&codes::HIDDEN_NAME, format!("the name `{}` is already in use", name.text), name.span, "")
+        .label(first, "declared here")
+        .help(format!("rename one of them, for example to `{}'`", name.text))
+}
+
+/// Rejects the declaration of a built-in name.
+pub(super) fn check_unreserved(name: &Ident) -> Lowering<()> {
+    let text = name.text.as_str();
+    if !BUILT_IN.contains(&text) {
+        return Ok(());
+    }
+    let error = Diagnostic::new(&codes::HIDDEN_NAME, format!("the name `{text}` is built in"), name.span, "");
+    Err(error.help(format!("choose another name, such as `{text}'`")))
+}
+
+impl Declarer<'_> {
+    fn global(&mut self, name: &Ident, meaning: Global) {
+        // No type has both the value `none` of an enumeration and the built-in one, so a use has only one reading.
+        // No expression can name the property `fault`.
+        if !(matches!(name.text.as_str(), "none" | FAULT) && matches!(meaning, Global::Symbol(_))) {
+            self.report.extend(check_unreserved(name).err());
+        }
+
+        match self.protocol.names.globals.get(&name.text) {
+            Some((_, first)) => self.report.push(hidden(name, *first)),
+            None => drop(self.protocol.names.globals.insert(name.text.clone(), (meaning, name.span))),
+        }
+    }
+
+    fn symbols<'a>(&mut self, names: impl IntoIterator<Item = &'a Ident>) {
+        for name in names {
+            if !matches!(self.protocol.names.globals.get(&name.text), Some((Global::Symbol(_), _))) {
+                let symbol = self.protocol.symbols.push(name.text.clone());
+                self.global(name, Global::Symbol(symbol));
+            }
+        }
+    }
+
+    /// Declares the constant or the definition that `item` is, or the states and values of its types and variables.
+    fn globals(&mut self, item: &Item) {
+        let mut written = Vec::new();
+        match item {
+            Item::Constant(constant) => {
+                let value = self.protocol.names.constants.get(&constant.name.text);
+                let value = value.unwrap_or_else(|| unreachable!("every constant has been evaluated"));
+                self.global(&constant.name, Global::Constant(value));
+            }
+            Item::Definition(definition) => {
+                self.global(&definition.name, Global::Definition(Box::new(definition.clone())));
+            }
+            Item::Type(definition) => written.extend(constituents(&definition.body)),
+            Item::Variables(variables) => written.extend(variable_types(variables)),
+            Item::Component(component) => {
+                self.symbols(states(component));
+                for item in &component.items {
+                    if let ComponentItem::Variables(variables) = item {
+                        written.extend(variable_types(variables));
+                    }
+                }
+            }
+            _ => {}
+        }
+
+        for ty in written {
+            if let data::Type::Enumeration(values) = innermost(ty) {
+                self.symbols(values);
+            }
+        }
+    }
+
+    /// Declares the enumerations that only parameters have. One that lists a value of a type or a variable declares
+    /// nothing, so that a misspelled value in it is unknown.
+    fn parameter_values(&mut self, model: &Model) {
+        let mut new = Vec::new();
+        for group in model.items.iter().flat_map(parameters) {
+            if let data::Type::Enumeration(values) = innermost(&group.domain)
+                && !values.iter().any(|value| self.protocol.declares(&value.text))
+            {
+                new.extend(values);
+            }
+        }
+        self.symbols(new);
+    }
+
+    /// Checks that no type has a built-in name, or that of a value.
+    fn check_type_names(&mut self, model: &Model) {
+        let components = items!(model, Component).map(|component| &component.name);
+        for name in components.chain(items!(model, Type).map(|definition| &definition.name)) {
+            self.report.extend(check_unreserved(name).err());
+            if let Some((_, value)) = self.protocol.names.globals.get(&name.text) {
+                let later = Ident { text: name.text.clone(), span: name.span.max(*value) };
+                self.report.push(hidden(&later, name.span.min(*value)));
+            }
+        }
+    }
+
+    fn links(&mut self, model: &Model) {
+        for (id, link) in self.protocol.architecture.links.indices().zip_eq(items!(model, Link)) {
+            if let Some((Global::Definition(_), first)) = self.protocol.names.globals.get(&link.name.text) {
+                self.report.push(hidden(&link.name, *first));
+            }
+            self.protocol.names.links.insert(link.name.text.clone(), id);
+        }
+    }
+
+    fn types(&mut self, model: &Model) {
+        let mut spans: FxHashMap<&str, Span> = FxHashMap::default();
+        for (position, component) in items!(model, Component).enumerate() {
+            spans.insert(&component.name.text, component.name.span);
+            let ty = DataType::Scalar(Domain::Component(TypeId::new(position)).into());
+            self.protocol.names.types.insert(component.name.text.clone(), ty);
+        }
+        let mut derived = Vec::new();
+        for definition @ data::TypeDefinition { name, body, .. } in items!(model, Type) {
+            if let Some(first) = spans.insert(&name.text, name.span) {
+                self.report.push(defined_twice("type", name, first));
+            } else if let TypeBody::Opaque | TypeBody::Ordered = body {
+                let sort = self
+                    .protocol
+                    .sorts
+                    .push(Sort { name: name.text.clone(), is_ordered: *body == TypeBody::Ordered });
+                self.protocol
+                    .names
+                    .types
+                    .insert(name.text.clone(), DataType::Scalar(Domain::Sort(sort).into()));
+            } else {
+                derived.push(definition);
+            }
+        }
+        if let Err(error) = self.derived_types(&derived) {
+            self.report.push(error);
+        }
+    }
+
+    /// Declares aliases and records, each after the types that it uses.
+    fn derived_types(&mut self, definitions: &[&data::TypeDefinition]) -> Lowering<()> {
+        let positions: FxHashMap<&str, usize> =
+            definitions.iter().map(|own| own.name.text.as_str()).zip(0..).collect();
+        let position = |ty| match innermost(ty) {
+            data::Type::Named(name) => positions.get(name.text.as_str()).copied(),
+            _ => None,
+        };
+        let uses = |user: usize| constituents(&definitions[user].body).into_iter().filter_map(position);
+        let mut recursive = None;
+        let order =
+            used_first(0..definitions.len(), uses, |cycle| recursive = recursive.or(cycle.into_iter().min()));
+        if let Some(name) = recursive.map(|position| &definitions[position].name) {
+            let message = format!("type `{}` is defined in terms of itself", name.text);
+            let error = Diagnostic::new(&codes::RECURSIVE, message, name.span, "");
+            return Err(error.help("use a range, an enumeration or another type"));
+        }
+        for data::TypeDefinition { name, body, .. } in order.into_iter().map(|position| definitions[position])
+        {
+            let ty = match body {
+                TypeBody::Alias(alias) => resolve(self.protocol, alias)?,
+                TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span)?,
+                TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => {
+                    unreachable!("a sort is not derived")
+                }
+            };
+            self.protocol.names.types.insert(name.text.clone(), ty);
+        }
+        Ok(())
+    }
+
+    fn component(&mut self, owner: TypeId, component: &Component) {
+        let values: IndexVec<_, i64> =
+            states(component).filter_map(|state| symbol(self.protocol, state).ok()).collect();
+        let declared = states(component).next().map(|first| {
+            let ty = Domain::Enumeration(values.iter().copied().sorted().collect()).into();
+            let name = Ident { text: "state".to_owned(), span: first.span };
+            States { variable: self.add(&name, Some(owner), &[], DataType::Scalar(ty)), values }
+        });
+        self.protocol.states.push(declared);
+        for item in &component.items {
+            if let ComponentItem::Variables(variables) = item {
+                self.variables(variables, Some(owner));
+            }
+        }
+    }
+
+    fn variables(&mut self, variables: &Variables, owner: Option<TypeId>) {
+        let bound = match super::counters::bound(self.protocol, variables) {
+            Ok(bound) => bound,
+            Err(error) => return self.report.push(error),
+        };
+        let ty = match bound {
+            Some(_) => Ok(DataType::Scalar(Type::range(0, MAX_COUNT))),
+            None => resolve_optional(self.protocol, &variables.domain, variables.is_optional),
+        };
+
+        for declared in &variables.declared {
+            let indices: Lowering<Vec<_>> =
+                declared.indices.iter().map(|index| resolve_index(self.protocol, index)).collect();
+            match (ty.clone(), indices) {
+                (Ok(ty), Ok(indices)) => {
+                    let id = self.add(&declared.name, owner, &indices, ty);
+                    self.protocol.counters.bounds.extend(bound.map(|bound| (id, bound)));
+                }
+                (Err(error), _) | (_, Err(error)) => self.report.push(error),
+            }
+        }
+    }
+
+    /// Declares one variable for each leaf of `declared`, and returns the first.
+    fn add(
+        &mut self,
+        name: &Ident,
+        owner: Option<TypeId>,
+        indices: &[Type],
+        declared: DataType,
+    ) -> VariableId {
+        if let Some(first) = owner.and_then(|owner| field(self.protocol, owner, &name.text)) {
+            self.report.push(defined_twice("variable", name, self.protocol.variables[first].span));
+        }
+
+        // A set is a Boolean array, with one further index for each field of its members.
+        let first = VariableId::new(self.protocol.variables.len());
+        for (path, leaf) in declared.leaves() {
+            let (ty, member) = match leaf {
+                DataType::Scalar(ty) => (ty.clone(), None),
+                DataType::Set(member) => (Type::BOOL, member.as_deref()),
+                DataType::Sequence(_) => (
+                    nat(self.protocol, name.span)
+                        .unwrap_or_else(|_| unreachable!("the type has been resolved")),
+                    None,
+                ),
+                DataType::Record(_) => unreachable!("a leaf is not a record"),
+            };
+            let variable = Variable {
+                name: format!("{}{path}", name.text),
+                owner,
+                indices: indices
+                    .iter()
+                    .chain(member.into_iter().flat_map(DataType::scalars))
+                    .cloned()
+                    .collect(),
+                ty,
+                initial: Initial::Any,
+                span: name.span,
+            };
+            self.report.extend(check_elements(name, &variable.indices).err());
+            let id = self.protocol.variables.push(variable);
+            if !matches!(declared, DataType::Scalar(_)) {
+                let part = Part {
+                    name: name.text.clone(),
+                    dimensions: indices.len(),
+                    path,
+                    member: member.cloned(),
+                };
+                self.protocol.names.notation.parts.insert(id, part);
+            }
+        }
+
+        // The cells come last, so that the variables of the leaves are consecutive.
+        for (position, (_, leaf)) in declared.leaves().into_iter().enumerate() {
+            if let DataType::Sequence(Some(element)) = leaf {
+                self.add_cells(VariableId::new(first.index() + position), element);
+            }
+        }
+
+        self.protocol.names.declared.insert(first, declared);
+        match owner {
+            Some(_) => {
+                self.report.extend(check_unreserved(name).err());
+                self.protocol.names.fields.entry(name.text.clone()).or_default().push(first);
+            }
+            None => self.global(name, Global::Variable(first)),
+        }
+        first
+    }
+
+    /// Declares the arrays for the elements of the sequence whose length is the variable `id`.
+    fn add_cells(&mut self, id: VariableId, element: &DataType) {
+        let length = self.protocol.variables[id].clone();
+        let mut cells = Vec::new();
+        for ((path, _), ty) in element.leaves().into_iter().zip_eq(element.scalars()) {
+            let unused = unused_value(self.protocol, ty);
+            let is_optional = unused == NONE && !matches!(ty.domain, Domain::Range { .. });
+            let is_natural = self.protocol.natural(ty).is_some();
+            cells.push(self.protocol.variables.push(Variable {
+                name: format!("{}[]{path}", length.name),
+                indices: length.indices.iter().chain([&length.ty]).cloned().collect(),
+                ty: Type { is_optional, ..ty.clone() },
+                initial: if is_natural { Initial::Number(0) } else { Initial::OneOf(vec![unused]) },
+                ..length
+            }));
+        }
+        self.protocol.names.notation.sequences.insert(id, Elements { ty: element.clone(), cells });
+    }
+
+    /// Declares the names of the safety properties, and checks that all properties have distinct names.
+    fn properties(&mut self, model: &Model) {
+        let names = &mut self.protocol.names;
+        for error in &self.protocol.architecture.errors {
+            names.errors.insert(error.name.clone(), NamedCondition::Formula(error.formula.clone()));
+        }
+
+        // Several `forbid` clauses may share a name.
+        let in_rules = items!(model, Rule).flat_map(|rule| &rule.bodies).flat_map(|body| &body.forbids);
+        let forbids = in_rules.chain(items!(model, Link).flat_map(|link| &link.forbids));
+        for name in forbids.filter_map(|forbid| forbid.name.as_ref()) {
+            self.report.extend(check_unreserved(name).err());
+        }
+
+        let mut spans: FxHashMap<&str, Span> = FxHashMap::default();
+        for item in &model.items {
+            let (name, condition) = match item {
+                Item::Safety(safety) => (&safety.name, Some(NamedCondition::Expression(safety.clone()))),
+                Item::Liveness(live) => (&live.name, None),
+                Item::Response(response) => (&response.name, None),
+                _ => continue,
+            };
+            if let Some(first) = spans.insert(&name.text, name.span) {
+                self.report.push(defined_twice("property", name, first));
+            } else if BUILT_IN_CONDITIONS.contains(&&*name.text) {
+                let message = format!("the name `{}` is reserved", name.text);
+                let error = Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "");
+                self.report.push(error.help("it is built in and needs no definition; choose another name"));
+            } else if names.errors.contains_key(&name.text) {
+                let message = format!("there is already a property `{}`", name.text);
+                let error = Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "");
+                self.report.push(error.help("choose another name"));
+            } else if let Some(condition) = condition {
+                names.errors.insert(name.text.clone(), condition);
+            }
+        }
+    }
+}
+
+/// Looks up a variable of a component type.
+pub(super) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<VariableId> {
+    let named = protocol.names.fields.get(name)?;
+    // Variables are declared type by type.
+    named
+        .binary_search_by_key(&Some(owner), |&id| protocol.variables[id].owner)
+        .ok()
+        .map(|position| named[position])
+}
+
+pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
+    match protocol.names.globals.get(&name.text) {
+        Some((Global::Symbol(symbol), _)) => Ok(symbol.index() as i64),
+        Some((_, first)) => Err(hidden(name, *first)),
+        None => {
+            let near = did_you_mean(&name.text, protocol.symbols.iter().map(String::as_str));
+            let error = Diagnostic::new(
+                &codes::UNKNOWN_NAME,
+                format!("unknown value `{}`", name.text),
+                name.span,
+                "",
+            );
+            Err(error.help(near.unwrap_or_else(|| "declare it in the enumeration of a `type`".to_owned())))
+        }
+    }
+}
+
+/// Returns the types that are written in the definition of a type.
+pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
+    match body {
+        TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Vec::new(),
+        TypeBody::Alias(alias) => vec![alias],
+        TypeBody::Record(all) => all.iter().map(|fields| &fields.domain).collect(),
+    }
+}
+
+/// Returns a written type without any `set of` or `seq of`.
+pub(super) fn innermost(ty: &data::Type) -> &data::Type {
+    if let data::Type::Set(member) | data::Type::Sequence(member) = ty { innermost(member) } else { ty }
+}
+
+/// Returns the types that are written in a declaration of variables.
+pub(super) fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
+    variables.declared.iter().flat_map(|declared| &declared.indices).chain([&variables.domain])
+}
+
+/// Returns the parameters of the steps or the definition in `item`.
+pub(super) fn parameters(item: &Item) -> Vec<&data::Parameters> {
+    let mut parameters = Vec::new();
+    match item {
+        Item::Definition(definition) => parameters.extend(&definition.parameters),
+        Item::Action(action) => parameters.extend(&action.behavior.parameters),
+        Item::Component(component) => {
+            for item in &component.items {
+                if let ComponentItem::Transition(transition) = item {
+                    parameters.extend(&transition.behavior.parameters);
+                }
+            }
+        }
+        _ => {}
+    }
+    parameters
+}

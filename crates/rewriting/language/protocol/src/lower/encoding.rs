@@ -1,0 +1,419 @@
+//! Encodes the ideal expressions of a protocol with the components of its passive types.
+//!
+//! A state *fits* an instance if the instance has all values that the state stores, and if the elements at all other
+//! indices have their initial value. In such a state, with local names that fit, an encoded expression has the value and
+//! the faults of the ideal one. A step whose result would not fit is *cut*: its encoded guard is false,
+//! unless its block has one of the `faults` of the ideal block.
+//!
+//! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
+//! the help of `facts`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
+
+mod beyond;
+mod confinement;
+mod facts;
+mod faults;
+mod numbers;
+mod steps;
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::component::TypeId;
+
+use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
+use super::value::Measure;
+use crate::model::{
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Response, Safety, Type, build, is_same,
+};
+use facts::Facts;
+
+/// The maximum number of subexpressions that the encoding of one item may visit or create.
+const MAX_WORK: usize = 1_000_000;
+
+/// The greatest constant that raises a default bound. Beyond it, an instance would be too large to search or draw.
+const MAX_CONSTANT: usize = 255;
+
+/// The greatest number of elements that raised default bounds may give the numeric indices of one variable.
+const MAX_ELEMENTS: usize = 4_096;
+
+/// Encodes the steps, the conditions and the properties of `protocol`.
+pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
+    if !protocol.has_passive_types() {
+        return Ok(());
+    }
+
+    note_constants(protocol);
+
+    // The steps come first, because `deadlock` depends on them.
+    steps::encode(protocol)?;
+    protocol.passive.lemmas = empty_cells(protocol);
+
+    let context = protocol.clone();
+    for own in
+        protocol.initial.iter_mut().skip(context.parameters.conditions).chain(&mut protocol.termination)
+    {
+        *own = condition(&context, own, &[])?;
+    }
+    for property in &mut protocol.properties {
+        safety(&context, property)?;
+    }
+    protocol.responses.iter_mut().try_for_each(|own| response(&context, own))
+}
+
+/// Encodes a condition that is not a safety property. `locals` are its free names.
+pub(super) fn condition(protocol: &Protocol, condition: &Expr, locals: &[Local]) -> Lowering<Expr> {
+    if !protocol.has_passive_types() {
+        return Ok(condition.clone());
+    }
+    confinement::check(protocol, condition, None)?;
+    Encoder::new(protocol, locals, condition).expression(condition)
+}
+
+/// Encodes a safety property.
+pub(super) fn safety(protocol: &Protocol, property: &mut Safety) -> Lowering<()> {
+    if !protocol.has_passive_types() {
+        return Ok(());
+    }
+    let error = &property.error;
+    confinement::check(protocol, error, Some(true))?;
+    confinement::check_deadlock(error, Some(true))?;
+
+    property.has_free_witness = confinement::check(protocol, error, None).is_err();
+    property.error = Encoder::new(protocol, &[], error).expression(error)?;
+    Ok(())
+}
+
+/// Encodes both sides of a liveness property.
+pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering<()> {
+    for side in response.from.iter_mut().chain([&mut response.to]) {
+        *side = condition(protocol, side, &response.locals)?;
+    }
+    Ok(())
+}
+
+/// Records, for each type of natural numbers, the greatest constant in a comparison of the ideal `protocol`.
+fn note_constants(protocol: &mut Protocol) {
+    let mut bounded = protocol.architecture.bounded.clone();
+    let limits = bounded.iter().map(|numbers| constant_limit(protocol, numbers.ty)).collect_vec();
+    let mut note = |part: &Expr| {
+        let ExprKind::Compare(_, sides) = &part.kind else { return };
+        for (numbers, limit) in bounded.iter_mut().zip_eq(&limits).filter(|(numbers, _)| numbers.is_natural) {
+            if sides.iter().any(|side| side.ty.component() == Some(numbers.ty)) {
+                let constants = sides.iter().map(greatest_offset).filter(|constant| constant <= limit);
+                numbers.greatest_constant = constants.fold(numbers.greatest_constant, usize::max);
+            }
+        }
+    };
+
+    protocol.visit(&mut note);
+    for property in &protocol.properties {
+        property.error.visit(&mut note);
+    }
+    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+        side.visit(&mut note);
+    }
+    Arc::make_mut(&mut protocol.architecture).bounded = bounded;
+}
+
+/// Returns the greatest constant that may raise the default bound of `numbers`.
+fn constant_limit(protocol: &Protocol, numbers: TypeId) -> usize {
+    // Indices of other types of numbers count too, because their bounds may be raised as well.
+    let mut dimensions = 0;
+    for variable in protocol.variables.iter() {
+        if variable.indices.iter().any(|index| index.component() == Some(numbers)) {
+            let numeric = variable.indices.iter().filter(|index| protocol.natural(index).is_some());
+            dimensions = dimensions.max(numeric.count() as u32);
+        }
+    }
+
+    // The values range from 0 to the successor of the constant.
+    let is_small = |constant: &usize| (constant + 2).saturating_pow(dimensions) <= MAX_ELEMENTS;
+    (0..=MAX_CONSTANT).rfind(is_small).unwrap_or(0)
+}
+
+/// Returns an upper bound on the magnitude of the constant part of an ideal number.
+fn greatest_offset(number: &Expr) -> usize {
+    match &number.kind {
+        ExprKind::Constant(value) => usize::try_from(value.unsigned_abs()).unwrap_or(usize::MAX),
+        ExprKind::Arithmetic(_, both) => greatest_offset(&both[0]).saturating_add(greatest_offset(&both[1])),
+        ExprKind::If(parts) => greatest_offset(&parts[1]).max(greatest_offset(&parts[2])),
+        _ => 0,
+    }
+}
+
+/// Returns the conditions that a used cell is `none`, for the fields of elements that are not declared optional.
+fn empty_cells(protocol: &Protocol) -> Vec<Expr> {
+    let mut errors = Vec::new();
+    for (&length, elements) in &protocol.names.notation.sequences {
+        for (&cell, declared) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
+            let variable = &protocol.variables[cell];
+            if variable.ty == *declared {
+                continue;
+            }
+
+            let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
+            let mut names = Vec::new();
+            for ty in owner.iter().chain(&variable.indices) {
+                names.push(Local { id: LocalId::new(names.len()), name: "index".to_owned(), ty: ty.clone() });
+            }
+
+            let mut operands = build::values(&names);
+            let is_none = build::equal(build::read(protocol, cell, operands.clone()), build::none());
+            let position = operands.remove(names.len() - 1);
+            let is_used = numbers::precedes(position, build::read(protocol, length, operands));
+            errors.push(build::exists(&names, build::all([is_used, is_none])));
+        }
+    }
+    errors
+}
+
+/// The state of encoding one item.
+struct Encoder<'a> {
+    protocol: &'a Protocol,
+    /// The comparisons that hold wherever the current expression is evaluated.
+    facts: Facts<'a>,
+    /// A number above the ids of all local names.
+    locals: usize,
+    work: usize,
+    /// The number of enclosing conditional expressions.
+    depth: usize,
+}
+
+/// An encoding of one expression.
+type Encode<'a> = fn(&mut Encoder<'a>, &Expr) -> Lowering<Expr>;
+
+impl<'a> Encoder<'a> {
+    /// Creates an encoder whose new names differ from `locals`, and from those that `expression` binds.
+    fn new(protocol: &'a Protocol, locals: &[Local], expression: &Expr) -> Self {
+        let mut encoder = Encoder { protocol, facts: Facts::new(protocol), locals: 0, work: 0, depth: 0 };
+        locals.iter().for_each(|local| encoder.reserve(local));
+        encoder.reserve_names(expression);
+        encoder
+    }
+
+    fn reserve(&mut self, local: &Local) {
+        self.locals = self.locals.max(local.id.index() + 1);
+    }
+
+    fn reserve_names(&mut self, expression: &Expr) {
+        expression
+            .visit(&mut |part| part.kind.bound_name().into_iter().for_each(|local| self.reserve(local)));
+    }
+
+    fn fresh(&mut self, ty: Type) -> Local {
+        self.locals += 1;
+        Local { id: LocalId::new(self.locals - 1), name: "number".to_owned(), ty }
+    }
+
+    /// Accounts for a copy of `expression`.
+    fn charge(&mut self, expression: &Expr) -> Lowering<()> {
+        let Measure { size, height } = Measure::of(expression);
+        self.work += size;
+        if self.work > MAX_WORK || self.depth + height > MAX_DEPTH {
+            return Err(too_large("this expression has too many cases", expression.span));
+        }
+        Ok(())
+    }
+
+    /// Whether the types allow a fault in an encoded expression.
+    fn can_fault(&self, encoded: &Expr) -> bool {
+        encoded.contains(&|part| self.protocol.has_own_fault(part))
+    }
+
+    /// Runs `encode` on code that is evaluated only if `condition` has the value `truth`.
+    fn assuming<T>(&mut self, condition: &Expr, truth: bool, encode: impl FnOnce(&mut Self) -> T) -> T {
+        let known = self.facts.len();
+        self.facts.assume(condition, truth);
+        let encoded = encode(self);
+        self.facts.truncate(known);
+        encoded
+    }
+
+    /// Encodes an expression. A natural number must not [exceed](Encoder::exceeds) the bound.
+    fn expression(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        let encoded = match &ideal.kind {
+            _ if self.protocol.natural(&ideal.ty).is_some() => self.number(ideal)?,
+            ExprKind::Read(place) => self.read(place)?,
+            ExprKind::Not(inner) => build::not(self.expression(inner)?),
+            ExprKind::And(operands) => self.junction(true, operands)?,
+            ExprKind::Or(operands) => self.junction(false, operands)?,
+            ExprKind::Compare(Comparison::Equal, sides) if is_same(&sides[0], &sides[1], &[]) => {
+                self.evaluation(&sides[0])?
+            }
+            ExprKind::Compare(..) if facts::compares_numbers(self.protocol, ideal) => {
+                self.comparison(ideal)?
+            }
+            ExprKind::Deadlock => self.deadlock(ideal)?,
+
+            // An unused cell makes a reference optional.
+            ExprKind::Constant(NONE) if !matches!(ideal.ty.domain, Domain::Range { .. }) => {
+                Expr::constant(NONE, Type { is_optional: true, ..ideal.ty.clone() }, ideal.span)
+            }
+            ExprKind::If(parts) => {
+                let mut encoded = self.branch(parts, Self::expression)?;
+                encoded.ty.domain = ideal.ty.domain.clone();
+                encoded
+            }
+
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Compare(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Sum(..)
+            | ExprKind::Size(_)
+            | ExprKind::Member(_)
+            | ExprKind::Related(..)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_) => self.operands(ideal)?,
+        };
+        Ok(Expr { span: ideal.span, ..encoded })
+    }
+
+    /// Encodes the operands of an expression, and keeps its form.
+    fn operands(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        self.charge(ideal)?;
+        if let Some(local) = ideal.kind.bound_name()
+            && self.facts.mention(local.id)
+        {
+            // The facts are about an outer name that this one hides.
+            let outer = std::mem::replace(&mut self.facts, Facts::new(self.protocol));
+            let encoded = self.operands(ideal);
+            self.facts = outer;
+            return encoded;
+        }
+
+        let mut encoded = ideal.clone();
+        for operand in encoded.operands_mut() {
+            *operand = self.expression(operand)?;
+        }
+        Ok(encoded)
+    }
+
+    /// Encodes a conjunction (`is_all`) or a disjunction.
+    fn junction(&mut self, is_all: bool, operands: &[Expr]) -> Lowering<Expr> {
+        let known = self.facts.len();
+        let mut encoded = Vec::new();
+        for operand in operands {
+            encoded.push(self.expression(operand)?);
+            self.facts.assume(operand, is_all);
+        }
+        self.facts.truncate(known);
+
+        encoded.retain(|operand| !build::is(operand, is_all));
+        Ok(match encoded.len() {
+            0 => build::truth(is_all),
+            1 => encoded.remove(0),
+            _ if is_all => build::condition(conjunction(encoded)),
+            _ => build::condition(ExprKind::Or(encoded)),
+        })
+    }
+
+    /// Encodes a conditional expression, and applies `encode` to its branches.
+    fn branch(&mut self, [test, then, otherwise]: &[Expr; 3], encode: Encode<'a>) -> Lowering<Expr> {
+        self.charge(then)?;
+        self.charge(otherwise)?;
+        let encoded = self.expression(test)?;
+
+        self.depth += 1;
+        let mut branches = Vec::new();
+        for (truth, branch) in [(true, then), (false, otherwise)] {
+            if !build::is(&encoded, !truth) {
+                branches.push(self.assuming(test, truth, |encoder| encode(encoder, branch))?);
+            }
+        }
+        self.depth -= 1;
+
+        let first = branches.remove(0);
+        Ok(match branches.pop() {
+            Some(second) if self.can_fault(&encoded) || !is_same(&first, &second, &[]) => {
+                choice(encoded, first, second)
+            }
+            _ => first,
+        })
+    }
+
+    /// Returns a condition that has the faults of `ideal`, and is true otherwise.
+    fn evaluation(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        let encoded = match &ideal.kind {
+            ExprKind::Constant(_) => return Ok(build::truth(true)),
+            ExprKind::If(parts) => return self.branch(parts, Self::evaluation),
+            ExprKind::Arithmetic(_, both) => {
+                return Ok(build::all([self.evaluation(&both[0])?, self.evaluation(&both[1])?]));
+            }
+            _ => self.expression(ideal)?,
+        };
+        if !self.can_fault(&encoded) {
+            return Ok(build::truth(true));
+        }
+        self.charge(&encoded)?;
+        Ok(Expr::compare(encoded.clone(), Comparison::Equal, encoded, ideal.span))
+    }
+
+    /// Encodes a place. Returns it with the condition that one of its indices exceeds the bound.
+    fn place(&mut self, ideal: &Place) -> Lowering<(Place, Expr)> {
+        let owner = ideal.owner.as_ref().map(|owner| self.expression(owner)).transpose()?;
+        let indices = ideal.indices.iter().map(|index| self.expression(index)).try_collect()?;
+        let excesses: Vec<_> = ideal.indices.iter().map(|index| self.exceeds(index)).try_collect()?;
+        Ok((Place { owner: owner.map(Box::new), indices, ..*ideal }, build::any(excesses)))
+    }
+
+    /// Encodes a read. An element beyond the bound has its initial value.
+    fn read(&mut self, ideal: &Place) -> Lowering<Expr> {
+        let variable = &self.protocol.variables[ideal.variable];
+        let (place, is_beyond) = self.place(ideal)?;
+        let read = Expr::read(place, variable.ty.clone());
+        self.charge(&read)?;
+        if build::is(&is_beyond, false) {
+            return Ok(read);
+        }
+
+        // The owner and the other indices can still have faults. So can a read at 0 in place of the excessive indices.
+        let (mut probe, _) = self.place(ideal)?;
+        let mut can_fault =
+            probe.owner.as_ref().is_some_and(|owner| owner.ty.is_optional || self.can_fault(owner));
+        let mut excessive = 0;
+        for (index, written, ty) in itertools::izip!(&mut probe.indices, &ideal.indices, &variable.indices) {
+            let exceeds = self.exceeds(written)?;
+            if build::is(&exceeds, false) {
+                can_fault |= self.can_fault(index) || !ty.includes(&index.ty);
+            } else {
+                excessive += 1;
+                *index = choice(exceeds, self.atom(None, ty, ideal.span)?, index.clone());
+            }
+        }
+
+        let initial = variable
+            .initial
+            .constant()
+            .unwrap_or_else(|| unreachable!("an infinite array starts with a constant"));
+        let mut initial = self.expression(&Expr::constant(initial, variable.ty.clone(), ideal.span))?;
+        if can_fault || excessive > 1 {
+            let probe = Expr::read(probe, variable.ty.clone());
+            initial = choice(
+                Expr::compare(probe.clone(), Comparison::Equal, probe, ideal.span),
+                initial.clone(),
+                initial,
+            );
+        }
+        Ok(choice(is_beyond, initial, read))
+    }
+
+    /// Encodes `deadlock`, which excludes the states in which a step is cut.
+    fn deadlock(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        let Some(mut cut) = self.protocol.passive.cut.clone() else { return Ok(ideal.clone()) };
+        self.charge(&cut)?;
+        cut.shift_names(self.locals);
+        self.reserve_names(&cut);
+        Ok(Expr::all(vec![ideal.clone(), cut.negated()], ideal.span))
+    }
+}
+
+/// Returns a conditional expression with compatible branches.
+fn choice(test: Expr, then: Expr, otherwise: Expr) -> Expr {
+    let ty = then.ty.join(&otherwise.ty).unwrap_or_else(|| unreachable!("the branches are compatible"));
+    let span = otherwise.span;
+    Expr { kind: ExprKind::If(Box::new([test, then, otherwise])), ty, span }
+}

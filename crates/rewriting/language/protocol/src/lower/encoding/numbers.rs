@@ -1,0 +1,189 @@
+//! Encodes natural numbers as references. A small offset is a chain of successors, and a large one is compared with
+//! a count of the smaller numbers.
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
+use paramcheck_text::source::Span;
+
+use super::Encoder;
+use super::facts::{Atom, Difference, cases, holds};
+use crate::lower::expression::{Lowering, Scope, too_large};
+use crate::lower::numbers::{MAX_STORED, no_arithmetic};
+use crate::model::passive::Natural;
+use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Relation, Type, VariableId, build};
+
+/// The greatest offset that a comparison encodes with successors.
+const MAX_CHAIN: i64 = 4;
+
+/// The greatest stored offset for which each successor is tested. With a count, provers cannot exclude `none`.
+const MAX_TESTED: i64 = 12;
+
+/// Returns the condition `low < high` on encoded numbers. It is false if either is `none`.
+pub(super) fn precedes(low: Expr, high: Expr) -> Expr {
+    let span = low.span;
+    Expr::condition(ExprKind::Related(Relation::Tree(TreeRelation::Left), vec![low, high]), span)
+}
+
+fn integer(value: i64) -> Expr {
+    build::constant(value, &Type::range(value, value))
+}
+
+/// Splits a number without [`cases`], which is stored or is an index, into an atom and an offset.
+fn stored(ideal: &Expr) -> Lowering<(Atom<'_>, i64)> {
+    let Difference { plus, minus, offset, parameters } = Difference::of(ideal)?;
+    if minus.is_some() {
+        Err(no_arithmetic("a difference of natural numbers can only be compared", ideal.span))
+    } else if !parameters.is_empty() {
+        Err(no_arithmetic("a natural number that depends on a `param` can only be compared", ideal.span))
+    } else if offset.abs() > MAX_STORED {
+        let message = format!("a natural number with a constant above {MAX_STORED} can only be compared");
+        Err(too_large(message, ideal.span).help("use a smaller constant, or a range"))
+    } else {
+        Ok((plus, offset))
+    }
+}
+
+impl Encoder<'_> {
+    fn natural(&self, ty: &Type) -> Natural {
+        self.protocol.natural(ty).unwrap_or_else(|| unreachable!("the type has natural numbers"))
+    }
+
+    fn follow(&self, variable: VariableId, owner: Option<Expr>, span: Span) -> Expr {
+        let place = Place { variable, owner: owner.map(Box::new), indices: Vec::new(), span };
+        Expr::read(place, self.protocol.variables[variable].ty.clone())
+    }
+
+    /// Encodes an atom of the type `ty`.
+    pub(super) fn atom(&mut self, atom: Atom<'_>, ty: &Type, span: Span) -> Lowering<Expr> {
+        let Some(atom) = atom else { return Ok(self.follow(self.natural(ty).zero, None, span)) };
+        match &atom.kind {
+            ExprKind::Read(place) if !self.protocol.is_arithmetic(place.variable) => self.read(place),
+            _ => Ok(atom.clone()),
+        }
+    }
+
+    /// Adds `offset` to an encoded number. One step outside the instance gives `none`, and further ones a fault.
+    fn shifted(&self, number: &Expr, offset: i64) -> Expr {
+        let Natural { up, down, .. } = self.natural(&number.ty);
+        let mut shifted = number.clone();
+        for _ in 0..offset.abs() {
+            shifted = self.follow(if offset > 0 { up } else { down }, Some(shifted), number.span);
+        }
+        shifted
+    }
+
+    /// Encodes a number that is stored or is an index. If it is negative, the result is `none` or has a fault.
+    pub(super) fn number(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        if let Some(parts) = cases(ideal) {
+            return self.branch(&parts, Self::number);
+        }
+        let (atom, offset) = stored(ideal)?;
+        let atom = self.atom(atom, &ideal.ty, ideal.span)?;
+        Ok(self.shifted(&atom, offset))
+    }
+
+    /// Returns the condition that `ideal` is a natural number above the bound. It has a fault only if `ideal` has one,
+    /// and it is true only if `ideal` has none.
+    pub(super) fn exceeds(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        if self.protocol.natural(&ideal.ty).is_none() {
+            return Ok(build::truth(false));
+        }
+        if let Some(parts) = cases(ideal) {
+            let exceeds = self.branch(&parts, Self::exceeds)?;
+            let is_never = matches!(&exceeds.kind, ExprKind::If(parts) if parts[1..].iter().all(|part| build::is(part, false)));
+            return Ok(if is_never { build::truth(false) } else { exceeds });
+        }
+
+        let (atom, offset) = stored(ideal)?;
+        if offset <= 0 || self.facts.fits(atom, offset, &ideal.ty.domain) {
+            return Ok(build::truth(false));
+        }
+        let atom = self.atom(atom, &ideal.ty, ideal.span)?;
+        if offset > MAX_TESTED {
+            let greater = self.count(&ideal.ty, |other| precedes(atom, other));
+            return Ok(Expr::compare(greater, Comparison::Less, integer(offset), ideal.span));
+        }
+        Ok(build::any((1..=offset).map(|step| build::equal(self.shifted(&atom, step), build::none()))))
+    }
+
+    /// Returns the count of the numbers of the instance that satisfy `condition`.
+    fn count(&mut self, ty: &Type, condition: impl FnOnce(Expr) -> Expr) -> Expr {
+        let local = self.fresh(ty.clone());
+        let body = condition(build::value(&local));
+        Expr { span: body.span, kind: ExprKind::Sum(local, Box::new(body)), ty: Type::range(0, MAX_COUNT) }
+    }
+
+    /// Encodes a comparison of natural numbers. It is exact even if a side is outside the instance.
+    pub(super) fn comparison(&mut self, ideal: &Expr) -> Lowering<Expr> {
+        if let Some(parts) = cases(ideal) {
+            return self.branch(&parts, Self::comparison);
+        }
+        let ExprKind::Compare(comparison, sides) = &ideal.kind else { unreachable!("this is a comparison") };
+        let difference @ Difference { plus, minus, offset, .. } = Difference::of(ideal)?;
+        let ty = &sides[0].ty;
+        let left = self.atom(plus, ty, ideal.span)?;
+        let right = self.atom(minus, ty, ideal.span)?;
+
+        // The enclosing conditions may decide the result, but a fault must not be lost.
+        let is_safe = |atom: Atom<'_>, encoded| {
+            atom.is_none_or(|atom| !self.can_fault(encoded) || self.facts.have_evaluated(atom))
+        };
+        if difference.parameters.is_empty()
+            && is_safe(plus, &left)
+            && is_safe(minus, &right)
+            && let Ok(result) =
+                self.facts.signs(&difference).map(|sign| holds(sign, *comparison, 0)).all_equal_value()
+        {
+            return Ok(build::truth(result));
+        }
+
+        // A number is the count of those below it.
+        if offset.abs() > MAX_CHAIN || !difference.parameters.is_empty() {
+            let mut terms = Vec::new();
+            terms.extend(plus.map(|_| (Arithmetic::Add, self.count(ty, |other| precedes(other, left)))));
+            terms.extend(
+                minus.map(|_| (Arithmetic::Subtract, self.count(ty, |other| precedes(other, right)))),
+            );
+            terms.extend(difference.parameters.iter().map(|(operator, term)| (*operator, Expr::clone(term))));
+
+            let mut total = integer(offset);
+            for (operator, term) in terms {
+                total = Scope::new(self.protocol).arithmetic(operator, [total, term], ideal.span)?;
+                self.charge(&total)?;
+            }
+            return Ok(Expr::compare(total, *comparison, integer(0), ideal.span));
+        }
+
+        let encoded = match comparison {
+            Comparison::Less => self.is_less(&left, offset, &right),
+            Comparison::AtMost => self.is_less(&left, offset - 1, &right),
+            Comparison::Greater => self.is_less(&right, -offset, &left),
+            Comparison::AtLeast => self.is_less(&right, -offset - 1, &left),
+            Comparison::Equal => self.is_equal(&left, offset, &right),
+            Comparison::NotEqual => self.is_equal(&left, offset, &right).negated(),
+        };
+        self.charge(&encoded)?;
+        Ok(encoded)
+    }
+
+    /// Returns the condition `left + offset < right` on encoded atoms.
+    fn is_less(&self, left: &Expr, offset: i64, right: &Expr) -> Expr {
+        if offset < 0 {
+            return self.is_less(right, -offset - 1, left).negated();
+        }
+
+        // Each conjunct ensures that the next one reads the successor of a number.
+        build::all((offset.min(1)..=offset).map(|step| precedes(self.shifted(left, step), right.clone())))
+    }
+
+    /// Returns the condition `left + offset == right` on encoded atoms.
+    fn is_equal(&self, left: &Expr, offset: i64, right: &Expr) -> Expr {
+        if offset < 0 {
+            return self.is_equal(right, -offset, left);
+        }
+
+        let equation = Expr::compare(self.shifted(left, offset), Comparison::Equal, right.clone(), left.span);
+        if offset <= 1 { equation } else { build::all([self.is_less(left, offset - 1, right), equation]) }
+    }
+}

@@ -1,0 +1,402 @@
+//! Lowers the paths that select variables and their parts: names, fields and indices.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::counts::uncounted_state;
+use super::declarations::field;
+use super::did_you_mean;
+use super::expression::{Context, Lowering, PRIME_HELP, Scope};
+use super::sequences::{self, Sequence, cell_place};
+use super::sets::{Form, Set, loops};
+use super::types::nat;
+use super::updates::Written;
+use super::value::{Measure, Value, record_field};
+use crate::codes;
+use crate::model::names::Global;
+use crate::model::notation::DataType;
+use crate::model::{Expr, LocalId, Place, Protocol, Statement, Variable, VariableId};
+
+/// A variable, an array element or one of their fields. It is stored in consecutive variables, one for each leaf.
+#[derive(Clone)]
+pub(super) struct Target<'a> {
+    /// The place of the first leaf, with the declared indices only.
+    pub(super) first: Place,
+    pub(super) ty: &'a DataType,
+}
+
+impl<'a> Target<'a> {
+    fn shifted(&self, leaves: usize, ty: &'a DataType) -> Target<'a> {
+        let variable = VariableId::new(self.first.variable.index() + leaves);
+        Target { first: Place { variable, ..self.first.clone() }, ty }
+    }
+
+    /// Returns the parts that are not records.
+    pub(super) fn leaves(&self) -> Vec<Target<'a>> {
+        self.ty
+            .leaves()
+            .into_iter()
+            .enumerate()
+            .map(|(position, (_, ty))| self.shifted(position, ty))
+            .collect()
+    }
+
+    /// Returns the fields, if the target is a record.
+    pub(super) fn fields(&self) -> Option<Vec<(String, Target<'a>)>> {
+        let DataType::Record(types) = self.ty else { return None };
+        let mut fields = Vec::new();
+        let mut offset = 0;
+        for (name, ty) in types {
+            fields.push((name.clone(), self.shifted(offset, ty)));
+            offset += ty.leaves().len();
+        }
+        Some(fields)
+    }
+}
+
+/// The meaning of a path.
+enum Path<'a> {
+    Stored(Target<'a>),
+    /// A value that cannot be assigned, such as a field of a parameter.
+    Computed(Value),
+}
+
+impl<'a> Scope<'a> {
+    /// Lowers a path that is read.
+    pub(super) fn read(&mut self, expression: &Expression) -> Lowering<Value> {
+        let path = self.path(expression)?;
+        self.path_value(path)
+    }
+
+    /// Lowers a path that is assigned.
+    pub(super) fn target(&mut self, expression: &Expression) -> Lowering<Target<'a>> {
+        match self.path(expression)? {
+            Path::Stored(target) => Ok(target),
+            Path::Computed(_) => Err(not_a_variable(expression.span)),
+        }
+    }
+
+    /// Returns the place without indices, if `expression` names a whole array.
+    pub(super) fn array(&mut self, expression: &Expression) -> Lowering<Option<Place>> {
+        let protocol = self.protocol;
+        let span = expression.span;
+        let is_array = |variable: &VariableId| protocol.dimensions(*variable) > 0;
+        let (variable, owner) = match &expression.kind {
+            Kind::Name(name) if self.is_variable(&name.text) => self.unprefixed(name)?,
+            Kind::Field(written, name)
+                if protocol.names.fields.get(&name.text).is_some_and(|all| all.iter().any(is_array)) =>
+            {
+                let prefix = self.prefix(written)?;
+                if select_field(&prefix, name, span)?.is_some() {
+                    return Ok(None);
+                }
+                self.owned(prefix, name, written.span)?
+            }
+            _ => return Ok(None),
+        };
+
+        let place = Place { variable, owner, indices: Vec::new(), span };
+        self.check_access(&place, protocol.dimensions(variable))?;
+        Ok(is_array(&variable).then_some(place))
+    }
+
+    /// Lowers `target := source` for two arrays, as a loop over their indices.
+    pub(super) fn copy_array(&mut self, target: Place, source: Place) -> Lowering<Vec<Statement>> {
+        let protocol = self.protocol;
+        let span = source.span;
+        let [types, source_types] = [target.variable, source.variable]
+            .map(|array| &protocol.variables[array].indices[..protocol.dimensions(array)]);
+        if types != source_types {
+            let error = Diagnostic::new(&codes::WRONG_TYPE, "these arrays have different indices", span, "");
+            return Err(error.help("copy the elements in a loop, as in `for j in T { a[j] := b[j]; }`"));
+        }
+
+        let rounds = types.iter().map(|ty| self.fresh("index".to_owned(), ty.clone())).collect_vec();
+        let indices = rounds.iter().map(|round| Expr::local(round, span)).collect_vec();
+        let ty = &protocol.names.declared[&source.variable];
+        let value = self
+            .path_value(Path::Stored(Target { first: Place { indices: indices.clone(), ..source }, ty }))?;
+        let target = Target { ty: &protocol.names.declared[&target.variable], first: target };
+        self.joined(target.ty, ty, span)?;
+
+        let mut statements = Vec::new();
+        for (Target { first: array, .. }, leaf) in target.leaves().into_iter().zip_eq(value.leaves(target.ty))
+        {
+            self.check_changed_once(&array)?;
+            let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
+            statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
+            self.written.push(Written::new(array, None));
+        }
+        Ok(statements)
+    }
+
+    fn path_value(&mut self, path: Path<'_>) -> Lowering<Value> {
+        let target = match path {
+            Path::Stored(target) => target,
+            Path::Computed(value) => return Ok(value),
+        };
+        let mut leaves = Vec::new();
+        for Target { first: place, ty } in target.leaves() {
+            let span = place.span;
+            self.check_unwritten(&place)?;
+            if !leaves.is_empty() {
+                self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
+            }
+            leaves.push(match ty.clone() {
+                // The declared type may lack the value 0, and the types decide where a fault is possible.
+                DataType::Scalar(_) if self.protocol.counters.eliminated.contains(&place.variable) => {
+                    let ty = self.protocol.variables[place.variable].ty.clone();
+                    Expr::read(place, ty).into()
+                }
+                DataType::Scalar(ty) => Expr::read(place, ty).into(),
+                DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
+                DataType::Sequence(element) => {
+                    for &variable in &self.elements(&place).cells {
+                        self.check_unwritten(&Place { variable, ..place.clone() })?;
+                    }
+                    Sequence { element, form: sequences::Form::Stored(place) }.into()
+                }
+                DataType::Record(_) => unreachable!("a leaf is not a record"),
+            });
+        }
+        Ok(Value::assembled(target.ty, leaves))
+    }
+
+    fn path(&mut self, expression: &Expression) -> Lowering<Path<'a>> {
+        let span = expression.span;
+        let (base, indices) = match &expression.kind {
+            Kind::Index(base, indices) => (&**base, &indices[..]),
+            _ => (expression, &[][..]),
+        };
+        let may_be_element = !indices.is_empty() && self.protocol.has_passive_types();
+        let (variable, owner) = match &base.kind {
+            Kind::Name(name) if !may_be_element || self.is_variable(&name.text) => self.unprefixed(name)?,
+            Kind::Field(written, name)
+                if let Kind::Name(owner) = &written.kind
+                    && self.type_named(owner).is_some()
+                    && self.is_state(&name.text) =>
+            {
+                return Err(uncounted_state(
+                    &format!("{}.{}", owner.text, name.text),
+                    "a variable",
+                    base.span,
+                ));
+            }
+            Kind::Field(written, name) => {
+                let prefix = self.prefix(written)?;
+                match select_field(&prefix, name, span)? {
+                    Some(field) if indices.is_empty() => return Ok(field),
+                    Some(field) => {
+                        return self
+                            .select_element(field, indices, span)?
+                            .ok_or_else(|| not_an_array(&name.text, span));
+                    }
+                    None => self.owned(prefix, name, written.span)?,
+                }
+            }
+            _ if may_be_element => {
+                let prefix = self.prefix(base)?;
+                return self.select_element(prefix, indices, span)?.ok_or_else(|| not_a_variable(base.span));
+            }
+            _ => return Err(not_a_variable(base.span)),
+        };
+
+        let place = Place { variable, owner, indices: Vec::new(), span };
+        if may_be_element && self.protocol.dimensions(variable) == 0 {
+            let whole = self.indexed(place.clone(), &[])?;
+            if let Some(element) = self.select_element(Path::Stored(whole), indices, span)? {
+                return Ok(element);
+            }
+        }
+        self.indexed(place, indices).map(Path::Stored)
+    }
+
+    /// Selects an element, if `prefix` is a sequence. `span` covers both.
+    fn select_element(
+        &mut self,
+        prefix: Path<'a>,
+        indices: &[Expression],
+        span: Span,
+    ) -> Lowering<Option<Path<'a>>> {
+        match prefix {
+            Path::Stored(Target { first: length, ty: DataType::Sequence(_) }) => {
+                self.check_unwritten(&length)?;
+                let position = self.written_position(indices, span)?;
+                let position =
+                    self.checked_position(&sequences::Form::Stored(length.clone()), position, span)?;
+                let elements = self.elements(&length);
+                let first = Place { span, ..cell_place(&length, elements.cells[0], position) };
+                Ok(Some(Path::Stored(Target { first, ty: &elements.ty })))
+            }
+            Path::Computed(Value::Sequence(sequence)) => {
+                let position = self.written_position(indices, span)?;
+                Ok(Some(Path::Computed(self.element_at(&sequence, position, span)?)))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    fn written_position(&mut self, indices: &[Expression], span: Span) -> Lowering<Expr> {
+        let [position] = indices else {
+            let error = Diagnostic::new(&codes::WRONG_TYPE, "a sequence takes one index", span, "");
+            return Err(error.help("write `s[i]` for an element, and `take(s, n)` for a prefix"));
+        };
+        self.assignable(position, &nat(self.protocol, span)?)
+    }
+
+    /// Lowers the expression before a dot. A record is not read yet, because only one of its fields is needed.
+    fn prefix(&mut self, written: &Expression) -> Lowering<Path<'a>> {
+        let is_path = match &written.kind {
+            Kind::Name(name) if self.type_named(name).is_some() => return Err(self.unknown(name)),
+            Kind::Name(name) => self.is_variable(&name.text),
+            kind => matches!(kind, Kind::Field(..) | Kind::Index(..)),
+        };
+        if is_path {
+            self.nested(1, written.span, |scope| scope.path(written))
+        } else {
+            self.operand(written).map(Path::Computed)
+        }
+    }
+
+    fn is_variable(&self, name: &str) -> bool {
+        let is_shared = matches!(self.protocol.names.globals.get(name), Some((Global::Variable(_), _)));
+        self.binding(name).is_none() && (is_shared || self.own_variable(name).is_some())
+    }
+
+    /// Resolves the variable `name` of the component that is written at `span`.
+    fn owned(
+        &mut self,
+        owner: Path<'_>,
+        name: &Ident,
+        span: Span,
+    ) -> Lowering<(VariableId, Option<Box<Expr>>)> {
+        let owner = self.path_value(owner)?;
+        let owner = self.scalar(owner, span)?;
+        Ok((known_field(self.protocol, self.component_type(&owner)?, name)?, Some(Box::new(owner))))
+    }
+
+    fn unprefixed(&self, name: &Ident) -> Lowering<(VariableId, Option<Box<Expr>>)> {
+        match (self.own_variable(&name.text), self.protocol.names.globals.get(&name.text)) {
+            (Some(own), Some((_, other))) => {
+                let diagnostic = Diagnostic::new(
+                    &codes::HIDDEN_NAME,
+                    format!("`{}` is ambiguous", name.text),
+                    name.span,
+                    "",
+                );
+                Err(diagnostic
+                    .label(self.protocol.variables[own].span, "a variable of this component")
+                    .label(*other, "also declared here")
+                    .help(format!("rename one of them, or write `self.{}`", name.text)))
+            }
+            (Some(own), None) => Ok((
+                own,
+                Some(Box::new(Expr {
+                    span: name.span,
+                    ..self.scalar(self.bindings[0].value.clone(), name.span)?
+                })),
+            )),
+            (None, Some((Global::Variable(shared), _))) => Ok((*shared, None)),
+            _ if self.is_declared(&name.text) => Err(not_a_variable(name.span)),
+            _ => Err(self.unknown(name)),
+        }
+    }
+
+    /// Adds the `written` indices to the place of a declared variable.
+    fn indexed(&mut self, mut place: Place, written: &[Expression]) -> Lowering<Target<'a>> {
+        let protocol = self.protocol;
+        self.check_access(&place, written.len())?;
+        let types = &protocol.variables[place.variable].indices;
+        place.indices =
+            written.iter().zip(types).map(|(index, ty)| self.assignable(index, ty)).try_collect()?;
+        Ok(Target { ty: &protocol.names.declared[&place.variable], first: place })
+    }
+
+    /// Checks that the current item may use a declared variable, with the `given` number of indices.
+    fn check_access(&self, place: &Place, given: usize) -> Lowering<()> {
+        let protocol = self.protocol;
+        let is_own = place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
+        if self.context == Context::Port
+            && !is_own
+            && !protocol.parameters.variables.contains(&place.variable)
+        {
+            return Err(not_local(place.span));
+        }
+        let name = declared_name(&protocol.variables[place.variable]);
+        match protocol.dimensions(place.variable) {
+            expected if expected == given => Ok(()),
+            0 if protocol.is_set(place.variable) => Err(not_an_array(name, place.span)),
+            expected => {
+                let noun = if expected == 1 { "index" } else { "indices" };
+                let message = format!("`{name}` takes {expected} {noun}, but is given {given}");
+                let help = "arrays are read and assigned by element, as in `seen[j]` or `grid[i, j]`";
+                Err(Diagnostic::new(&codes::WRONG_TYPE, message, place.span, "").help(help))
+            }
+        }
+    }
+}
+
+/// Selects a field, if `prefix` is a record. `span` covers both.
+fn select_field<'a>(prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Option<Path<'a>>> {
+    Ok(match prefix {
+        Path::Stored(record) => {
+            let Some(fields) = record.fields() else { return Ok(None) };
+            let mut field = record_field(&fields, name)?.clone();
+            field.first.span = span;
+            Some(Path::Stored(field))
+        }
+        Path::Computed(Value::Record(fields)) => {
+            Some(Path::Computed(match record_field(fields, name)?.clone() {
+                Value::Scalar(field) => Expr { span, ..*field }.into(),
+                other => other,
+            }))
+        }
+        Path::Computed(_) => None,
+    })
+}
+
+/// Returns the name of a variable without the fields that select it.
+pub(super) fn declared_name(variable: &Variable) -> &str {
+    variable.name.split_once(['.', '[']).map_or(&variable.name, |(name, _)| name)
+}
+
+/// Looks up a variable of a component type, which must exist.
+pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
+    field(protocol, component, &name.text).ok_or_else(|| {
+        let ty = &protocol.architecture.types[component];
+        let own = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
+        let own = own.map(declared_name);
+        let help = match ty.state_named(&name.text) {
+            Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
+            None if field(protocol, component, name.text.trim_end_matches('\'')).is_some() => {
+                PRIME_HELP.to_owned()
+            }
+            None => did_you_mean(&name.text, own)
+                .unwrap_or_else(|| format!("declare it in `{}` with `var`", ty.name)),
+        };
+        let message = format!("`{}` has no variable `{}`", ty.name, name.text);
+        Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown variable").help(help)
+    })
+}
+
+fn not_a_variable(span: Span) -> Diagnostic {
+    let help =
+        "only variables can be assigned or indexed; an array with two dimensions is indexed as `grid[i, j]`";
+    Diagnostic::new(&codes::NOT_ASSIGNABLE, "this is not a variable", span, "").help(help)
+}
+
+fn not_an_array(name: &str, span: Span) -> Diagnostic {
+    let error = Diagnostic::new(&codes::WRONG_TYPE, format!("`{name}` is not an array"), span, "");
+    error.help("for a set `s`, write `x in s`, `s += x` or `s -= x`")
+}
+
+pub(super) fn not_local(span: Span) -> Diagnostic {
+    let message = "a transition with a port can use only the variables of its own component";
+    let help = "use a transition without a port, or an action, as in `action step(p: Proc) when p.state == idle & … { … }`";
+    Diagnostic::new(&codes::PORT_NOT_LOCAL, message, span, "").help(help)
+}

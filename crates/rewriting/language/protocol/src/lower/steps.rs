@@ -1,0 +1,563 @@
+//! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::codes::errors;
+use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_rules::error::print::print_formula;
+use paramcheck_rewriting_syntax::ast::data::{self, Behavior, Expression, Parameters, Variables};
+use paramcheck_rewriting_syntax::ast::{self, Atom, ComponentItem, Item, Model, StateSet};
+use paramcheck_rewriting_syntax::print;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::architecture::{atoms, bracketed_atoms};
+use super::counters;
+use super::declarations::{defined_twice, field};
+use super::expression::{Context, Lowering, Origin, Scope};
+use super::numbers::MAX_STORED;
+use super::places::known_field;
+use super::sequences;
+use super::types::{check_bindable, resolve_optional};
+use super::value::{Value, field_values};
+use super::{did_you_mean, history, items};
+use crate::codes;
+use crate::model::names::Global;
+use crate::model::notation::DataType;
+use crate::model::{
+    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, Place, PortTransition, Protocol,
+    Safety, SafetyKind, Statement, States, Type, VariableId,
+};
+
+/// The maximum number of states that a hint lists.
+const MAX_LISTED: usize = 8;
+
+/// Checks each `def` by itself, so that its errors are reported once and at their own positions.
+pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
+    let mut scope = Scope::new(protocol);
+    for definition in items!(model, Definition).filter(|own| history::operands(protocol, own).is_none()) {
+        scope.enter(Context::Definition);
+        let bound = definition.parameters.iter().try_for_each(|group| {
+            let ty = resolve_optional(protocol, &group.domain, group.is_optional)?;
+            group.names.iter().try_for_each(|name| scope.bind(name, &ty, Origin::Parameter).map(drop))
+        });
+        let checked = bound.and_then(|()| {
+            let bindings = std::mem::take(&mut scope.bindings);
+            scope.within(&definition.name, definition.body.span, bindings, |scope| {
+                scope.operand(&definition.body)
+            })
+        });
+        report.extend(checked.err());
+    }
+    report.extend(scope.warnings);
+}
+
+/// Fills in everything that the declarations of `protocol` leave open.
+pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+    protocol.termination = termination(model, protocol, report);
+    protocol.names.termination = items!(model, Final).map(|item| item.condition.clone()).collect();
+    let declarations = protocol.clone();
+    let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
+    let mut lowerer =
+        Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
+
+    let mut follow_ups = Vec::new();
+    let mut types = declarations.architecture.types.indices();
+    for item in &model.items {
+        let Item::Component(component) = item else {
+            let errors = if names_property(&declarations, item) { &mut follow_ups } else { &mut *report };
+            errors.extend(lowerer.item(item).err());
+            continue;
+        };
+        let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
+        lowerer.states(owner, component, report);
+        for item in &component.items {
+            report.extend(lowerer.statement(owner, item).err());
+        }
+    }
+
+    // An error in a property recurs in each property that names it.
+    let errors = report.iter().filter(|diagnostic| diagnostic.is_error());
+    let mut messages: FxHashSet<_> = errors.map(|error| error.message.clone()).collect();
+    report.extend(follow_ups.into_iter().filter(|error| messages.insert(error.message.clone())));
+
+    let system = &declarations.architecture;
+    let mut located = bracketed_atoms(model, system);
+    for atom in atoms(model).unique_by(|atom| atom.span) {
+        match lowerer.atom(atom) {
+            Ok(values) => lowerer
+                .protocol
+                .overrides
+                .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values })),
+            // A missing `init` affects every atom of its type.
+            Err(error)
+                if *error.code == errors::NO_INITIAL_STATE
+                    && report.iter().any(|earlier| earlier.message == error.message) => {}
+            Err(error) => report.push(error),
+        }
+    }
+
+    // The architecture has lowered `critical` and the `forbid` patterns.
+    for error in &system.errors {
+        let span =
+            items!(model, Critical).next().filter(|_| error.name == "critical").map(|critical| critical.span);
+        lowerer.protocol.properties.push(Safety {
+            name: error.name.clone(),
+            kind: SafetyKind::Error,
+            text: print_formula(system, &error.formula),
+            error: Expr::condition(ExprKind::Formula(error.formula.clone()), span.unwrap_or_default()),
+            has_free_witness: false,
+            span,
+        });
+    }
+    lowerer.protocol.properties.sort_by_key(|property| property.span);
+    report.extend(lowerer.scope.warnings);
+}
+
+/// Whether `item` is a safety property that has the name of one as an operand.
+fn names_property(protocol: &Protocol, item: &Item) -> bool {
+    let Item::Safety(safety) = item else { return false };
+    safety.body.names().iter().any(|name| protocol.names.errors.contains_key(&name.text))
+}
+
+/// Returns the disjunction of the `final when` conditions, if there are any.
+fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Option<Expr> {
+    let mut scope = Scope::new(protocol);
+    let mut conditions = Vec::new();
+    for item in items!(model, Final) {
+        scope.enter(Context::Step);
+        match scope.condition(&item.condition) {
+            Ok(condition) => conditions.push(condition),
+            Err(error) => report.push(error),
+        }
+    }
+    report.extend(scope.warnings);
+    let span = conditions.first()?.span;
+    Some(Expr::any(conditions, span))
+}
+
+/// Lowers an invariant or an error condition.
+pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
+    scope.enter_property(&safety.name);
+    let kind = safety.kind;
+    let condition = scope.condition(&safety.body)?;
+    let error = if kind == SafetyKind::Invariant { condition.negated() } else { condition };
+    Ok(Safety {
+        name: safety.name.text.clone(),
+        kind,
+        text: print::one_line(&safety.body),
+        error,
+        has_free_witness: false,
+        span: Some(safety.span),
+    })
+}
+
+fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Local>> {
+    let mut locals = Vec::new();
+    for group in written {
+        let ty = resolve_optional(scope.protocol, &group.domain, group.is_optional)?;
+        if let DataType::Set(Some(member)) = &ty {
+            for name in &group.names {
+                locals.push(scope.bind_subset(name, member, group.domain.span())?);
+            }
+            continue;
+        }
+
+        check_bindable(scope.protocol, &ty, "a parameter", group.domain.span())?;
+        for name in &group.names {
+            locals.extend(scope.bind(name, &ty, Origin::Parameter)?.1);
+        }
+    }
+    Ok(locals)
+}
+
+/// Returns an initial value of `ty` for a hint, if it has one other than `any`.
+fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
+    match ty {
+        DataType::Set(_) => Some("{}".to_owned()),
+        DataType::Sequence(_) => Some("[]".to_owned()),
+        DataType::Scalar(ty) if protocol.natural(ty).is_some() => Some("0".to_owned()),
+        DataType::Record(_) => {
+            let mut leaves =
+                ty.leaves().into_iter().map(|(_, leaf)| example(protocol, leaf).unwrap_or("any".to_owned()));
+            Some(ty.text(&mut leaves))
+        }
+        DataType::Scalar(ty) => match &ty.domain {
+            Domain::Bool => Some("false".to_owned()),
+            Domain::Range { low, .. } => Some(low.to_string()),
+            Domain::Enumeration(values) => Some(protocol.symbol(values[0]).to_owned()),
+            _ => ty.is_optional.then(|| "none".to_owned()),
+        },
+    }
+}
+
+struct Lowerer<'a> {
+    scope: Scope<'a>,
+    ports: FxHashMap<&'a str, PortId>,
+    /// The protocol that is being completed.
+    protocol: &'a mut Protocol,
+    /// The position of each action's name.
+    actions: FxHashMap<String, Span>,
+}
+
+/// A transition or a `guard` statement, as written.
+struct WrittenTransition<'a> {
+    from: &'a StateSet,
+    port: Option<&'a Ident>,
+    to: Option<&'a Ident>,
+    behavior: &'a Behavior,
+    span: Span,
+}
+
+impl<'a> Lowerer<'a> {
+    fn item(&mut self, item: &Item) -> Lowering<()> {
+        self.scope.enter(Context::Step);
+        match item {
+            Item::Variables(variables) => self.variables(None, variables)?,
+            Item::Action(action) => self.action(action)?,
+            Item::Initial(initial) => self.initial_condition(&initial.condition)?,
+            Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn initial_condition(&mut self, condition: &data::Expression) -> Lowering<()> {
+        let mut lowered = self.scope.condition(condition);
+        if let data::Kind::Name(name) = &condition.kind
+            && self.scope.is_state(&name.text)
+        {
+            let help = format!("to start in this state, move `init {};` into the component", name.text);
+            lowered = lowered.map_err(|error| error.help(help));
+        }
+        self.protocol.initial.push(lowered?);
+        Ok(())
+    }
+
+    /// Sets the initial values of a type's `state`.
+    fn states(&mut self, owner: TypeId, component: &ast::Component, report: &mut Vec<Diagnostic>) {
+        let mut sets = component
+            .items
+            .iter()
+            .filter_map(|item| if let ComponentItem::Init(set) = item { Some(set) } else { None });
+        let initial = sets
+            .next()
+            .map(|set| self.state_values(owner, set))
+            .transpose()
+            .map_err(|error| report.push(error));
+        if let (Some(states), Ok(initial)) = (&self.scope.protocol.states[owner], initial) {
+            self.protocol.variables[states.variable].initial = initial.unwrap_or(Initial::OneOf(Vec::new()));
+        }
+        report.extend(sets.next().map(|_| {
+            let message = format!("`{}` has more than one `init` statement", component.name.text);
+            let error = Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, component.name.span, "");
+            error.help("list all the states in a single `init` statement")
+        }));
+    }
+
+    fn statement(&mut self, owner: TypeId, item: &ComponentItem) -> Lowering<()> {
+        match item {
+            ComponentItem::Variables(variables) => self.variables(Some(owner), variables),
+            ComponentItem::Transition(ast::Transition { from, port, to, behavior, span }) => self.transition(
+                owner,
+                &WrittenTransition { from, port: port.as_ref(), to: Some(to), behavior, span: *span },
+            ),
+            ComponentItem::Guard(ast::Guard { port, states, condition, span }) => {
+                let behavior = &Behavior { guard: condition.clone(), ..Behavior::default() };
+                self.transition(
+                    owner,
+                    &WrittenTransition { from: states, port: Some(port), to: None, behavior, span: *span },
+                )
+            }
+            ComponentItem::Final(set) => self.state_set(owner, set).map(drop),
+            ComponentItem::States(_) | ComponentItem::Init(_) => Ok(()),
+        }
+    }
+
+    fn variables(&mut self, owner: Option<TypeId>, variables: &Variables) -> Lowering<()> {
+        let declarations = self.scope.protocol;
+        for data::Declared { name, .. } in &variables.declared {
+            let id = match (owner, declarations.names.globals.get(&name.text)) {
+                (Some(owner), _) => known_field(declarations, owner, name)?,
+                (None, Some((Global::Variable(id), _))) => *id,
+                (None, _) => unreachable!("every shared variable has been declared"),
+            };
+            let Some(value) = &variables.initial else {
+                let example = example(declarations, &declarations.names.declared[&id])
+                    .map(|value| format!("`= {value}`, or "))
+                    .unwrap_or_default();
+                let error = Diagnostic::new(
+                    &codes::BAD_INITIAL_VALUE,
+                    format!("`{}` has no initial value", name.text),
+                    variables.span,
+                    "",
+                );
+                return Err(error.help(format!("add {example}`= any` for every value of the type")));
+            };
+            if declarations.counters.bounds.contains_key(&id) {
+                counters::initialize(self.protocol, &mut self.scope, id, value)?;
+                continue;
+            }
+            for (leaf, initial) in self.initial_values(id, value)? {
+                self.protocol.variables[leaf].initial = initial;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the initial values of the leaves of a declared variable.
+    fn initial_values(
+        &mut self,
+        variable: VariableId,
+        value: &Expression,
+    ) -> Lowering<Vec<(VariableId, Initial)>> {
+        let declarations = self.scope.protocol;
+        match declarations.variables[variable].owner {
+            Some(owner) => drop(self.scope.enter_component(Context::Step, owner, value.span)),
+            None => self.scope.enter(Context::Step),
+        }
+        let leaves = self.initial_leaves(&declarations.names.declared[&variable], value)?;
+        Ok((variable.index()..).map(VariableId::new).zip(leaves).collect())
+    }
+
+    fn initial_leaves(&mut self, ty: &DataType, written: &Expression) -> Lowering<Vec<Initial>> {
+        if written.is_word("any") {
+            return Ok(vec![Initial::Any; ty.leaves().len()]);
+        }
+        if let (DataType::Record(types), data::Kind::Record(fields)) = (ty, &written.kind) {
+            let fields = types.iter().zip(field_values(types, fields, written.span)?);
+            return fields.map(|((_, ty), value)| self.initial_leaves(ty, value)).flatten_ok().collect();
+        }
+        let value = self.scope.typed(written, ty)?;
+        let leaves = value.leaves(ty).into_iter().zip(ty.leaves());
+        leaves.map(|(leaf, (_, ty))| self.initial_leaf(leaf, ty, written.span)).collect()
+    }
+
+    fn initial_leaf(&self, value: &Value, ty: &DataType, span: Span) -> Lowering<Initial> {
+        let error = |message: &str, example: &str| {
+            let help = format!(
+                "write `= any`, and constrain the variable with a condition such as `init {example};`"
+            );
+            Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "").help(help))
+        };
+        match (value, ty) {
+            (Value::Scalar(value), DataType::Scalar(ty)) => {
+                self.scope.check_storable(value, ty)?;
+                match value.kind {
+                    ExprKind::Constant(number) if self.scope.protocol.natural(ty).is_some() => match number {
+                        0..=MAX_STORED => Ok(Initial::Number(number as usize)),
+                        _ => error(
+                            &format!("the initial value of a natural number must be from 0 to {MAX_STORED}"),
+                            "x == 100",
+                        ),
+                    },
+                    ExprKind::Constant(value) if ty.contains(value) => Ok(Initial::OneOf(vec![value])),
+                    ExprKind::Local(_) => Ok(Initial::Owner),
+                    _ => error(
+                        "an initial value must be a constant of its type, `self`, `none` or `any`",
+                        "x == y",
+                    ),
+                }
+            }
+            (Value::Sequence(sequence), _) if matches!(sequence.form, sequences::Form::Empty) => {
+                Ok(Initial::Number(0))
+            }
+            (Value::Sequence(_), _) => {
+                let error = Diagnostic::new(
+                    &codes::BAD_INITIAL_VALUE,
+                    "the initial value of a sequence must be `[]`",
+                    span,
+                    "",
+                );
+                Err(error.help("add an action that appends the first elements"))
+            }
+            (Value::Set(set), _) if set.member.is_none() => Ok(Initial::OneOf(vec![0])),
+            (Value::Set(set), DataType::Set(Some(member)))
+                if set.is_whole(member)
+                    && !member.scalars().iter().any(|field| self.protocol.is_passive(field)) =>
+            {
+                Ok(Initial::OneOf(vec![1]))
+            }
+            _ => {
+                error("the initial value of a set must be `{}`, a whole finite type or `any`", "s == {a, b}")
+            }
+        }
+    }
+
+    /// Adds an action, whose parameters are the names in scope.
+    fn add_action(&mut self, action: Action) {
+        let id = self.protocol.actions.push(action);
+        let written =
+            self.scope.bindings.iter().map(|binding| (binding.name.text.clone(), binding.value.ty()));
+        self.protocol.names.notation.parameters.insert(id, written.collect());
+    }
+
+    /// Lowers the brackets of an atom, and checks that its component has an initial state.
+    fn atom(&mut self, atom: &Atom) -> Lowering<Vec<(VariableId, Initial)>> {
+        let declarations = self.scope.protocol;
+        let Some(owner) = declarations.names.types.get(&atom.name.text).and_then(DataType::component) else {
+            let message = format!("`{}` is a predicate, so it cannot have initial values", atom.name.text);
+            let error = Diagnostic::new(&errors::INITIAL_OF_PREDICATE, message, atom.span, "");
+            return if atom.values.is_empty() {
+                Ok(Vec::new())
+            } else {
+                Err(error.help("give them where the component is created"))
+            };
+        };
+
+        let mut values: Vec<(VariableId, Initial)> = Vec::new();
+        if let Some(set) = &atom.initial {
+            values.push((self.states_of(owner, atom.span)?.variable, self.state_values(owner, set)?));
+        }
+        for data::NamedValue { name, value } in &atom.values {
+            let variable = known_field(declarations, owner, name)?;
+            if declarations.counters.bounds.contains_key(&variable) {
+                return Err(counters::bad_initial_value(value.span));
+            }
+            if values.iter().any(|(earlier, _)| *earlier == variable) {
+                return Err(defined_twice("the initial value of", name, atom.name.span));
+            }
+            values.extend(self.initial_values(variable, value)?);
+        }
+
+        if let Some(state) =
+            field(declarations, owner, "state").filter(|state| values.iter().all(|(own, _)| own != state))
+            && self.protocol.variables[state].initial == Initial::OneOf(Vec::new())
+        {
+            let error = Diagnostic::new(
+                &errors::NO_INITIAL_STATE,
+                format!("this `{}` has no initial state", atom.name.text),
+                atom.span,
+                "",
+            );
+            return Err(error
+                .help(format!("add `init …;` to `{}`, or give the state here in brackets", atom.name.text)));
+        }
+        Ok(values)
+    }
+
+    fn states_of(&self, owner: TypeId, span: Span) -> Lowering<&'a States> {
+        let declarations = self.scope.protocol;
+        declarations.states[owner].as_ref().ok_or_else(|| {
+            let message =
+                format!("component type `{}` has no states", declarations.architecture.types[owner].name);
+            Diagnostic::new(&errors::NO_STATES, message, span, "")
+                .help("add `states …;` to the component type")
+        })
+    }
+
+    fn state(&self, owner: TypeId, name: &Ident) -> Lowering<StateId> {
+        self.states_of(owner, name.span)?;
+        let ty = &self.scope.protocol.architecture.types[owner];
+        ty.state_named(&name.text).ok_or_else(|| {
+            let help = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
+            let help = help.or_else(|| {
+                let mut names = ty.states.iter().map(|state| &state.name);
+                (ty.states.len() <= MAX_LISTED)
+                    .then(|| format!("the states of `{}` are `{}`", ty.name, names.join("`, `")))
+            });
+            let message = format!("`{}` has no state `{}`", ty.name, name.text);
+            Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "unknown state")
+                .help(help.unwrap_or_else(|| "add it to the `states` statement".to_owned()))
+        })
+    }
+
+    fn state_set(&self, owner: TypeId, set: &StateSet) -> Lowering<Vec<StateId>> {
+        match set {
+            StateSet::All(span) => Ok(self.states_of(owner, *span)?.values.indices().collect()),
+            StateSet::Names(names) => {
+                let states: Vec<_> = names.iter().map(|name| self.state(owner, name)).try_collect()?;
+                Ok(states.into_iter().sorted().dedup().collect())
+            }
+        }
+    }
+
+    fn state_values(&self, owner: TypeId, set: &StateSet) -> Lowering<Initial> {
+        let states = self.state_set(owner, set)?;
+        let values: &IndexVec<_, _> = &self.states_of(owner, Span::default())?.values;
+        Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
+    }
+
+    /// Lowers a guard and a block.
+    fn body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
+        let guard = match &behavior.guard {
+            Some(guard) => self.scope.condition(guard)?,
+            None => Expr::constant(1, Type::BOOL, span),
+        };
+        let block =
+            behavior.block.as_ref().map(|block| self.scope.block_under(&[&guard], block)).transpose()?;
+        Ok(Body { guard, block: block.unwrap_or_default() })
+    }
+
+    fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
+        let WrittenTransition { port, behavior, span, .. } = *written;
+        let from = self.state_set(owner, written.from)?;
+        let to = written.to.map(|to| self.state(owner, to)).transpose()?;
+        if let (Some(_), Some(first)) = (port, behavior.parameters.first()) {
+            let error = Diagnostic::new(
+                &codes::PORT_NOT_LOCAL,
+                "a transition with a port cannot have parameters",
+                first.names[0].span,
+                "",
+            );
+            return Err(error.help("remove the port, or declare an action with these parameters"));
+        }
+        let context = if port.is_some() { Context::Port } else { Context::Step };
+        let mut locals = vec![self.scope.enter_component(context, owner, span)];
+        locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
+        let Body { guard, mut block } = self.body(behavior, span)?;
+
+        let states = self.states_of(owner, span)?;
+        let declarations = self.scope.protocol;
+        let ty = &declarations.variables[states.variable].ty;
+        let own = Expr::local(&locals[0], span);
+        let place =
+            Place { variable: states.variable, owner: Some(Box::new(own)), indices: Vec::new(), span };
+        let value = |state: StateId| {
+            Expr::constant(
+                states.values[state],
+                Domain::Enumeration([states.values[state]].into()).into(),
+                span,
+            )
+        };
+        let current = Expr::read(place.clone(), ty.clone());
+        let is_in = |state: &StateId| Expr::compare(current.clone(), Comparison::Equal, value(*state), span);
+        let is_source = Expr::any(from.iter().map(is_in).collect(), span);
+        block.splice(0..0, to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
+        let body = Body { guard: Expr::all(vec![is_source, guard], span), block };
+
+        let guard = behavior.guard.as_ref().map(|guard| guard.span);
+        let block = behavior.block.as_ref().map(|block| block.span);
+        let arrow = Arrow { owner, from, to, guard, block };
+        if let Some(port) = port {
+            self.protocol.port_transitions.push(PortTransition {
+                port: self.ports[port.text.as_str()],
+                arrow,
+                body,
+                span,
+            });
+            return Ok(());
+        }
+        let sources = match written.from {
+            StateSet::All(_) => "*".to_owned(),
+            StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
+        };
+        let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
+        self.add_action(Action { name, arrow: Some(arrow), parameters: locals, body, span });
+        Ok(())
+    }
+
+    fn action(&mut self, action: &data::Action) -> Lowering<()> {
+        let data::Action { name, behavior, span, .. } = action;
+        if let Some(first) = self.actions.insert(name.text.clone(), name.span) {
+            return Err(defined_twice("action", name, first));
+        }
+        let parameters = parameters(&mut self.scope, &behavior.parameters)?;
+        let body = self.body(behavior, *span)?;
+        self.add_action(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span });
+        Ok(())
+    }
+}

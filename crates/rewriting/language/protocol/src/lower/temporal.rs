@@ -1,0 +1,324 @@
+//! Lowers fairness declarations and temporal properties. They can name an action wherever they can name a port.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::codes::errors;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_rules::live::fairness::Subject;
+use paramcheck_rewriting_rules::lower::fairness::{Declarations, Resolved};
+use paramcheck_rewriting_rules::property::{Component, Owner};
+use paramcheck_rewriting_syntax::ast::live::{ResponseDefinition, Transitions};
+use paramcheck_rewriting_syntax::ast::property as written;
+use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
+use paramcheck_rewriting_syntax::ast::{Item, Model};
+use paramcheck_rewriting_syntax::print;
+use paramcheck_temporal::formula::Formula;
+use paramcheck_temporal::system::Kind;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use rustc_hash::FxHashSet;
+use std::cell::RefCell;
+
+use super::expression::{Context, Lowering, Scope};
+use super::types::unbounded_range;
+use super::{did_you_mean, encoding, items, relocated};
+use crate::codes::{HIDDEN_NAME, MISPLACED};
+use crate::model::notation::DataType;
+use crate::model::{ActionId, Arrow, Expr, Protocol, Reads, Response};
+use crate::temporal::{Atom, Ltl, Selector};
+
+/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
+/// distinguish it from one about states.
+pub(super) fn resolve_bare_conditions(model: &mut Model) {
+    let variables = items!(model, Variables).flat_map(|variables| &variables.declared);
+    let mut declared: FxHashSet<String> = variables.map(|variable| variable.name.text.clone()).collect();
+    declared.extend(items!(model, Definition).map(|definition| definition.name.text.clone()));
+
+    for item in &mut model.items {
+        if let Item::Liveness(live) = item
+            && let Some(response) = live.as_response(|name| declared.contains(name))
+        {
+            *item = Item::Response(response);
+        }
+    }
+}
+
+/// Combines the fairness declarations of a model whose actions have been lowered.
+pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
+    let mut unresolved = Vec::new();
+    let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
+    let declarations = Declarations::new(model, resolve, report);
+    report.extend(unresolved.into_iter().chain(declarations.check(&protocol.architecture)));
+    declarations.fairness
+}
+
+/// Returns the subjects of an item other than `*`.
+fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
+    let action = |id: ActionId| {
+        let parameters = protocol.actions[id].parameters.iter();
+        let first = parameters.filter(|own| !protocol.is_passive(&own.ty)).find_map(|own| own.ty.component());
+        (Subject::Action(id.index()), first)
+    };
+    let port_of = |owner: TypeId, port| {
+        protocol.transitions_on(owner, port).next().map(|_| (Subject::Port(owner, port), Some(owner)))
+    };
+    let system = &protocol.architecture;
+    let arrows = |owner: Option<TypeId>, test: &dyn Fn(&Arrow) -> bool| {
+        let is_named = |arrow: &Arrow| owner.is_none_or(|owner| owner == arrow.owner) && test(arrow);
+        let actions =
+            protocol.actions.enumerate().filter(|(_, action)| action.arrow.as_ref().is_some_and(is_named));
+        actions.map(|(id, _)| action(id)).collect_vec()
+    };
+    let owner = |name: &Option<Ident>| name.as_ref().map(|name| component_type(protocol, name)).transpose();
+
+    let keys = match item {
+        Transitions::Others(_) => return Ok(Vec::new()),
+        Transitions::AllInternal(name) => arrows(Some(component_type(protocol, name)?), &|_| true),
+        Transitions::Internal(name, from, to) => arrows(owner(name)?, &|arrow| {
+            let state = |name: &Ident| system.types[arrow.owner].state_named(&name.text);
+            state(from).is_some_and(|from| arrow.from.contains(&from)) && state(to) == arrow.to
+        }),
+        Transitions::Port(name, port) => {
+            match selector(protocol, owner(name)?.map_or(Owner::Any, Owner::Type), port)? {
+                Selector::Port(Owner::Type(owner), port) => Vec::from_iter(port_of(owner, port)),
+                Selector::Port(_, port) => {
+                    // An action may have the name of a port.
+                    let ports = system.types.indices().filter_map(|owner| port_of(owner, port));
+                    ports.chain(action_named(protocol, &system.ports[port]).map(action)).collect()
+                }
+                Selector::Action(_, id) => vec![action(id)],
+                Selector::Any => unreachable!("a name selects a port or an action"),
+            }
+        }
+    };
+
+    if keys.is_empty() {
+        let error = Diagnostic::new(
+            &errors::NO_INTERNAL_TRANSITION,
+            format!("`{item}` matches no transition"),
+            item.span(),
+            "",
+        );
+        return Err(error.help("name a transition without a port by its arrow, and any other by its port"));
+    }
+    Ok(keys)
+}
+
+fn action_named(protocol: &Protocol, name: &str) -> Option<ActionId> {
+    protocol.actions.enumerate().find(|(_, action)| action.name == name).map(|(id, _)| id)
+}
+
+fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
+    let ty = protocol.names.types.get(&name.text).and_then(DataType::component);
+    ty.filter(|ty| protocol.passive_type(*ty).is_none()).ok_or_else(|| {
+        let help = did_you_mean(&name.text, protocol.architecture.types.iter().map(|ty| ty.name.as_str()));
+        Diagnostic::new(
+            &errors::UNKNOWN_ATOM,
+            format!("unknown component type `{}`", name.text),
+            name.span,
+            "",
+        )
+        .help(help.unwrap_or_else(|| "declare it with `component`".to_owned()))
+    })
+}
+
+/// Rejects a port that its owner's type lacks. The atom would never hold.
+fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowering<()> {
+    if let Selector::Port(Owner::Type(ty) | Owner::Component(Component { component_type: ty, .. }), port) =
+        selector
+        && protocol.transitions_on(ty, port).next().is_none()
+    {
+        let message = format!("`{}` has no port `{}`", protocol.architecture.types[ty].name, name.text);
+        let label = "no transition of the type has this port";
+        return Err(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label)
+            .help("omit the type to select the port of any component"));
+    }
+    Ok(())
+}
+
+/// Resolves the name of a port, or else of an action.
+fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
+    let ports = || protocol.architecture.ports.enumerate();
+    let port = ports().find(|(_, own)| **own == name.text).map(|(port, _)| Selector::Port(owner, port));
+    port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
+        let actions =
+            protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
+        let all = ports().map(|(_, port)| port).chain(actions).collect_vec();
+        let names = || all.iter().map(|name| name.as_str());
+        let help = did_you_mean(&name.text, names());
+        Diagnostic::new(
+            &errors::UNKNOWN_PORT,
+            format!("unknown action or port `{}`", name.text),
+            name.span,
+            "",
+        )
+        .help(match help {
+            _ if protocol.architecture.types.iter().any(|ty| ty.state_named(&name.text).is_some()) => {
+                format!("`{}` is a state, but a step is identified by its action or its port", name.text)
+            }
+            Some(help) => help,
+            None => names().next().map_or("the model has no `action` and no port".to_owned(), |_| {
+                format!(
+                    "use the name of an `action` or of a port, such as `{}`",
+                    names().take(4).join("`, `")
+                )
+            }),
+        })
+    })
+}
+
+/// Lowers a liveness property whose sides are conditions. Returns it with its warnings.
+///
+/// # Errors
+/// The property is invalid.
+pub fn lower_response(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+) -> Result<(Response, Vec<Diagnostic>), Diagnostic> {
+    let (mut response, warnings) = ideal_response(protocol, definition)?;
+    encoding::response(protocol, &mut response).map_err(|error| relocated(error, definition.span))?;
+    Ok((response, warnings))
+}
+
+/// Like [`lower_response`], but does not encode the conditions.
+pub(super) fn ideal_response(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+) -> Lowering<(Response, Vec<Diagnostic>)> {
+    let mut scope = Scope::new(protocol);
+    scope.enter(Context::Property);
+    let bound = definition
+        .binder
+        .iter()
+        .map(|binder| scope.binder(binder, "a quantifier"))
+        .collect::<Lowering<Vec<_>>>()?;
+    let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
+    if let Some(binder) = &definition.binder
+        && let Some(local) = locals.iter().find(|local| protocol.is_passive(&local.ty))
+    {
+        let error = unbounded_range(protocol, &local.ty, "a liveness property", binder.domain.span());
+        return Err(error.help("quantify over components, or state the property for one value"));
+    }
+
+    let mut from = definition.from.as_ref().map(|from| scope.condition(from)).transpose()?;
+    if from.is_none() {
+        check_eventuality(protocol, definition, &guards)?;
+    }
+    let mut to = scope.condition(&definition.to)?;
+    for guard in guards.into_iter().flatten().rev() {
+        match from {
+            Some(waits) => from = Some(Expr::all(vec![guard, waits], definition.span)),
+            None => to = Expr::any(vec![guard.negated(), to], definition.span),
+        }
+    }
+    let name = definition.name.text.clone();
+    let text = print::response(definition);
+    Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
+}
+
+/// Rejects `eventually` before a state, or for the members of a set that can change. `guards` test the membership.
+fn check_eventuality(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+    guards: &[Option<Expr>],
+) -> Lowering<()> {
+    let mut states = protocol.architecture.types.iter().flat_map(|ty| ty.states.iter());
+    if let Some(state) = states.find(|state| definition.to.is_word(&state.name)) {
+        let error = Diagnostic::new(
+            &MISPLACED,
+            format!("`{}` is a state, not a condition", state.name),
+            definition.to.span,
+            "",
+        );
+        return Err(error.help(format!(
+            "write `eventually some {0}`, or `forall c in T: eventually c.state == {0}`",
+            state.name
+        )));
+    }
+
+    if let Some(binder) = &definition.binder
+        && guards.iter().flatten().any(|guard| guard.contains(&|part| part.kind.reads() != Reads::Nothing))
+    {
+        let error = Diagnostic::new(
+            &MISPLACED,
+            "the quantifier before `eventually` cannot range over a set",
+            binder.domain.span(),
+            "",
+        );
+        return Err(error.help("write `forall x in T: x in s ~> CONDITION`"));
+    }
+    Ok(())
+}
+
+/// Lowers an LTL property. Returns it with its warnings.
+///
+/// # Errors
+/// The property is invalid. The spans refer to its own text.
+pub fn lower_ltl(
+    protocol: &Protocol,
+    definition: &PropertyDefinition,
+) -> Result<(Ltl, Vec<Diagnostic>), Diagnostic> {
+    let component = |own: &written::Component| {
+        Ok::<_, Diagnostic>(Component {
+            component_type: component_type(protocol, &own.component_type)?,
+            number: own.number,
+            span: own.span,
+        })
+    };
+    let step = |kind, port: &written::Port| {
+        let owner = match &port.owner {
+            written::Owner::Any => Owner::Any,
+            written::Owner::Type(name) => Owner::Type(component_type(protocol, name)?),
+            written::Owner::Component(own) => Owner::Component(component(own)?),
+        };
+        let selector = selector(protocol, owner, &port.name)?;
+        if matches!(selector, Selector::Port(..)) && action_named(protocol, &port.name.text).is_some() {
+            let message = format!("`{}` is both a port and an action", port.name.text);
+            return Err(Diagnostic::new(&HIDDEN_NAME, message, port.name.span, "ambiguous")
+                .help("rename one of them"));
+        }
+        check_owner(protocol, selector, &port.name)?;
+        Ok(Atom::Step(kind, selector))
+    };
+
+    let scope = RefCell::new(Scope::new(protocol));
+    let atom = |atom: &PropertyAtom| match atom {
+        PropertyAtom::Condition(condition) => {
+            let mut scope = scope.borrow_mut();
+            scope.enter(Context::Property);
+            let ideal = scope.condition(condition)?;
+            encoding::condition(protocol, &ideal, &[])
+                .map(Atom::Condition)
+                .map_err(|error| relocated(error, condition.span))
+        }
+        PropertyAtom::State(own, name) => {
+            let own = component(own)?;
+            let ty = &protocol.architecture.types[own.component_type];
+            ty.state_named(&name.text).map(|state| Atom::State(own, state)).ok_or_else(|| {
+                Diagnostic::new(
+                    &errors::UNKNOWN_STATE,
+                    format!("`{}` has no state `{}`", ty.name, name.text),
+                    name.span,
+                    "",
+                )
+                .help(
+                    did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()))
+                        .unwrap_or_else(|| {
+                            "to test variables, quantify, as in `(exists p in Node: p.flag)`".to_owned()
+                        }),
+                )
+            })
+        }
+        PropertyAtom::Did(port) => step(Kind::Last, port),
+        PropertyAtom::Can(port) => step(Kind::State, port),
+        PropertyAtom::Fires(port) => step(Kind::Step, port),
+        PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
+    };
+
+    let formula =
+        definition.formula.try_map(&mut |own| atom(own).map(Formula::Atom), &mut |own| atom(own))?;
+    let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;
+    let ltl = Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula };
+    Ok((ltl, scope.into_inner().warnings))
+}

@@ -1,0 +1,243 @@
+//! Resolves written types, and checks that they suit their uses.
+
+use itertools::Itertools;
+use paramcheck_rewriting_rules::codes::errors;
+use paramcheck_rewriting_syntax::ast::data::{self, Fields};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::declarations::{defined_twice, symbol};
+use super::did_you_mean;
+use super::expression::{Lowering, too_large};
+use crate::codes;
+use crate::model::names::Names;
+use crate::model::notation::DataType;
+use crate::model::passive::NAT;
+use crate::model::{Domain, Protocol, Type};
+
+/// The maximum number of values that one variable stores, counting each index of a component type as one value.
+const MAX_ELEMENTS: u64 = 1 << 16;
+
+/// The maximum number of indices of a variable, including the fields of a set's members.
+const MAX_DIMENSIONS: usize = 16;
+
+/// The maximum number of fields of a record, including nested ones.
+pub(super) const MAX_FIELDS: usize = 64;
+
+const ONE_ENTRY: &str = "use one message or one step for each entry, with its position as a field";
+
+/// Resolves a written type.
+pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<DataType> {
+    let Names { types, constants, .. } = &protocol.names;
+    if let data::Type::Range(bounds) = written {
+        bounds.iter().try_for_each(super::counters::check_fixed)?;
+    }
+
+    match written {
+        data::Type::Named(name) => match types.get(&name.text) {
+            Some(ty) => Ok(ty.clone()),
+            None if name.text == "bool" => Ok(DataType::Scalar(Type::BOOL)),
+            None => {
+                let help = match name.text.to_lowercase().as_str() {
+                    _ if name.text == NAT => {
+                        Some("nothing has this type; use the type of a variable".to_owned())
+                    }
+                    "int" | "integer" | "nat" | "byte" => {
+                        Some("use `nat`, or a range such as `-3..3`".to_owned())
+                    }
+                    _ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
+                };
+                let help = help.unwrap_or_else(|| format!("declare it, as in `type {} = 0..3;`", name.text));
+                Err(Diagnostic::new(
+                    &codes::UNKNOWN_NAME,
+                    format!("unknown type `{}`", name.text),
+                    name.span,
+                    "",
+                )
+                .help(help))
+            }
+        },
+        data::Type::Set(member) => {
+            let ty = resolve(protocol, member)?;
+            check_finite(protocol, &ty, "the members of a set", member.span())?;
+            Ok(DataType::Set(Some(Box::new(ty))))
+        }
+        data::Type::Sequence(element) => {
+            nat(protocol, element.span())?;
+            let ty = resolve(protocol, element)?;
+            check_element(protocol, &ty, element.span())?;
+            Ok(DataType::Sequence(Some(Box::new(ty))))
+        }
+        data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder has such a domain"),
+        data::Type::Range(bounds) => match (constants.value(&bounds[0])?, constants.value(&bounds[1])?) {
+            (low, high) if low <= high => Ok(DataType::Scalar(Type::range(low, high))),
+            (low, high) => Err(Diagnostic::new(
+                &codes::NEVER_IN_RANGE,
+                format!("the range {low}..{high} is empty"),
+                written.span(),
+                "",
+            )
+            .help("write the smaller bound first; both bounds are included")),
+        },
+        data::Type::Enumeration(names) => {
+            let values: Vec<i64> = names.iter().map(|name| symbol(protocol, name)).try_collect()?;
+            Ok(DataType::Scalar(Domain::Enumeration(values.into_iter().sorted().dedup().collect()).into()))
+        }
+    }
+}
+
+/// Returns the type of lengths and positions, for a sequence at `span`.
+pub(super) fn nat(protocol: &Protocol, span: Span) -> Lowering<Type> {
+    let help = match protocol.names.types.get(NAT) {
+        Some(DataType::Scalar(ty)) if protocol.natural(ty).is_some() => return Ok(ty.clone()),
+        Some(_) => "rename the type `nat` that the model declares",
+        None => "declare a variable, as in `var log: seq of Entry = [];`",
+    };
+    Err(Diagnostic::new(&codes::WRONG_TYPE, "a sequence needs the built-in type `nat`", span, "").help(help))
+}
+
+/// Checks that the elements of a sequence can have the type `ty`.
+pub(super) fn check_element(protocol: &Protocol, ty: &DataType, span: Span) -> Lowering<()> {
+    let Some((path, leaf)) = ty.leaves().into_iter().find(|(_, leaf)| !matches!(leaf, DataType::Scalar(_)))
+    else {
+        return Ok(());
+    };
+    let message = format!("an element of a sequence cannot contain `{}`", protocol.data_type_name(leaf));
+    Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, field_label(&path)).help(ONE_ENTRY))
+}
+
+/// Returns the diagnostic that `what` needs values of a passive type that a state does not store.
+pub(super) fn unbounded_range(protocol: &Protocol, ty: &Type, what: &str, span: Span) -> Diagnostic {
+    let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
+    let bound = if protocol.natural(ty).is_some() { "a stored bound as in `i < e`, " } else { "" };
+    let help = format!(
+        "use {bound}a set variable or a step's parameter; only an invariant can require something of all values"
+    );
+    Diagnostic::new(&codes::INFINITE_TYPE, message, span, "").help(help)
+}
+
+/// Resolves the type of a variable or a field.
+pub(super) fn resolve_optional(
+    protocol: &Protocol,
+    written: &data::Type,
+    is_optional: bool,
+) -> Lowering<DataType> {
+    let ty = resolve(protocol, written)?;
+    let help = match &ty {
+        _ if !is_optional => return Ok(ty),
+        DataType::Scalar(ty) if protocol.natural(ty).is_some() => {
+            "let 0 stand for no value, or add a Boolean variable"
+        }
+        DataType::Sequence(_) => "remove the `?`, and use the empty sequence `[]`",
+        DataType::Scalar(ty) if ty.sort().is_some() || ty.component().is_some() => {
+            return Ok(DataType::Scalar(Type { is_optional, ..ty.clone() }));
+        }
+        DataType::Scalar(_) => {
+            "`?` applies to references and to opaque and ordered types; add a value to this type instead"
+        }
+        DataType::Record(_) => "make one of its fields optional, or add a Boolean field",
+        DataType::Set(_) => "remove the `?`, and use the empty set `{}`",
+    };
+    let message = format!("the type `{}` cannot be optional", protocol.data_type_name(&ty));
+    Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, written.span(), "").help(help))
+}
+
+/// Resolves the record type whose name is at `span`.
+pub(super) fn resolve_record(protocol: &Protocol, all: &[Fields], span: Span) -> Lowering<DataType> {
+    check_fields(&all.iter().flat_map(|fields| &fields.names).collect_vec())?;
+    let mut record = Vec::new();
+    for fields in all {
+        let ty = resolve_optional(protocol, &fields.domain, fields.is_optional)?;
+        record.extend(fields.names.iter().map(|name| (name.text.clone(), ty.clone())));
+    }
+    let record = DataType::Record(record);
+    if record.size() > MAX_FIELDS + 1 { Err(too_many_fields(span)) } else { Ok(record) }
+}
+
+pub(super) fn too_many_fields(span: Span) -> Diagnostic {
+    too_large(format!("the record has more than {MAX_FIELDS} fields"), span)
+}
+
+/// Checks that the fields of a record are distinct, and not too many.
+pub(super) fn check_fields(names: &[&Ident]) -> Lowering<()> {
+    if let Some(name) = names.get(MAX_FIELDS) {
+        return Err(too_many_fields(name.span));
+    }
+    match names.iter().array_combinations().find(|[first, second]| first.text == second.text) {
+        Some([first, second]) => Err(defined_twice("field", second, first.span)),
+        None => Ok(()),
+    }
+}
+
+/// Checks that local names can take all values of `ty`, over which `what` ranges: it has neither sets nor `none`.
+pub(super) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
+    for (path, leaf) in ty.leaves() {
+        let help = match leaf {
+            DataType::Scalar(ty) if !ty.is_optional => continue,
+            DataType::Scalar(_) => {
+                "treat `none` separately, for example with a Boolean field or a second record type"
+            }
+            DataType::Sequence(_) => ONE_ENTRY,
+            _ => "range over single members instead; for a quorum, write `2 * count(j in Node: …) > #Node`",
+        };
+        let message = format!("{what} cannot range over `{}`", protocol.data_type_name(leaf));
+        return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, field_label(&path)).help(help));
+    }
+    Ok(())
+}
+
+/// Like [`check_bindable`], and also checks that `ty` has finitely many values in each instance.
+pub(super) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
+    for (path, leaf) in ty.leaves() {
+        if let DataType::Scalar(ty) = leaf
+            && ty.sort().is_some()
+        {
+            let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
+            let help =
+                "use `nat`, or an opaque type that is an index or occurs in the members of a set variable";
+            return Err(Diagnostic::new(&codes::INFINITE_TYPE, message, span, field_label(&path)).help(help));
+        }
+    }
+    check_bindable(protocol, ty, what, span)
+}
+
+fn field_label(path: &str) -> String {
+    path.strip_prefix('.').map(|field| format!("in the field `{field}`")).unwrap_or_default()
+}
+
+/// Resolves the type of an index.
+pub(super) fn resolve_index(protocol: &Protocol, written: &data::Type) -> Lowering<Type> {
+    let ty = resolve(protocol, written)?;
+    check_finite(protocol, &ty, "an index", written.span())?;
+    let DataType::Scalar(ty) = ty else {
+        let error =
+            Diagnostic::new(&codes::NO_SUCH_OPERATION, "an index cannot be a record", written.span(), "");
+        return Err(error.help("use one index for each field, or a `set of` records"));
+    };
+    Ok(ty)
+}
+
+/// Returns the number of values of a finite type.
+pub(super) fn value_count(ty: &Type) -> Option<u64> {
+    match &ty.domain {
+        Domain::Range { low, high } => Some(high.abs_diff(*low) + 1),
+        Domain::Enumeration(values) => Some(values.len() as u64),
+        Domain::Bool => Some(2),
+        Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => None,
+    }
+}
+
+/// Checks the size of the array or the set `name`, which has these indices.
+pub(super) fn check_elements(name: &Ident, indices: &[Type]) -> Lowering<()> {
+    if indices.len() > MAX_DIMENSIONS
+        || indices.iter().filter_map(value_count).fold(1, u64::saturating_mul) > MAX_ELEMENTS
+    {
+        let message = format!("the variable `{}` is too large", name.text);
+        let help = format!(
+            "an array or a set can have at most {MAX_DIMENSIONS} dimensions and {MAX_ELEMENTS} elements"
+        );
+        return Err(Diagnostic::new(&errors::TOO_LARGE, message, name.span, "").help(help));
+    }
+    Ok(())
+}

@@ -1,0 +1,46 @@
+//! The symbol tables. Lowering fills them, and reads them again for each property that is defined later.
+
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::lower::Constants;
+use paramcheck_rewriting_syntax::ast;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use super::notation::{DataType, Notation};
+use super::{LinkId, SymbolId, VariableId};
+
+/// The symbol tables of a protocol.
+#[derive(Clone, Debug, Default)]
+pub struct Names {
+    pub(crate) constants: Constants,
+    /// The names that expressions can use anywhere, each with its first declaration.
+    pub(crate) globals: FxHashMap<String, (Global, Span)>,
+    /// The variables of the component types, by name.
+    pub(crate) fields: FxHashMap<String, Vec<VariableId>>,
+    pub(crate) types: FxHashMap<String, DataType>,
+    /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
+    pub(crate) declared: FxHashMap<VariableId, DataType>,
+    pub(crate) notation: Notation,
+    /// The `final when` conditions, which `deadlock` excludes.
+    pub(crate) termination: Vec<ast::data::Expression>,
+    pub(crate) links: FxHashMap<String, LinkId>,
+    /// The error conditions, which properties can use as operands.
+    pub(crate) errors: FxHashMap<String, NamedCondition>,
+}
+
+/// The meaning of a global name.
+#[derive(Clone, Debug)]
+pub(crate) enum Global {
+    Constant(i64),
+    Variable(VariableId),
+    Symbol(SymbolId),
+    Definition(Box<ast::data::Definition>),
+}
+
+/// The definition of a safety property.
+#[derive(Clone, Debug)]
+pub(crate) enum NamedCondition {
+    Expression(ast::data::Safety),
+    /// `critical`, or a group of `forbid` patterns.
+    Formula(ErrorFormula),
+}

@@ -1,0 +1,137 @@
+//! The types of records and sets, and the variables that they are lowered to.
+//!
+//! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
+//! further index for each field of its members. A sequence is lowered to its length, and one array for each field.
+
+use std::collections::BTreeMap;
+
+use paramcheck_rewriting_rules::component::TypeId;
+use rustc_hash::FxHashMap;
+
+use super::{ActionId, Protocol, Type, VariableId};
+
+/// A type before records and sets are lowered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum DataType {
+    Scalar(Type),
+    /// The fields, whose names are distinct.
+    Record(Vec<(String, DataType)>),
+    /// The type of the members, which contain no set; `None` for the literal `{}`.
+    Set(Option<Box<DataType>>),
+    /// The type of the elements, which contain only scalars; `None` for the literal `[]`.
+    Sequence(Option<Box<DataType>>),
+}
+
+/// The origin of the variables and the parameters of a protocol. It does not affect their meaning.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Notation {
+    /// The variables that are fields of records, or sets.
+    pub(crate) parts: FxHashMap<VariableId, Part>,
+    /// The sequences, by the variables that store their lengths.
+    pub(crate) sequences: BTreeMap<VariableId, Elements>,
+    /// The names and types of each action's parameters as written, including `self`.
+    pub(crate) parameters: FxHashMap<ActionId, Vec<(String, DataType)>>,
+}
+
+/// The elements of a stored sequence.
+#[derive(Clone, Debug)]
+pub(crate) struct Elements {
+    /// Their declared type.
+    pub(crate) ty: DataType,
+    /// One array for each leaf of that type.
+    pub(crate) cells: Vec<VariableId>,
+}
+
+/// The part of a declared variable that a lowered variable stores.
+#[derive(Clone, Debug)]
+pub(crate) struct Part {
+    /// The declared name.
+    pub(crate) name: String,
+    /// The number of declared indices.
+    pub(crate) dimensions: usize,
+    /// The fields that select the part, as in `.last.term`.
+    pub(crate) path: String,
+    /// The type of the members, if the part is a set.
+    pub(crate) member: Option<DataType>,
+}
+
+/// Looks up a field of a record.
+pub(crate) fn field_named<'a, T>(fields: &'a [(String, T)], name: &str) -> Option<&'a T> {
+    fields.iter().find(|(own, _)| own == name).map(|(_, field)| field)
+}
+
+impl DataType {
+    /// Returns the component type, if the values are references.
+    pub(crate) fn component(&self) -> Option<TypeId> {
+        if let DataType::Scalar(ty) = self { ty.component() } else { None }
+    }
+
+    /// Returns the parts that are not records, each with its path, in the order of declaration.
+    pub(crate) fn leaves(&self) -> Vec<(String, &DataType)> {
+        let DataType::Record(fields) = self else { return vec![(String::new(), self)] };
+        let mut leaves = Vec::new();
+        for (name, field) in fields {
+            leaves.extend(field.leaves().into_iter().map(|(path, leaf)| (format!(".{name}{path}"), leaf)));
+        }
+        leaves
+    }
+
+    /// Returns the types of the leaves that are neither sets nor sequences.
+    pub(crate) fn scalars(&self) -> Vec<&Type> {
+        match self {
+            DataType::Scalar(ty) => vec![ty],
+            DataType::Record(fields) => fields.iter().flat_map(|(_, field)| field.scalars()).collect(),
+            DataType::Set(_) | DataType::Sequence(_) => Vec::new(),
+        }
+    }
+
+    /// Returns the number of nodes.
+    pub(crate) fn size(&self) -> usize {
+        match self {
+            DataType::Scalar(_) | DataType::Set(None) | DataType::Sequence(None) => 1,
+            DataType::Record(fields) => 1 + fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
+            DataType::Set(Some(member)) | DataType::Sequence(Some(member)) => 1 + member.size(),
+        }
+    }
+
+    /// Returns the least type that includes both, with its fields in the order of `self`, if they are compatible.
+    pub(crate) fn join(&self, other: &DataType) -> Option<DataType> {
+        match (self, other) {
+            (DataType::Scalar(left), DataType::Scalar(right)) => left.join(right).map(DataType::Scalar),
+            (DataType::Record(left), DataType::Record(right)) if left.len() == right.len() => {
+                let fields = left
+                    .iter()
+                    .map(|(name, field)| Some((name.clone(), field.join(field_named(right, name)?)?)));
+                fields.collect::<Option<_>>().map(DataType::Record)
+            }
+            (DataType::Set(Some(left)), DataType::Set(Some(right))) => {
+                Some(DataType::Set(Some(Box::new(left.join(right)?))))
+            }
+            (DataType::Set(None), set @ DataType::Set(_)) | (set @ DataType::Set(_), DataType::Set(None)) => {
+                Some(set.clone())
+            }
+            (DataType::Sequence(Some(left)), DataType::Sequence(Some(right))) => {
+                Some(DataType::Sequence(Some(Box::new(left.join(right)?))))
+            }
+            (DataType::Sequence(None), known @ DataType::Sequence(_))
+            | (known @ DataType::Sequence(_), DataType::Sequence(None)) => Some(known.clone()),
+            _ => None,
+        }
+    }
+}
+
+impl Protocol {
+    /// Whether `variable` stores a set.
+    pub fn is_set(&self, variable: VariableId) -> bool {
+        self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())
+    }
+
+    /// Returns the number of indices of `variable` that do not describe a member of a set.
+    pub(crate) fn dimensions(&self, variable: VariableId) -> usize {
+        self.names
+            .notation
+            .parts
+            .get(&variable)
+            .map_or(self.variables[variable].indices.len(), |part| part.dimensions)
+    }
+}

@@ -1,0 +1,111 @@
+//! Natural numbers and sequences in a lowered protocol.
+//!
+//! A *passive* type is a component type whose components are values: the numbers from 0 to some bound, or finitely
+//! many opaque values. They take no steps. So an instance fixes the bounds as well as the size, and its runs are those
+//! runs of the model whose values fit the bounds. `docs/internals/numbers.md` has the argument.
+
+use paramcheck_rewriting_rules::component::TypeId;
+
+use super::{Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
+
+/// The name of the built-in type of natural numbers, which also indexes sequences.
+pub const NAT: &str = "nat";
+
+/// The name of each of the [lemmas](Passive::lemmas). No property can have it.
+pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";
+
+/// The runtime error of a position outside a sequence.
+pub(crate) const NO_ELEMENT: &str = "the sequence has no such element";
+
+/// The passive types of a protocol, and the conditions under which an instance lacks steps of the model.
+#[derive(Clone, Debug, Default)]
+pub struct Passive {
+    /// The types, in the order of the architecture's bounded types.
+    pub types: Vec<PassiveType>,
+    /// A sufficient condition for the model to have a step that the instance lacks, because it stores or chooses a value
+    /// beyond the bound. It has no fault, and every `deadlock` excludes it. `None` means false.
+    pub cut: Option<Expr>,
+    /// A necessary condition for the model to have a step that the instance lacks. It has no fault. `None` means false.
+    pub open: Option<Expr>,
+    /// Whether the model may have initial states, or values of a `param`, that an instance lacks.
+    pub has_free_start: bool,
+    /// The error conditions that a used cell of a sequence is `none`. Provers may prove and use them as lemmas.
+    pub lemmas: Vec<Expr>,
+}
+
+/// A component type whose components are values.
+#[derive(Clone, Debug)]
+pub struct PassiveType {
+    /// The component type, which has the name of the written type.
+    pub ty: TypeId,
+    /// The arithmetic of a type of natural numbers; `None` for an opaque type.
+    pub natural: Option<Natural>,
+}
+
+/// The variables that count in a type of natural numbers. No step assigns them. The number `n` is the component that has
+/// `n` others of its type to its left.
+#[derive(Clone, Copy, Debug)]
+pub struct Natural {
+    /// The shared reference to 0.
+    pub zero: VariableId,
+    /// Each number's successor; `none` for the last.
+    pub up: VariableId,
+    /// Each number's predecessor; `none` for 0.
+    pub down: VariableId,
+}
+
+impl Protocol {
+    /// Whether an instance bounds some infinite type.
+    pub fn has_passive_types(&self) -> bool {
+        !self.passive.types.is_empty()
+    }
+
+    /// Returns the description of a component type, if it is passive.
+    pub fn passive_type(&self, ty: TypeId) -> Option<&PassiveType> {
+        self.passive.types.iter().find(|passive| passive.ty == ty)
+    }
+
+    /// Whether the values of `ty` are components of a passive type.
+    pub fn is_passive(&self, ty: &Type) -> bool {
+        ty.component().is_some_and(|ty| self.passive_type(ty).is_some())
+    }
+
+    /// Returns the arithmetic of `ty`, if its values are natural numbers.
+    pub fn natural(&self, ty: &Type) -> Option<Natural> {
+        self.passive_type(ty.component()?)?.natural
+    }
+
+    /// Whether `variable` belongs to a [`Natural`], so that the user has not declared it.
+    pub fn is_arithmetic(&self, variable: VariableId) -> bool {
+        let natural = self.natural(&self.variables[variable].ty);
+        natural.is_some_and(|Natural { zero, up, down }| [zero, up, down].contains(&variable))
+    }
+
+    /// Whether `condition` is the negation of [`Passive::cut`], up to the ids of its local names.
+    pub fn excludes_cuts(&self, condition: &Expr) -> bool {
+        matches!((&condition.kind, &self.passive.cut), (ExprKind::Not(inner), Some(cut)) if is_same(inner, cut, &[]))
+    }
+
+    /// Returns the arrays of a sequence's elements, one for each field, if `length` stores the length of a sequence.
+    /// They have the owner and the indices of `length`, and then the position. Unused cells have their initial value.
+    pub fn cells(&self, length: VariableId) -> Option<&[VariableId]> {
+        self.names.notation.sequences.get(&length).map(|sequence| &sequence.cells[..])
+    }
+
+    /// Returns the variable that stores the length, if `variable` is among the [cells](Protocol::cells) of a sequence.
+    pub fn length_of(&self, variable: VariableId) -> Option<VariableId> {
+        let mut sequences = self.names.notation.sequences.iter();
+        sequences.find(|(_, sequence)| sequence.cells.contains(&variable)).map(|(length, _)| *length)
+    }
+}
+
+impl Initial {
+    /// Returns the only value, if it is a constant or a natural number.
+    pub(crate) fn constant(&self) -> Option<i64> {
+        match self {
+            Initial::OneOf(values) if values.len() == 1 => Some(values[0]),
+            Initial::Number(number) => Some(*number as i64),
+            Initial::OneOf(_) | Initial::Any | Initial::Owner | Initial::Neighbor(_) => None,
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Types, and the encoding of their values as integers.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::component::TypeId;
+
+use super::{Protocol, SortId, SymbolId};
+
+/// The value `none`. It is less than every reference and every value of a sort.
+pub const NONE: i64 = -1;
+
+/// The upper bound in the type of a count, a size or a symbolic parameter. The product of two such numbers is valid.
+pub const MAX_COUNT: i64 = 1 << 30;
+
+/// The maximum number of possible members of a [`Domain::Subset`].
+pub const MAX_SUBSET: usize = 16;
+
+/// The type of a variable or an expression.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Type {
+    /// The values other than `none`.
+    pub domain: Domain,
+    /// Whether [`NONE`] is a value. Only references and sorts can be optional.
+    pub is_optional: bool,
+}
+
+/// A set of values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Domain {
+    /// 0 for `false` and 1 for `true`.
+    Bool,
+    /// The integers between two inclusive bounds. The range is not empty.
+    Range {
+        /// The least value.
+        low: i64,
+        /// The greatest value.
+        high: i64,
+    },
+    /// The indices of some symbols, in ascending order. There is at least one.
+    Enumeration(Arc<[i64]>),
+    /// The indices of an instance's components of one type.
+    Component(TypeId),
+    /// Nonnegative integers, of which only equality and, for an ordered sort, the order matter.
+    Sort(SortId),
+    /// The sets of values of a finite type or a component type, as masks with one bit for each value in ascending order.
+    /// Only the parameter of a step has this domain, and only [`ExprKind::Member`](super::ExprKind::Member) reads it.
+    Subset(Arc<Type>),
+    /// No value. The literal `none` has this domain.
+    Empty,
+}
+
+impl From<Domain> for Type {
+    fn from(domain: Domain) -> Self {
+        Type { is_optional: domain == Domain::Empty, domain }
+    }
+}
+
+impl Type {
+    /// `bool`
+    pub const BOOL: Type = Type { domain: Domain::Bool, is_optional: false };
+
+    /// Returns the type `low..high`.
+    pub fn range(low: i64, high: i64) -> Type {
+        Domain::Range { low, high }.into()
+    }
+
+    /// Whether every value of `other` is a value of this type.
+    pub fn includes(&self, other: &Type) -> bool {
+        (self.is_optional || !other.is_optional)
+            && match (&self.domain, &other.domain) {
+                (Domain::Range { low, high }, Domain::Range { low: from, high: to }) => {
+                    low <= from && to <= high
+                }
+                (Domain::Enumeration(own), Domain::Enumeration(values)) => {
+                    values.iter().all(|value| own.binary_search(value).is_ok())
+                }
+                (own, other) => own == other || *other == Domain::Empty,
+            }
+    }
+
+    /// Whether `value`, which has a compatible type, is a value of this type.
+    pub fn contains(&self, value: i64) -> bool {
+        match &self.domain {
+            Domain::Bool => matches!(value, 0 | 1),
+            Domain::Subset(_) => true,
+            Domain::Range { low, high } => (*low..=*high).contains(&value),
+            Domain::Enumeration(values) => values.binary_search(&value).is_ok(),
+            Domain::Component(_) | Domain::Sort(_) | Domain::Empty => value != NONE || self.is_optional,
+        }
+    }
+
+    /// Returns the least type that includes both, or `None` if they are not compatible.
+    pub fn join(&self, other: &Type) -> Option<Type> {
+        let domain = match (&self.domain, &other.domain) {
+            (Domain::Range { low, high }, Domain::Range { low: from, high: to }) => {
+                Domain::Range { low: *low.min(from), high: *high.max(to) }
+            }
+            (Domain::Enumeration(own), Domain::Enumeration(other)) => {
+                Domain::Enumeration(own.iter().merge(other.iter()).dedup().copied().collect())
+            }
+            (Domain::Empty, known @ (Domain::Component(_) | Domain::Sort(_)))
+            | (known @ (Domain::Component(_) | Domain::Sort(_)), Domain::Empty) => known.clone(),
+            (own, other) if own == other => own.clone(),
+            _ => return None,
+        };
+        Some(Type { domain, is_optional: self.is_optional || other.is_optional })
+    }
+
+    /// Returns the type of the members, if the values are subsets.
+    pub fn member(&self) -> Option<&Type> {
+        if let Domain::Subset(member) = &self.domain { Some(member) } else { None }
+    }
+
+    /// Returns the sort, if the type is opaque or ordered.
+    pub fn sort(&self) -> Option<SortId> {
+        if let Domain::Sort(sort) = self.domain { Some(sort) } else { None }
+    }
+
+    /// Returns the component type, if the values are references.
+    pub fn component(&self) -> Option<TypeId> {
+        if let Domain::Component(component) = self.domain { Some(component) } else { None }
+    }
+}
+
+/// Returns the members of a [`Domain::Subset`], given all its `possible` members.
+pub fn subset_members(mask: i64, possible: impl IntoIterator<Item = i64>) -> impl Iterator<Item = i64> {
+    possible.into_iter().enumerate().filter(move |(bit, _)| mask >> bit & 1 == 1).map(|(_, value)| value)
+}
+
+impl Protocol {
+    /// Returns the type of the members of each parameter that is a set.
+    pub fn chosen_subsets(&self) -> impl Iterator<Item = &Type> {
+        self.actions
+            .iter()
+            .flat_map(|action| &action.parameters)
+            .filter_map(|parameter| parameter.ty.member())
+    }
+
+    /// Returns the name of a value of an enumeration.
+    pub fn symbol(&self, value: i64) -> &str {
+        &self.symbols[SymbolId::new(value as usize)]
+    }
+}

@@ -1,0 +1,336 @@
+//! The properties of a model: the built-in ones, those in its text, and those that the user defines later.
+//!
+//! [`Definitions`] maps names and texts to [`Goal`]s. The engines and both certificate checkers take the meaning of every
+//! property from here.
+
+use paramcheck_rewriting_rules::live::NamedLiveness;
+use paramcheck_rewriting_rules::lower::lower_live;
+use paramcheck_rewriting_syntax::ast::Item;
+use paramcheck_rewriting_syntax::{ast, parser};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use crate::goal;
+use crate::goal::LiveGoal;
+use crate::lower::hints::check_absent;
+use crate::lower::{FAULT, items, lower_ltl, lower_response, lower_safety};
+use crate::model::Response;
+use crate::model::{Expr, Protocol, Safety, SafetyKind};
+use crate::temporal::Ltl;
+
+/// The name of the built-in property that no deadlock is reachable.
+pub const DEADLOCK: &str = "deadlock";
+
+/// A named property.
+#[derive(Clone, Debug)]
+pub struct Definition {
+    /// The name.
+    pub name: String,
+    /// The keyword.
+    pub kind: Kind,
+    /// The formula on one line.
+    pub formula: String,
+    /// The position in the model, if it is declared there.
+    pub span: Option<Span>,
+    /// The meaning.
+    pub goal: Goal,
+    /// Whether a violation may need a quantified value beyond the bounds, even in a state within them.
+    pub has_free_witness: bool,
+}
+
+/// The keyword of a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// `error`
+    Error,
+    /// `invariant`
+    Invariant,
+    /// `live`
+    Liveness,
+    /// `ltl`
+    Ltl,
+}
+
+/// The meaning of a property.
+#[derive(Clone, Debug)]
+pub enum Goal {
+    /// No reachable state is a violation.
+    Safety(Violation),
+    /// A property of runs.
+    Temporal(Temporal),
+}
+
+/// The states that violate a safety property.
+#[derive(Clone, Debug)]
+pub enum Violation {
+    /// The states in which some step has a fault.
+    Fault,
+    /// The states in which an error condition holds or has a fault.
+    Condition(Expr),
+}
+
+/// A temporal property.
+#[derive(Clone, Debug)]
+pub enum Temporal {
+    /// A liveness property over states.
+    Liveness(NamedLiveness),
+    /// A liveness property over conditions.
+    Response(Box<Response>),
+    /// An LTL property.
+    Ltl(Ltl),
+}
+
+impl Goal {
+    /// Returns the conditions on states in the property.
+    pub fn conditions(&self) -> Vec<&Expr> {
+        match self {
+            Goal::Safety(Violation::Condition(error)) => vec![error],
+            Goal::Temporal(Temporal::Ltl(ltl)) => ltl.conditions(),
+            Goal::Temporal(Temporal::Response(response)) => {
+                response.from.iter().chain([&response.to]).collect()
+            }
+            Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
+        }
+    }
+}
+
+impl Violation {
+    /// Whether the negation is an error condition too. `fault` has no condition, and the encoding of one on unbounded types
+    /// or on approximated numbers is sound in one direction only.
+    pub fn is_negatable(&self, protocol: &Protocol) -> bool {
+        self.condition().is_some() && !protocol.has_passive_types() && !protocol.numbers.are_approximated()
+    }
+
+    /// Returns the states that violate this property but not `lemma`. If neither these nor the violations of `lemma` are
+    /// reachable, the property holds. Returns `None` unless both are [negatable](Self::is_negatable).
+    pub fn assuming(&self, lemma: &Violation, protocol: &Protocol) -> Option<Violation> {
+        if !self.is_negatable(protocol) || !lemma.is_negatable(protocol) {
+            return None;
+        }
+
+        let error = self.condition()?;
+        let mut excluded = lemma.condition()?.clone();
+        excluded.shift_names(error.first_unbound_id());
+        Some(Violation::Condition(Expr::all(vec![error.clone(), excluded.negated()], error.span)))
+    }
+
+    /// Returns the property for the engines for all sizes.
+    pub fn goal(&self) -> goal::SafetyGoal<'_> {
+        self.condition().map_or(goal::SafetyGoal::Fault, goal::SafetyGoal::Condition)
+    }
+
+    /// Returns the error condition, if there is one.
+    pub fn condition(&self) -> Option<&Expr> {
+        if let Violation::Condition(error) = self { Some(error) } else { None }
+    }
+}
+
+impl Temporal {
+    /// Returns the property as the goal of a product, unless it is an LTL property.
+    pub fn goal(&self) -> Option<LiveGoal<'_>> {
+        match self {
+            Temporal::Liveness(live) => Some(LiveGoal::States(&live.form)),
+            Temporal::Response(response) => Some(LiveGoal::Response(response)),
+            Temporal::Ltl(_) => None,
+        }
+    }
+
+    /// Returns the formula on one line.
+    pub fn text(&self) -> &str {
+        match self {
+            Temporal::Liveness(live) => &live.text,
+            Temporal::Response(response) => &response.text,
+            Temporal::Ltl(ltl) => &ltl.text,
+        }
+    }
+}
+
+/// A property with its warnings, or the errors in it.
+pub type Lowering = Result<(Definition, Vec<Diagnostic>), Vec<Diagnostic>>;
+
+/// The context in which properties get their meaning.
+#[derive(Clone, Copy)]
+pub struct Definitions<'a> {
+    /// The lowered model.
+    pub protocol: &'a Protocol,
+}
+
+impl Definitions<'_> {
+    /// Returns the built-in properties, and then those in `syntax`, which is the model's syntax tree.
+    pub fn declared(&self, syntax: &ast::Model) -> Vec<Definition> {
+        let protocol = self.protocol;
+        let system = &protocol.architecture;
+
+        let mut all = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
+        all.push(Definition::built_in(FAULT, Violation::Fault));
+        all.extend(protocol.properties.iter().cloned().map(Definition::from));
+
+        let spans: FxHashMap<_, _> =
+            items!(syntax, Liveness).map(|live| (&live.name.text, live.span)).collect();
+        for live in system.lives.iter() {
+            all.push(Definition { span: spans.get(&live.name).copied(), ..live.clone().into() });
+        }
+        all.extend(protocol.responses.iter().cloned().map(Definition::from));
+        all
+    }
+
+    /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first
+    /// kind whose syntax matches.
+    ///
+    /// # Errors
+    /// The declaration is invalid. If no syntax matches, the errors are those of the parser that got furthest.
+    pub fn define(&self, text: &str, kind: Option<Kind>) -> Lowering {
+        // Models have no LTL declarations, so the parser does not know the keyword.
+        let keyword = keyword(text);
+        let text = if keyword == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
+
+        // Liveness comes first, because `terminates` also parses as the name of an error condition.
+        let kinds = keyword.or(kind).map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
+        let mut failures = Vec::new();
+        for &kind in &kinds {
+            match self.lower_as(&text, kind) {
+                // `G (a)` also parses as a call.
+                Ok(Err(errors))
+                    if kind == Kind::Error
+                        && kinds.contains(&Kind::Ltl)
+                        && is_about_operator(&errors[0], &text) =>
+                {
+                    return self.lower_as(&text, Kind::Ltl)?;
+                }
+                Ok(lowering) => return lowering,
+                Err(errors) => failures.push((kind, errors)),
+            }
+        }
+
+        let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
+        let furthest =
+            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
+        Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
+    }
+
+    /// Lowers a declaration of a known kind. The outer error holds its syntax errors.
+    fn lower_as(&self, text: &str, kind: Kind) -> Result<Lowering, Vec<Diagnostic>> {
+        match kind {
+            Kind::Error => self.safety(text, SafetyKind::Error),
+            Kind::Invariant => self.safety(text, SafetyKind::Invariant),
+            Kind::Liveness => Ok(self.liveness(&well_formed(parser::parse_live_definition(text))?)),
+            Kind::Ltl => Ok(defined(lower_ltl(self.protocol, &well_formed(parser::parse_property(text))?))),
+        }
+    }
+
+    fn safety(&self, text: &str, kind: SafetyKind) -> Result<Lowering, Vec<Diagnostic>> {
+        Ok(defined(lower_safety(self.protocol, &well_formed(parser::parse_safety(text, kind))?)))
+    }
+
+    fn liveness(&self, item: &Item) -> Lowering {
+        check_absent(item.hints()).map_err(|error| vec![error])?;
+        let live = match item {
+            Item::Liveness(live) => live,
+            Item::Response(response) => return defined(lower_response(self.protocol, response)),
+            _ => unreachable!("the item is a liveness property"),
+        };
+
+        // A bare name is a state, or else a condition.
+        let errors = match lower_live(&self.protocol.architecture, live) {
+            Ok((live, warnings)) => return Ok((live.into(), warnings)),
+            Err(errors) => errors,
+        };
+        let Some(response) = live.as_response(|_| true) else {
+            return Err(errors);
+        };
+        let has_state = errors.len() <= 1;
+        defined(lower_response(self.protocol, &response))
+            .map_err(|others| if has_state { errors } else { others })
+    }
+}
+
+impl Definition {
+    fn built_in(name: &str, violation: Violation) -> Self {
+        let goal = Goal::Safety(violation);
+        Definition {
+            name: name.to_owned(),
+            kind: Kind::Error,
+            formula: name.to_owned(),
+            span: None,
+            goal,
+            has_free_witness: false,
+        }
+    }
+
+    fn temporal(name: String, kind: Kind, span: Option<Span>, temporal: Temporal) -> Self {
+        Definition {
+            name,
+            kind,
+            formula: temporal.text().to_owned(),
+            span,
+            goal: Goal::Temporal(temporal),
+            has_free_witness: false,
+        }
+    }
+}
+
+impl From<Safety> for Definition {
+    fn from(Safety { name, kind, text, error, has_free_witness, span }: Safety) -> Self {
+        let kind = if kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
+        Definition {
+            name,
+            kind,
+            formula: text,
+            span,
+            goal: Goal::Safety(Violation::Condition(error)),
+            has_free_witness,
+        }
+    }
+}
+
+impl From<NamedLiveness> for Definition {
+    fn from(live: NamedLiveness) -> Self {
+        Definition::temporal(live.name.clone(), Kind::Liveness, None, Temporal::Liveness(live))
+    }
+}
+
+impl From<Response> for Definition {
+    fn from(response: Response) -> Self {
+        Definition::temporal(
+            response.name.clone(),
+            Kind::Liveness,
+            response.span,
+            Temporal::Response(response.into()),
+        )
+    }
+}
+
+impl From<Ltl> for Definition {
+    fn from(ltl: Ltl) -> Self {
+        Definition::temporal(ltl.name.clone(), Kind::Ltl, None, Temporal::Ltl(ltl))
+    }
+}
+
+fn defined(lowered: Result<(impl Into<Definition>, Vec<Diagnostic>), Diagnostic>) -> Lowering {
+    let (property, warnings) = lowered.map_err(|error| vec![error])?;
+    Ok((property.into(), warnings))
+}
+
+/// Returns the keyword at the start of a declaration, if it has one.
+fn keyword(text: &str) -> Option<Kind> {
+    let mut words = text.split_whitespace();
+    match words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')))? {
+        "error" => Some(Kind::Error),
+        "invariant" => Some(Kind::Invariant),
+        "live" => Some(Kind::Liveness),
+        "ltl" => Some(Kind::Ltl),
+        _ => None,
+    }
+}
+
+/// Whether an error in `text` points at the name of a unary temporal operator.
+fn is_about_operator(error: &Diagnostic, text: &str) -> bool {
+    let word = error.labels.first().and_then(|label| text.get(label.span.start..label.span.end));
+    matches!(word, Some("X" | "F" | "G"))
+}
+
+/// Returns the parsed construct, or its syntax errors.
+fn well_formed<T>((parsed, diagnostics): (Option<T>, Vec<Diagnostic>)) -> Result<T, Vec<Diagnostic>> {
+    parsed.filter(|_| diagnostics.is_empty()).ok_or(diagnostics)
+}

@@ -1,0 +1,420 @@
+//! Evaluates expressions and blocks in one state.
+
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::live::Places;
+use paramcheck_rewriting_unfolding::marking::evaluate;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use super::{Fault, Halt, Interpreter, UNSET};
+use crate::instance::{SlotId, State, component};
+use crate::model::passive::NO_ELEMENT;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, Place, Quantifier, Statement};
+
+/// The runtime error of a natural number below 0, which is encoded as `none`.
+const NEGATIVE: &str = "the number is negative";
+
+/// An assignment that a block has executed.
+pub(super) struct Write {
+    pub(super) slot: SlotId,
+    /// The value; `None` for `any`.
+    pub(super) value: Option<i64>,
+}
+
+/// A state, and the values of the local names.
+pub(super) struct Evaluator<'a> {
+    interpreter: &'a Interpreter<'a>,
+    state: &'a State,
+    locals: Vec<i64>,
+}
+
+impl<'a> Evaluator<'a> {
+    pub(super) fn new(interpreter: &'a Interpreter<'a>, state: &'a State, arguments: &[i64]) -> Self {
+        Evaluator { interpreter, state, locals: arguments.to_vec() }
+    }
+
+    fn bind(&mut self, local: &Local, value: i64) {
+        self.locals.resize(self.locals.len().max(local.id.index() + 1), UNSET);
+        self.locals[local.id.index()] = value;
+    }
+
+    pub(super) fn holds(&mut self, condition: &Expr) -> Result<bool, Halt> {
+        Ok(self.value(condition)? != 0)
+    }
+
+    pub(super) fn conjunction(&mut self, operands: &[Expr]) -> Result<bool, Halt> {
+        self.junction(operands, false)
+    }
+
+    /// Evaluates operands from left to right, until one has the `decisive` value. In a partial state, a later
+    /// operand can decide the result although an earlier one is unknown.
+    fn junction(&mut self, operands: &[Expr], decisive: bool) -> Result<bool, Halt> {
+        let mut result = Ok(!decisive);
+        for operand in operands {
+            match self.holds(operand) {
+                Ok(value) if value == decisive => return Ok(decisive),
+                Ok(_) => {}
+                Err(Halt::Unset) => result = Err(Halt::Unset),
+                Err(Halt::Fault(_)) if result.is_err() => break,
+                Err(halt) => return Err(halt),
+            }
+        }
+        result
+    }
+
+    fn quantified(&mut self, quantifier: Quantifier, local: &Local, body: &Expr) -> Result<bool, Halt> {
+        let decisive = quantifier == Quantifier::Exists;
+        let mut result = Ok(!decisive);
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            match self.holds(body) {
+                Ok(value) if value == decisive => result = Ok(decisive),
+                Err(Halt::Unset) if result != Ok(decisive) => result = Err(Halt::Unset),
+                Ok(_) | Err(Halt::Unset) => {}
+                Err(halt) => return Err(halt),
+            }
+        }
+        result
+    }
+
+    fn sum(&mut self, local: &Local, body: &Expr) -> Result<i64, Halt> {
+        let mut sum = 0;
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            sum += self.value(body)?;
+        }
+        Ok(sum)
+    }
+
+    fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+        Ok(compare(comparison, self.value(left)?, self.value(right)?))
+    }
+
+    /// Decides a comparison of numbers in a partial state, if their bounds suffice. This prunes the search for initial
+    /// states as soon as too many or too few components satisfy a counted condition.
+    fn compare_partial(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+        if !matches!(left.ty.domain, Domain::Range { .. }) {
+            return Err(Halt::Unset);
+        }
+        let both = self.bounds(left).and_then(|left| Ok((left, self.bounds(right)?)));
+        // Whether a fault is reached can depend on the unset slots.
+        let (left, right) =
+            both.map_err(|halt| if let Halt::Fault(_) = halt { Halt::Unset } else { halt })?;
+        let signs = left.start().cmp(right.end()) as i64..=left.end().cmp(right.start()) as i64;
+        signs.map(|sign| compare(comparison, sign, 0)).all_equal_value().map_err(|_| Halt::Unset)
+    }
+
+    /// Returns bounds on the values of a number or a condition in all completions of a partial state.
+    fn bounds(&mut self, expression: &Expr) -> Result<RangeInclusive<i64>, Halt> {
+        match &expression.kind {
+            ExprKind::Sum(local, body) => {
+                let mut sum = 0..=0;
+                for value in self.interpreter.instance.values(&local.ty) {
+                    self.bind(local, value);
+                    sum = interval(Arithmetic::Add, sum, self.bounds(body)?);
+                }
+                Ok(sum)
+            }
+            ExprKind::Arithmetic(operator, both) if *operator != Arithmetic::Modulo => {
+                Ok(interval(*operator, self.bounds(&both[0])?, self.bounds(&both[1])?))
+            }
+            // Evaluating nested comparisons again would take exponential time.
+            ExprKind::If(_) => Err(Halt::Unset),
+            _ => match (self.value(expression), &expression.ty.domain) {
+                (Err(Halt::Unset), Domain::Range { .. })
+                    if expression
+                        .contains(&|part| self.interpreter.instance.protocol.has_own_fault(part)) =>
+                {
+                    Err(Halt::Unset)
+                }
+                (Err(Halt::Unset), Domain::Bool) => Ok(0..=1),
+                (Err(Halt::Unset), Domain::Range { low, high }) => Ok(*low..=*high),
+                (value, _) => value.map(|value| value..=value),
+            },
+        }
+    }
+
+    fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
+        let interpreter = self.interpreter;
+        let instance = self.interpreter.instance;
+        interpreter.tick()?;
+        Ok(match &expression.kind {
+            ExprKind::Constant(value) => *value,
+            ExprKind::Local(local) => self.locals[local.index()],
+            ExprKind::Read(place) => {
+                Some(self.state[self.slot(place)?]).filter(|value| *value != UNSET).ok_or(Halt::Unset)?
+            }
+            ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
+            ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
+            ExprKind::Arithmetic(operator, both) => operator
+                .apply(self.value(&both[0])?, self.value(&both[1])?)
+                .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
+            ExprKind::Compare(comparison, both) => i64::from(match self.compare(*comparison, both) {
+                Err(Halt::Unset) => self.compare_partial(*comparison, both)?,
+                result => result?,
+            }),
+            ExprKind::Sum(local, body) => self.sum(local, body)?,
+            ExprKind::Size(ty) => instance.size(*ty),
+            ExprKind::If(parts) => {
+                let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
+                self.value(branch)?
+            }
+            ExprKind::Quantified(quantifier, local, body) => {
+                i64::from(self.quantified(*quantifier, local, body)?)
+            }
+            ExprKind::Member(both) => {
+                let members = instance.members_of(&both[0].ty, self.value(&both[0])?);
+                i64::from(members.contains(&self.value(&both[1])?))
+            }
+            ExprKind::Related(relation, arguments) => {
+                let references =
+                    arguments.iter().map(|argument| self.value(argument)).collect::<Result<Vec<_>, _>>()?;
+                let components: Option<Vec<_>> = references.into_iter().map(component).collect();
+                i64::from(components.is_some_and(|components| instance.holds(*relation, &components)))
+            }
+            ExprKind::Count(places) => self.counted(places).len() as i64,
+            ExprKind::Formula(formula) => {
+                let holds = evaluate(
+                    &instance.protocol.architecture,
+                    instance.net,
+                    formula,
+                    &instance.marking(self.state),
+                );
+                i64::from(holds.ok_or(Stop::Work)?)
+            }
+            ExprKind::Deadlock => i64::from(
+                !interpreter.is_final(self.state) && interpreter.enabled_steps(self.state)?.is_empty(),
+            ),
+        })
+    }
+
+    /// Returns the components that are in one of these states.
+    fn counted(&self, places: &Places) -> Vec<ComponentId> {
+        let instance = self.interpreter.instance;
+        let marking = instance.marking(self.state);
+        marking
+            .indices()
+            .filter(|&component| places.contains(&(instance.type_of(component), marking[component])))
+            .collect()
+    }
+
+    fn slot(&mut self, place: &Place) -> Result<SlotId, Halt> {
+        let instance = self.interpreter.instance;
+        let mut owner = None;
+        if let Some(reference) = &place.owner {
+            owner = component(self.value(reference)?);
+            if owner.is_none() {
+                if let Some(natural) = instance.protocol.natural(&reference.ty) {
+                    return Err(fault(
+                        place,
+                        if place.variable == natural.up { NO_ELEMENT } else { NEGATIVE }.to_owned(),
+                    ));
+                }
+                let name = match &reference.kind {
+                    ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
+                    _ => "the reference".to_owned(),
+                };
+                return Err(fault(place, format!("{name} is none")));
+            }
+        }
+        let mut indices = Vec::new();
+        for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
+            let value = self.value(index)?;
+            if !ty.contains(value) {
+                if instance.protocol.natural(ty).is_some() {
+                    return Err(fault(place, "an index or a member is negative".to_owned()));
+                }
+                let value = instance.value_name(&index.ty, value);
+                let ty = instance.protocol.type_name(ty);
+                let role = if indices.len() < instance.protocol.dimensions(place.variable) {
+                    "index"
+                } else {
+                    "inserted value"
+                };
+                return Err(fault(place, format!("the {role} {value} is not in {ty}")));
+            }
+            indices.push(value);
+        }
+        Ok(instance
+            .slot(place.variable, owner, &indices)
+            .unwrap_or_else(|| unreachable!("the indices are in their types")))
+    }
+
+    /// Appends the assignments of `block` to `writes`, in the order of execution.
+    pub(super) fn execute(&mut self, block: &[Statement], writes: &mut Vec<Write>) -> Result<(), Halt> {
+        let instance = self.interpreter.instance;
+        for statement in block {
+            match statement {
+                Statement::Assign { place, value: None } => {
+                    writes.push(Write { slot: self.slot(place)?, value: None })
+                }
+                Statement::Assign { place, value: Some(expression) } => {
+                    let slot = self.slot(place)?;
+                    let value = self.value(expression)?;
+                    let ty = instance.slot_type(slot);
+                    if !ty.contains(value) {
+                        if instance.protocol.natural(ty).is_some() {
+                            return Err(fault(place, "the assigned value is negative".to_owned()));
+                        }
+                        let value = instance.value_name(&expression.ty, value);
+                        let ty = instance.protocol.type_name(ty);
+                        return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
+                    }
+                    writes.push(Write { slot, value: Some(value) });
+                }
+                Statement::Fail(span, problem) => {
+                    return Err(Halt::Fault(Fault { span: *span, problem: (*problem).to_owned() }));
+                }
+                Statement::Let(local, expression) => {
+                    let value = self.value(expression)?;
+                    self.bind(local, value);
+                }
+                Statement::If(condition, then, otherwise) => {
+                    let branch = if self.holds(condition)? { then } else { otherwise };
+                    self.execute(branch, writes)?;
+                }
+                Statement::For(local, body) => {
+                    for value in instance.values(&local.ty) {
+                        self.interpreter.tick()?;
+                        self.bind(local, value);
+                        self.execute(body, writes)?;
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Binds `local` to the first value for which `body` has the value `truth`, and returns it.
+    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            if self.holds(body)? == truth {
+                return Ok(Some(value));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Appends the reasons why `condition` has the value `truth`.
+    pub(super) fn witnesses(
+        &mut self,
+        condition: &Expr,
+        truth: bool,
+        found: &mut Vec<String>,
+    ) -> Result<(), Halt> {
+        let instance = self.interpreter.instance;
+        let name = |component: ComponentId| instance.net.components()[component].name.clone();
+        match &condition.kind {
+            ExprKind::Not(inner) => self.witnesses(inner, !truth, found)?,
+            ExprKind::And(operands) | ExprKind::Or(operands) => {
+                let needs_all = truth == matches!(condition.kind, ExprKind::And(_));
+                for operand in operands {
+                    if self.holds(operand)? == truth {
+                        self.witnesses(operand, truth, found)?;
+                        if !needs_all {
+                            break;
+                        }
+                    }
+                }
+            }
+            ExprKind::Quantified(quantifier, local, _) if truth == (*quantifier == Quantifier::Exists) => {
+                // A record has one quantifier for each field.
+                let (root, _) = split_path(&local.name);
+                let mut fields = Vec::new();
+                let mut rest = condition;
+                while let ExprKind::Quantified(inner, local, body) = &rest.kind
+                    && let (own, path) = split_path(&local.name)
+                    && (fields.is_empty()
+                        || inner == quantifier && own == root && is_new_field(&fields, path))
+                {
+                    let Some(value) = self.choose(local, body, truth)? else { return Ok(()) };
+                    fields.push((path, instance.value_name(&local.ty, value)));
+                    rest = body;
+                }
+                found.push(format!("{root} = {}", record_text(&fields)));
+                self.witnesses(rest, truth, found)?;
+            }
+            ExprKind::Compare(..) | ExprKind::Arithmetic(..) => {
+                for operand in
+                    condition.operands().into_iter().filter(|operand| operand.ty != crate::model::Type::BOOL)
+                {
+                    self.witnesses(operand, truth, found)?;
+                }
+            }
+            ExprKind::Sum(local, body) => {
+                for value in instance.values(&local.ty).filter(|_| local.ty.component().is_some()) {
+                    self.bind(local, value);
+                    if self.holds(body)? {
+                        found.push(instance.value_name(&local.ty, value));
+                    }
+                }
+            }
+            ExprKind::Count(places) => found.extend(self.counted(places).into_iter().map(name)),
+            ExprKind::Formula(ErrorFormula::Count(count)) => {
+                let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();
+                found.extend(self.counted(&places).into_iter().map(name));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// Splits `a.b.c` into `a` and `b.c`.
+fn split_path(path: &str) -> (&str, &str) {
+    path.split_once('.').unwrap_or((path, ""))
+}
+
+/// Whether `path` can belong to the same record as the paths of `fields`.
+fn is_new_field(fields: &[(&str, String)], path: &str) -> bool {
+    !path.is_empty() && fields.iter().all(|(other, _)| !other.is_empty() && *other != path)
+}
+
+/// Formats a value, given the path and the text of each of its leaves.
+fn record_text(leaves: &[(&str, String)]) -> String {
+    if let [("", text), ..] = leaves {
+        return text.clone();
+    }
+
+    let mut fields = Vec::new();
+    for field in leaves.chunk_by(|(left, _), (right, _)| split_path(left).0 == split_path(right).0) {
+        let inner = field.iter().map(|(path, text)| (split_path(path).1, text.clone())).collect_vec();
+        fields.push(format!("{}: {}", split_path(field[0].0).0, record_text(&inner)));
+    }
+    format!("{{{}}}", fields.join(", "))
+}
+
+fn compare(comparison: Comparison, left: i64, right: i64) -> bool {
+    match comparison {
+        Comparison::Equal => left == right,
+        Comparison::NotEqual => left != right,
+        Comparison::Less => left < right,
+        Comparison::AtMost => left <= right,
+        Comparison::Greater => left > right,
+        Comparison::AtLeast => left >= right,
+    }
+}
+
+/// Applies `+`, `-` or `*` to two intervals.
+fn interval(
+    operator: Arithmetic,
+    left: RangeInclusive<i64>,
+    right: RangeInclusive<i64>,
+) -> RangeInclusive<i64> {
+    let corners = [*left.start(), *left.end()].into_iter().cartesian_product([*right.start(), *right.end()]);
+    let results = corners.map(|(left, right)| {
+        operator.apply(left, right).unwrap_or_else(|| unreachable!("the types exclude an overflow"))
+    });
+    results.clone().fold(i64::MAX, i64::min)..=results.fold(i64::MIN, i64::max)
+}
+
+fn fault(place: &Place, problem: String) -> Halt {
+    Halt::Fault(Fault { span: place.span, problem })
+}

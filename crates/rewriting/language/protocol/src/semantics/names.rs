@@ -1,0 +1,143 @@
+//! The names of values, slots and steps in traces.
+
+use itertools::Itertools;
+use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use super::{Origin, Step, UNIT};
+use crate::instance::{Instance, Participant, SlotId, State, component};
+use crate::model::{Domain, NONE, SortId, Type};
+use crate::numbers::Number;
+use crate::print::subscript;
+
+/// The largest number in the name of an opaque or ordered value. Up to it, an `f64` is exact for all fractions.
+const MAX_NUMBER: f64 = (1 << 20) as f64;
+
+impl Instance<'_> {
+    /// Formats a value, as in `true`, `3`, `idle`, `Cache#2` or `Data#1`. An ordered value that was chosen between
+    /// two others has a fraction, as in `Id#1.5`.
+    pub fn value_name(&self, ty: &Type, value: i64) -> String {
+        match &ty.domain {
+            Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => {
+                self.protocol.constant_name(ty, value)
+            }
+            Domain::Subset(member) => {
+                let members = self.members_of(ty, value).into_iter();
+                format!("{{{}}}", members.map(|value| self.value_name(member, value)).format(", "))
+            }
+            Domain::Sort(sort) if value != NONE => match Number::decoded(value) {
+                Some(number) => number.to_string(),
+                None => format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64),
+            },
+            _ => component(value).map_or("none".to_owned(), |component| self.component_name(component)),
+        }
+    }
+
+    /// Returns the name of a component. That of a natural number is its numeral.
+    pub fn component_name(&self, component: ComponentId) -> String {
+        if self.is_number(component) {
+            self.ordinal(component).to_string()
+        } else {
+            self.net.components()[component].name.clone()
+        }
+    }
+
+    /// Returns the value of `ty` that has this name.
+    pub fn value_named(&self, ty: &Type, name: &str) -> Option<i64> {
+        match ty.domain {
+            Domain::Range { .. } => name.parse().ok().filter(|value| ty.contains(*value)),
+            Domain::Sort(sort) if name != "none" => self.sort_value_named(sort, name),
+            _ => self.values(ty).find(|value| self.value_name(ty, *value) == name),
+        }
+    }
+
+    /// Returns the value of a sort that has this name.
+    pub fn sort_value_named(&self, sort: SortId, name: &str) -> Option<i64> {
+        if let Some(ty) = self.number_type(sort) {
+            return Number::parse(name).filter(|number| ty.contains(*number)).map(Number::encoded);
+        }
+        let number: f64 =
+            name.strip_prefix(self.protocol.sorts[sort].name.as_str())?.strip_prefix('#')?.parse().ok()?;
+        Some((number * UNIT as f64) as i64).filter(|value| *value > 0 && number <= MAX_NUMBER)
+    }
+
+    /// Formats the indices of a slot.
+    pub(super) fn index_names(&self, slot: SlotId) -> Vec<String> {
+        let slot = &self.slots[slot];
+        let types = &self.protocol.variables[slot.variable].indices;
+        types.iter().zip(&slot.indices).map(|(ty, index)| self.value_name(ty, *index)).collect()
+    }
+
+    /// Returns the name of a slot without its owner, as in `seen[Proc#2]`. A set is named like a Boolean array.
+    pub fn element_name(&self, slot: SlotId) -> String {
+        let variable = self.slots[slot].variable;
+        let indices = self.index_names(slot);
+        self.protocol.part_text(variable, &indices)
+            + &subscript(&indices[self.protocol.dimensions(variable)..])
+    }
+
+    /// Returns the name of a slot, as in `Proc#1.seen[Proc#2]`.
+    pub fn slot_name(&self, slot: SlotId) -> String {
+        match self.slots[slot].owner {
+            Some(owner) => format!("{}.{}", self.net.components()[owner].name, self.element_name(slot)),
+            None => self.element_name(slot),
+        }
+    }
+
+    /// Returns the name of a step from `state`: `accept(Cache#2)`, `Thread#1 idle -> swap with j = Thread#2` or
+    /// `take(Pool#1) start(Worker#1) all hush`.
+    pub fn step_name(&self, state: &State, step: &Step) -> String {
+        self.origin_name(Some(state), step.origin, &step.arguments)
+    }
+
+    /// Like [`Instance::step_name`]. Without a state, a transition is named with all its source states.
+    pub fn origin_name(&self, state: Option<&State>, origin: Origin, arguments: &[i64]) -> String {
+        let system = &self.protocol.architecture;
+        match origin {
+            Origin::Action(id) => {
+                let action = &self.protocol.actions[id];
+                let values = action
+                    .parameters
+                    .iter()
+                    .zip(arguments)
+                    .map(|(own, value)| self.value_name(&own.ty, *value));
+                let (names, values): (Vec<_>, Vec<_>) =
+                    self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
+                let own = arguments
+                    .first()
+                    .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
+                let (Some(arrow), Some(own)) = (&action.arrow, own) else {
+                    let sums = self.protocol.numbers.sums_of(&action.name).len();
+                    return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));
+                };
+                let arrow = state.map_or(action.name.clone(), |state| {
+                    let from = self.protocol.symbol(state[own]);
+                    format!(
+                        "{from} -> {}",
+                        arrow.to.map_or(from, |to| &system.types[arrow.owner].states[to].name)
+                    )
+                });
+                let others =
+                    names.iter().zip(&values).skip(1).map(|(name, value)| format!("{name} = {value}"));
+                let with = if values.len() > 1 { " with " } else { "" };
+                // If the transition is one of a net too, it has the same name as there.
+                let colon = if self.protocol.has_only_arrows() { ":" } else { "" };
+                format!("{}{colon} {arrow}{with}{}", values[0], others.format(", "))
+            }
+            Origin::Interaction(id) => {
+                let interaction = &self.interactions[id];
+                let rule = self.net.tree().nodes[interaction.node].rule;
+                let written = &system.rules[rule].interactions[interaction.written];
+                let listed = interaction
+                    .participants
+                    .iter()
+                    .take(written.participants.len() + written.picked().count());
+                let listed = listed.map(|Participant { component, port }| {
+                    format!("{}({})", system.ports[*port], self.net.components()[*component].name)
+                });
+                let all = written.quantified.iter().filter(|term| term.quantifier == Quantifier::All);
+                listed.chain(all.map(|term| format!("all {}", system.ports[term.port]))).join(" ")
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! The states in which an instance with bounds may lack a step of the model. They are called *open*.
+//!
+//! Every step of an instance is one of the model. So only a claim that some step is *not* enabled needs this test.
+
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use super::Interpreter;
+use crate::instance::{Instance, State};
+use crate::model::{Expr, ExprKind, Protocol, Reads, build};
+
+impl Expr {
+    /// Whether the value depends on which steps are enabled, as that of `deadlock` does.
+    pub fn reads_guards(&self) -> bool {
+        self.contains(&|part| part.kind.reads() == Reads::Guards)
+    }
+}
+
+impl Protocol {
+    /// Returns the condition under which `error` may hold only because of the bounds: no step is enabled or cut, but a
+    /// value beyond the bounds may enable one. Returns `None` if the bounds never affect `error`.
+    pub fn doubt_about(&self, error: &Expr) -> Option<Expr> {
+        let open = self.passive.open.as_ref().filter(|_| error.reads_guards())?;
+        let mut conjuncts = vec![build::condition(ExprKind::Deadlock), open.clone()];
+        conjuncts.extend(self.passive.cut.clone().map(Expr::negated));
+        Some(Expr::all(conjuncts, error.span))
+    }
+}
+
+impl Instance<'_> {
+    /// Whether a component is a value of an infinite type.
+    pub fn is_passive(&self, component: ComponentId) -> bool {
+        self.protocol.passive_type(self.type_of(component)).is_some()
+    }
+
+    /// Whether a component is a natural number.
+    pub fn is_number(&self, component: ComponentId) -> bool {
+        self.protocol.passive_type(self.type_of(component)).is_some_and(|passive| passive.natural.is_some())
+    }
+}
+
+impl Interpreter<'_> {
+    /// Whether the model may have a step from `state` that the instance lacks.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn is_open(&self, state: &State) -> Result<bool, Stop> {
+        let Some(open) = &self.instance.protocol.passive.open else { return Ok(false) };
+        Ok(self.holds(open, state)? != Ok(false))
+    }
+}

@@ -1,0 +1,381 @@
+//! Temporal properties of a protocol, and the fairness under which they are checked.
+//!
+//! Both `live` and LTL properties become [`Obligation`]s of an instance. Declared fairness applies to
+//! actions, like WF and SF in TLA+. In a model without declarations, LTL can be fair to components instead.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_rules::live::fairness::{Grouping, Subject};
+use paramcheck_rewriting_rules::live::{Fairness, Liveness, Places, Strength};
+use paramcheck_rewriting_rules::property::{Component, Owner};
+use paramcheck_rewriting_rules::rule::InteractionId;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_temporal::formula::Formula;
+use paramcheck_temporal::system::Kind;
+
+use crate::instance::{Instance, NotBuilt, Participant, component, reference};
+use crate::model::build::{any, constant, equal, read, truth};
+use crate::model::{ActionId, Domain, Expr, PortTransitionId, Protocol, Quantifier, Response, is_same};
+use crate::semantics::Origin;
+
+/// The maximum number of obligations of one response in one instance.
+const MAX_RESPONSES: usize = 1 << 16;
+
+/// An LTL property.
+#[derive(Clone, Debug)]
+pub struct Ltl {
+    /// The name.
+    pub name: String,
+    /// The formula on one line.
+    pub text: String,
+    /// The formula.
+    pub formula: Formula<Atom>,
+}
+
+impl Ltl {
+    /// Returns the conditions on states among the atoms.
+    pub fn conditions(&self) -> Vec<&Expr> {
+        let atoms = self.formula.atoms().into_iter();
+        atoms
+            .filter_map(|atom| if let Atom::Condition(condition) = atom { Some(condition) } else { None })
+            .collect()
+    }
+}
+
+/// An atomic proposition.
+#[derive(Clone, Debug)]
+pub enum Atom {
+    /// A condition holds or has a fault.
+    Condition(Expr),
+    /// A component is in a state.
+    State(Component, StateId),
+    /// A selected step is enabled ([`Kind::State`]), is taken now, or was the last to be taken.
+    Step(Kind, Selector),
+}
+
+/// A set of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Selector {
+    /// All steps.
+    Any,
+    /// The steps in which one of these components takes a transition on the port.
+    Port(Owner, PortId),
+    /// The steps of an action that have one of these components as an argument.
+    Action(Owner, ActionId),
+}
+
+/// The identity of a step, without the values that it chooses.
+#[derive(Clone, Debug)]
+pub struct Label {
+    /// The action or the interaction.
+    pub origin: Origin,
+    /// The component parameters of an action.
+    pub arguments: Vec<ComponentId>,
+    /// The components that take a transition on a port.
+    pub participants: Vec<Participant>,
+    /// The transition of each participant. It may be absent unless `each` [divides](Protocol::is_divided) its port.
+    pub transitions: Vec<Option<PortTransitionId>>,
+}
+
+impl Label {
+    /// Returns the arguments that are the user's components. Fairness does not distinguish the values that a step chooses.
+    fn actors(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
+        self.arguments.iter().copied().filter(|argument| !instance.is_passive(*argument)).collect()
+    }
+}
+
+/// A part of a temporal property, in one instance.
+#[derive(Clone, Debug)]
+pub struct Obligation {
+    /// The component that the obligation is about, if the property applies to each component.
+    pub component: Option<ComponentId>,
+    /// The requirement.
+    pub demand: Demand,
+}
+
+/// A requirement on the runs of an instance.
+#[derive(Clone, Debug)]
+pub enum Demand {
+    /// Every fair run satisfies the formula.
+    Formula(Formula<Atom>),
+    /// A state that satisfies the condition is reachable from every reachable state.
+    Possible(Expr),
+}
+
+/// A fairness assumption.
+#[derive(Clone, Debug)]
+pub enum Assumption {
+    /// The fairness of each action and port.
+    PerAction(Fairness),
+    /// The same fairness for each component.
+    PerComponent(Strength),
+}
+
+/// The subject of a fairness condition.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Unit {
+    /// An action with its component parameters.
+    Action(ActionId, Vec<ComponentId>),
+    /// An interaction of the rule at a node of the rewriting tree, and the transitions that `each` distinguishes.
+    Interaction(usize, InteractionId, Divided),
+    /// The members of a union in which one component takes part, at a node or else as actions.
+    Union(usize, ComponentId, Option<usize>),
+    /// A component.
+    Component(ComponentId),
+}
+
+/// The participants that divide an interaction, each with its transition.
+pub type Divided = Vec<Option<(ComponentId, PortTransitionId)>>;
+
+impl Protocol {
+    /// Whether `each` may apply to a port of a type.
+    pub fn is_divided(&self, owner: TypeId, port: PortId) -> bool {
+        let declared = self.fairness.named.get(&Subject::Port(owner, port));
+        declared.unwrap_or(&self.fairness.otherwise).grouping == Grouping::Each
+    }
+}
+
+/// Returns the action of a step, with its fairness.
+pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
+    let system = &instance.protocol.architecture;
+    match label.origin {
+        Origin::Action(id) => {
+            let actors = label.actors(instance);
+            let unit = match fairness.union_of(Subject::Action(id.index())).zip(actors.first()) {
+                Some((union, first)) => Unit::Union(union, *first, None),
+                None => Unit::Action(id, actors),
+            };
+            (unit, fairness.of([Subject::Action(id.index())]))
+        }
+        Origin::Interaction(id) => {
+            let own = &instance.interactions[id];
+            let rule = instance.net.tree().nodes[own.node].rule;
+            let written = &system.rules[rule].interactions[own.written];
+            let named = |variable| {
+                own.participants[written.participants.iter().take_while(|named| named.1 != variable).count()]
+                    .component
+            };
+            let class =
+                fairness.class(system, (rule, own.written), |variable| instance.type_of(named(variable)));
+            let count = written.participants.len() + written.picked().count();
+            let unit = match class.union {
+                Some((union, variable)) => Unit::Union(union, named(variable), Some(own.node)),
+                None => {
+                    let mut divided = Divided::new();
+                    for (participant, transition) in
+                        label.participants.iter().zip(&label.transitions).take(count)
+                    {
+                        let divides = fairness.divides(
+                            class,
+                            instance.type_of(participant.component),
+                            participant.port,
+                        );
+                        divided.push(divides.then_some(participant.component).zip(*transition));
+                    }
+                    Unit::Interaction(own.node, own.written, divided)
+                }
+            };
+            (unit, class.strength)
+        }
+    }
+}
+
+impl Assumption {
+    /// Returns the units that take part in a step, each with its fairness.
+    pub fn units(&self, instance: &Instance<'_>, label: &Label) -> Vec<(Unit, Strength)> {
+        match self {
+            Assumption::PerComponent(strength) => {
+                let components = label
+                    .actors(instance)
+                    .into_iter()
+                    .chain(label.participants.iter().map(|own| own.component));
+                components.unique().map(|component| (Unit::Component(component), *strength)).collect()
+            }
+            Assumption::PerAction(fairness) => vec![action_of(fairness, instance, label)],
+        }
+    }
+
+    /// Whether a run may end although this step is enabled.
+    pub fn is_unfair(&self, instance: &Instance<'_>, label: &Label) -> bool {
+        self.units(instance, label).iter().any(|(_, strength)| *strength == Strength::Unfair)
+    }
+}
+
+impl Instance<'_> {
+    /// Returns the component with this type and number, if the instance has it.
+    pub fn numbered(&self, component: Component) -> Option<ComponentId> {
+        let mut own =
+            self.net.components().indices().filter(|id| self.type_of(*id) == component.component_type);
+        own.nth(usize::try_from(component.number.checked_sub(1)?).ok()?)
+    }
+
+    /// Whether `selector` includes a step.
+    pub fn selects(&self, selector: Selector, label: &Label) -> bool {
+        let is_owned = |owner, component| match owner {
+            Owner::Any => true,
+            Owner::Type(ty) => self.type_of(component) == ty,
+            Owner::Component(own) => self.numbered(own) == Some(component),
+        };
+        match selector {
+            Selector::Any => true,
+            Selector::Port(owner, port) => {
+                label.participants.iter().any(|own| own.port == port && is_owned(owner, own.component))
+            }
+            Selector::Action(owner, action) => {
+                label.origin == Origin::Action(action)
+                    && (owner == Owner::Any || label.arguments.iter().any(|own| is_owned(owner, *own)))
+            }
+        }
+    }
+
+    /// Returns the condition that `component`, or else some component, is in one of these states.
+    pub fn is_in(&self, component: Option<ComponentId>, places: &Places) -> Expr {
+        let components =
+            self.net.components().indices().filter(|id| component.is_none_or(|wanted| wanted == *id));
+        let mut tests = Vec::new();
+        for (id, &(ty, state)) in components.cartesian_product(places) {
+            if self.type_of(id) != ty {
+                continue;
+            }
+
+            // A type that declares no states has only one.
+            let Some(states) = &self.protocol.states[ty] else { return truth(true) };
+            let owner = constant(reference(id), &Domain::Component(ty).into());
+            let current = read(self.protocol, states.variable, vec![owner]);
+            let wanted = constant(states.values[state], &current.ty);
+            tests.push(equal(current, wanted));
+        }
+        any(tests)
+    }
+
+    /// Returns the obligations that a liveness property consists of.
+    pub fn obligations(&self, live: &Liveness) -> Vec<Obligation> {
+        let is_in = |component, places| Formula::Atom(Atom::Condition(self.is_in(component, places)));
+        let whole = |demand| vec![Obligation { component: None, demand }];
+        let each = |places: &Places, demand: &dyn Fn(Option<ComponentId>) -> Demand| {
+            let concerned = self
+                .net
+                .components()
+                .indices()
+                .filter(|own| places.iter().any(|(ty, _)| *ty == self.type_of(*own)));
+            concerned.map(|own| Obligation { component: Some(own), demand: demand(Some(own)) }).collect()
+        };
+        match live {
+            Liveness::Terminates => whole(Demand::Formula(
+                Formula::Atom(Atom::Step(Kind::Step, Selector::Any)).negated().globally().finally(),
+            )),
+            Liveness::Eventually(goal) => whole(Demand::Formula(is_in(None, goal).finally())),
+            Liveness::Recurs(goal) => whole(Demand::Formula(is_in(None, goal).finally().globally())),
+            Liveness::Response { from, to } => each(from, &|own| leads_to(is_in(own, from), is_in(own, to))),
+            Liveness::ResponseBySome { from, to } => {
+                each(from, &|own| leads_to(is_in(own, from), is_in(None, to)))
+            }
+            Liveness::PossibleSome(goal) => whole(Demand::Possible(self.is_in(None, goal))),
+            Liveness::PossibleEach(goal) => each(goal, &|own| Demand::Possible(self.is_in(own, goal))),
+        }
+    }
+
+    /// Returns the obligations of a response: one for each choice of values for its quantified names.
+    ///
+    /// # Errors
+    /// There are too many choices.
+    pub fn responses(&self, response: &Response) -> Result<Vec<Obligation>, NotBuilt> {
+        let values = response.locals.iter().map(|local| self.values(&local.ty));
+        let choices = values.multi_cartesian_product().take(MAX_RESPONSES + 1).collect_vec();
+        if choices.len() > MAX_RESPONSES {
+            return Err(NotBuilt::TooLarge("values for the quantified names of the property"));
+        }
+
+        let obligation = |values: Vec<i64>| {
+            let bound = |mut body: Expr| {
+                let span = body.span;
+                for (local, value) in response.locals.iter().zip(&values).rev() {
+                    let is_chosen = equal(Expr::local(local, span), constant(*value, &local.ty));
+                    let both = Expr::all(vec![is_chosen, body], span);
+                    body = Expr::quantified(Quantifier::Exists, local.clone(), both, span);
+                }
+                Formula::Atom(Atom::Condition(body))
+            };
+            let to = bound(response.to.clone().negated()).negated();
+            let first = response
+                .locals
+                .first()
+                .filter(|local| local.ty.component().is_some() && !self.protocol.is_passive(&local.ty));
+            Obligation {
+                component: first.and_then(|_| component(values[0])),
+                demand: match &response.from {
+                    Some(from) => leads_to(bound(from.clone()), to),
+                    None => Demand::Formula(to.finally()),
+                },
+            }
+        };
+        Ok(choices.into_iter().map(obligation).collect())
+    }
+
+    /// Returns the obligation of an LTL property, which has no [`Atom::State`].
+    ///
+    /// # Errors
+    /// The instance lacks this component of the property.
+    pub fn obligation(&self, ltl: &Ltl) -> Result<Obligation, Component> {
+        let resolve = |atom: &Atom| match atom {
+            Atom::State(component, state) => {
+                let own = self.numbered(*component).ok_or(*component)?;
+                Ok(Atom::Condition(self.is_in(Some(own), &vec![(component.component_type, *state)])))
+            }
+            Atom::Step(
+                _,
+                Selector::Port(Owner::Component(own), _) | Selector::Action(Owner::Component(own), _),
+            ) if self.numbered(*own).is_none() => Err(*own),
+            other => Ok(other.clone()),
+        };
+        let formula =
+            ltl.formula.try_map(&mut |atom| resolve(atom).map(Formula::Atom), &mut |atom| resolve(atom))?;
+        Ok(Obligation { component: None, demand: Demand::Formula(formula) })
+    }
+}
+
+fn leads_to(from: Formula<Atom>, to: Formula<Atom>) -> Demand {
+    Demand::Formula(Formula::Implies(Box::new(from), Box::new(to.finally())).globally())
+}
+
+/// Numbers the atoms of a formula.
+pub fn numbered_atoms(formula: &Formula<Atom>) -> (Formula<paramcheck_temporal::formula::Atom>, Vec<Atom>) {
+    let mut atoms: Vec<Atom> = Vec::new();
+    let numbered = formula.map(|atom| {
+        // Repeated atoms share a number, which keeps the automaton small.
+        let number = atoms.iter().position(|known| known.is_same(atom)).unwrap_or_else(|| {
+            atoms.push(atom.clone());
+            atoms.len() - 1
+        });
+        paramcheck_temporal::formula::Atom(number as u32)
+    });
+    (numbered, atoms)
+}
+
+impl Atom {
+    /// Whether two atoms are evidently equivalent.
+    fn is_same(&self, other: &Atom) -> bool {
+        match (self, other) {
+            (Atom::Condition(left), Atom::Condition(right)) => is_same(left, right, &[]),
+            (Atom::Step(kind, selector), Atom::Step(other_kind, other_selector)) => {
+                kind == other_kind && selector == other_selector
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the atom depends on which steps are enabled.
+    pub fn reads_guards(&self) -> bool {
+        match self {
+            Atom::Condition(condition) => condition.reads_guards(),
+            Atom::Step(kind, _) => *kind == Kind::State,
+            Atom::State(..) => false,
+        }
+    }
+
+    /// Returns the part of a run that the atom refers to.
+    pub fn kind(&self) -> Kind {
+        if let Atom::Step(kind, _) = self { *kind } else { Kind::State }
+    }
+}

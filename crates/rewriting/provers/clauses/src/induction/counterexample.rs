@@ -1,0 +1,241 @@
+//! Finds a smallest counterexample to induction for a property that has not been proved, as Ivy does.
+//!
+//! Its first state satisfies all invariants of the model that are not known to be violated, and the proved clauses. If
+//! possible, it also satisfies all small clauses that the samples suggest: it then shows what inference cannot find. The solver works on the
+//! theory, so the reference semantics confirms each counterexample.
+
+use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_logic::threshold::Time;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
+use paramcheck_rewriting_rules::tree::RewritingTree;
+
+use super::Failure;
+use super::infer::{Encoded, Prover};
+use super::views::{Template, Views};
+use super::{Claim, Source};
+use crate::defined::is_defined;
+use crate::search::{Ending, Search};
+
+/// The number of models of one instance that the reference semantics may reject.
+const MAX_TRIES: usize = 8;
+/// The number of conflicts of the solver in one instance.
+const MAX_CONFLICTS: usize = 300;
+/// The work for the search with guesses of one width.
+const WORK: u64 = 4_000_000;
+/// The size up to which all instances are tried, rather than those that were sampled.
+const MAX_SIZE: usize = 6;
+
+/// A state that satisfies the invariants, although it or its successor violates a property. It may be unreachable.
+#[derive(Clone, Debug)]
+pub struct Counterexample {
+    /// The position of the violated property.
+    pub property: usize,
+    /// The instance.
+    pub tree: RewritingTree,
+    /// The state.
+    pub state: State,
+    /// The step that violates an invariant, or that has a fault; `None` for a deadlock or a proof obligation.
+    pub step: Option<Step>,
+}
+
+/// The reason why a property has no proof by induction.
+#[derive(Clone, Debug)]
+pub enum Diagnosis {
+    /// The property has a counterexample to induction, or an invariant that it relies on has one.
+    NotInductive(Counterexample),
+    /// None was found, but an obligation was not refuted.
+    GaveUp(Impasse),
+}
+
+/// An obligation on which the prover has given up.
+#[derive(Clone, Debug)]
+pub struct Impasse {
+    /// The position of the property that has the obligation.
+    pub property: usize,
+    /// The kind of the obligation.
+    pub moment: Moment,
+    /// The arguments of the step, if the state is known.
+    pub arguments: Vec<String>,
+    /// A part of a state that the prover could not exclude, as lines of text. It may belong to no instance.
+    pub state: Vec<String>,
+}
+
+/// The point at which a property may fail.
+#[derive(Clone, Debug)]
+pub enum Moment {
+    /// An initial state.
+    Start,
+    /// The step with this name.
+    Step(String),
+    /// A state that satisfies the invariants.
+    Error,
+}
+
+impl Prover<'_, '_> {
+    /// Looks for a counterexample to induction that explains why the property at `position` has not been proved.
+    pub(super) fn diagnose(
+        &mut self,
+        position: usize,
+        template: &Template,
+    ) -> Result<Option<Diagnosis>, Stop> {
+        let mut found = self.any_counterexample(position, template)?;
+        let smaller = found.as_ref().map_or(0, |counterexample| counterexample.tree.size() - 1).min(MAX_SIZE);
+        if self.search.samples.size < smaller {
+            self.search.effort.allow(WORK);
+            let grown = self.grow(smaller);
+            self.search.effort.unless_spent(grown)?;
+            found = self.any_counterexample(position, template)?.or(found);
+        }
+        Ok(found.map(Diagnosis::NotInductive))
+    }
+
+    /// Opens the instances up to a size.
+    fn grow(&mut self, size: usize) -> Result<(), Stop> {
+        while self.search.samples.size < size && self.search.samples.grow(&self.search.effort)? {}
+        self.purge();
+        self.encode_instances()
+    }
+
+    /// Returns a counterexample that satisfies guesses that are as wide as possible.
+    fn any_counterexample(
+        &mut self,
+        position: usize,
+        template: &Template,
+    ) -> Result<Option<Counterexample>, Stop> {
+        // Guesses can hide a counterexample, such as a long cycle. An obligation has no other diagnosis.
+        let without_guesses = self.search.properties[position].is_obligation.then_some(None);
+        for width in (0..=template.max_elements).rev().map(Some).chain(without_guesses) {
+            let max_elements = width.unwrap_or(0);
+            *self.views = Views::new(Template { max_elements, ..template.clone() });
+            self.search.effort.allow(WORK);
+            let found = self.nearest_counterexample(position, width);
+            if let Some(Some(found)) = self.search.effort.unless_spent(found)? {
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns a smallest counterexample to the property, or else to an invariant that prevents one.
+    fn nearest_counterexample(
+        &mut self,
+        position: usize,
+        width: Option<usize>,
+    ) -> Result<Option<Counterexample>, Stop> {
+        let mut suspects = vec![position];
+        let mut next = 0;
+        while let Some(&property) = suspects.get(next) {
+            let is_invariant = self.search.properties[property].is_invariant();
+            let is_own =
+                |claim: &Claim| claim.property() == Some(property) && claim.is_lemma() == is_invariant;
+            let claims = self.claims.all.iter().positions(is_own).collect_vec();
+            for (encoded, claim) in (0..self.encoded.len()).cartesian_product(claims) {
+                if let Some(found) = self.counterexample(encoded, property, claim, width, &mut suspects)? {
+                    return Ok(Some(found));
+                }
+            }
+            next += 1;
+        }
+        Ok(None)
+    }
+
+    /// Returns the invariants that are not violated, and the universal guesses with at most `width` elements, if any.
+    fn assumed(&self, width: Option<usize>) -> Vec<usize> {
+        let lemmas = self.claims.all.iter().positions(|claim| match &claim.source {
+            Source::Property(property) => !matches!(self.endings[*property], Some(Ending::Violated(_))),
+            Source::Guess(cube, _) => {
+                let mut fields = cube.literals.iter().map(|literal| literal.place.field());
+                width.is_some_and(|width| cube.sorts.len() <= width)
+                    && !claim.is_dropped
+                    && fields.all(|field| !is_defined(&self.search.theory, field))
+            }
+            Source::Error(_) => false,
+        });
+        lemmas.collect()
+    }
+
+    /// Returns a counterexample to one claim in one instance. Adds the open invariants that prevent one to `suspects`.
+    fn counterexample(
+        &mut self,
+        encoded: usize,
+        property: usize,
+        claim: usize,
+        width: Option<usize>,
+        suspects: &mut Vec<usize>,
+    ) -> Result<Option<Counterexample>, Stop> {
+        let failure = if self.claims.all[claim].is_lemma() { Failure::After(None) } else { Failure::Allowed };
+        let mut spurious = Vec::new();
+        while spurious.len() < MAX_TRIES {
+            let lemmas = self.assumed(width);
+            let setting = self.search.setting(self.encoded[encoded].instance);
+            let mut assumptions = self.claims.assumptions(
+                &mut self.encoded[encoded].finite,
+                setting,
+                claim,
+                failure,
+                &lemmas,
+            )?;
+            assumptions.extend_from_slice(&spurious);
+            let sat = &mut self.encoded[encoded].finite.sat;
+            let result = sat.solve(&assumptions, MAX_CONFLICTS, &self.search.effort)?;
+            if result != Some(true) {
+                let used =
+                    lemmas.iter().zip(&assumptions).filter(|(_, assumption)| sat.has_used(**assumption));
+                for other in used.filter_map(|(lemma, _)| self.claims.all[*lemma].property()) {
+                    if Ending::is_open(self.endings[other].as_ref()) && !suspects.contains(&other) {
+                        suspects.push(other);
+                    }
+                }
+                break;
+            } else if width.is_some() && self.exclude(encoded)? {
+                continue;
+            } else if let Some(confirmed) = self.confirmed(&self.encoded[encoded], property)? {
+                return Ok(Some(confirmed));
+            }
+            let Encoded { instance, finite } = &mut self.encoded[encoded];
+            spurious.push(finite.another_state(&self.search.samples.instances[*instance]));
+        }
+        Ok(None)
+    }
+
+    /// Returns the last model of an instance, if it is a counterexample according to the reference semantics.
+    fn confirmed(&self, encoded: &Encoded, property: usize) -> Result<Option<Counterexample>, Stop> {
+        let Search { samples, effort, properties, .. } = &*self.search;
+        let sampled = &samples.instances[encoded.instance];
+        let instance = sampled.instance(samples.translation, effort)?;
+        let interpreter = Interpreter::new(&instance, &effort.budget);
+        let state = interpreter
+            .spread(&sampled.concrete(&instance, &encoded.finite.assignment(sampled, Time::Before)));
+        let violates = |error, state: &State| interpreter.holds(error, state).map(|holds| holds != Ok(false));
+        for (assumed, ending) in properties.iter().zip(self.endings.iter()) {
+            if let SafetyGoal::Condition(error) = assumed.source
+                && assumed.is_invariant()
+                && !matches!(ending, Some(Ending::Violated(_)))
+                && violates(error, &state)?
+            {
+                return Ok(None);
+            }
+        }
+        let with =
+            |step| Counterexample { property, tree: sampled.net.tree().clone(), state: state.clone(), step };
+        if let (SafetyGoal::Condition(error), true) =
+            (properties[property].source, !properties[property].is_invariant())
+        {
+            return Ok(violates(error, &state)?.then(|| with(None)));
+        }
+        for step in interpreter.steps(&state, &interpreter.known(&state))? {
+            let is_violation = match (properties[property].source, &step.target) {
+                (SafetyGoal::Condition(error), Ok(target)) => violates(error, target)?,
+                (SafetyGoal::Condition(_), Err(_)) => false,
+                (SafetyGoal::Fault, target) => target.is_err(),
+            };
+            if is_violation {
+                return Ok(Some(with(Some(step))));
+            }
+        }
+        Ok(None)
+    }
+}

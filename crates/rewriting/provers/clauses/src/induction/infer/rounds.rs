@@ -1,0 +1,364 @@
+//! The course of inference: it opens instances, and then goes through rounds with richer and richer guesses. It can pause
+//! between any two obligations.
+
+use std::collections::VecDeque;
+
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
+use paramcheck_rewriting_rules::tree::RewritingTree;
+
+use super::chains::Chains;
+use super::{Encoded, PATIENCE, Prover};
+use crate::cube::Pattern;
+use crate::defined::is_defined;
+use crate::induction::topology::shape_relations;
+use crate::induction::views::{Template, Views};
+use crate::induction::{Claims, Diagnosis, Endings, atoms, instances};
+use crate::journal::{INFERENCE, Journal};
+use crate::samples::Samples;
+use crate::search::{Ending, Search};
+use crate::witnesses;
+
+/// The work for one instance, or for one obligation. A round ends if an obligation needs more.
+const TASK_WORK: u64 = 100_000_000;
+/// The work of one round in the first pass. If that ends a round, there is another pass with twice as much.
+const ROUND_WORK: u64 = 150_000_000;
+/// The number of commands above which an instance is opened only after the first round.
+const MAX_EARLY_COMMANDS: usize = 2_000;
+/// The work for the instances that inference has not opened by the time of a diagnosis.
+const DIAGNOSIS_WORK: u64 = 20_000_000;
+/// The number of open properties that get a diagnosis.
+const MAX_DIAGNOSES: usize = 20;
+
+/// The next thing to do.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Phase {
+    #[default]
+    Planning,
+    Sampling,
+    /// The first long walks are due in the instance at this position.
+    Walking(usize),
+    /// The round with the template at this position begins.
+    Beginning(usize),
+    Round(usize),
+    Finished,
+}
+
+/// The position of inference in its course, and its findings other than claims.
+#[derive(Default)]
+pub(super) struct Course {
+    phase: Phase,
+    /// The instances that remain to be opened.
+    trees: VecDeque<RewritingTree>,
+    templates: Vec<Template>,
+    /// The work that each round of this pass gets, and what is left of it for the current one.
+    round_work: u64,
+    work_left: u64,
+    /// Whether a round of this pass has used up its work.
+    needs_work: bool,
+    /// The number of proofs by the backward search when the first round began.
+    lemmas: usize,
+    /// The number of sampled instances that have been considered for an encoding.
+    pub(super) considered: usize,
+    /// The work on obligations after which more samples are due.
+    pub(super) until_walk: u64,
+    pub(super) patience: u64,
+    /// The attempts with least elements.
+    pub(super) chains: Chains,
+    /// The guesses that were given up although no sample refutes them.
+    pub(super) rejected: Vec<Pattern>,
+    /// Each guess, once for each claim that it has relied on and that was given up.
+    pub(super) setbacks: Vec<usize>,
+    /// The relations that shape clauses may use, and the same with their witness variables.
+    pub(super) relations: Vec<FieldId>,
+    pub(super) topology: Vec<FieldId>,
+}
+
+/// The state of inference while it pauses.
+pub(crate) struct Inferrer<'a> {
+    /// Its samples. They are not those of the backward search, since a ghost is valid only for one kind of clauses.
+    samples: Samples<'a>,
+    claims: Claims,
+    encoded: Vec<Encoded>,
+    views: Views,
+    course: Course,
+}
+
+/// Returns the number of properties that the backward search has proved with at least one clause.
+fn backward_proofs(endings: &Endings) -> usize {
+    let proofs = endings.iter().filter(|ending| {
+        matches!(ending, Some(Ending::Proved(proof)) if proof.induction.is_none() && !proof.clauses.is_empty())
+    });
+    proofs.count()
+}
+
+impl<'a> Inferrer<'a> {
+    pub(crate) fn new(search: &Search<'a>, endings: &Endings) -> Self {
+        let mut samples = search.samples.clone();
+        samples.forget_ghosts();
+        Inferrer {
+            samples,
+            claims: Claims::new(search, endings),
+            encoded: Vec::new(),
+            views: Views::default(),
+            course: Course {
+                patience: PATIENCE,
+                round_work: ROUND_WORK,
+                relations: shape_relations(search),
+                ..Course::default()
+            },
+        }
+    }
+
+    pub(crate) fn samples(&self) -> &Samples<'a> {
+        &self.samples
+    }
+
+    /// Whether all rounds have ended, and the backward search has proved no lemma since they began.
+    pub(crate) fn is_finished(&self, endings: &Endings) -> bool {
+        self.course.phase == Phase::Finished && self.course.lemmas == backward_proofs(endings)
+    }
+
+    /// Runs `task` with the samples of inference in place of those of `search`.
+    fn with_prover<T>(
+        &mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+        task: impl FnOnce(&mut Prover<'_, 'a>) -> T,
+    ) -> T {
+        let Inferrer { samples, claims, encoded, views, course } = self;
+        std::mem::swap(&mut search.samples, samples);
+        let mut prover = Prover { search, endings, claims, encoded, views, course };
+        prover.catch_up();
+        let result = task(&mut prover);
+        std::mem::swap(&mut search.samples, samples);
+        result
+    }
+
+    /// Goes on until inference is finished or must pause.
+    ///
+    /// # Errors
+    /// A limit of the budget other than work is reached.
+    pub(crate) fn resume(
+        &mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+        journal: &mut Journal,
+    ) -> Result<(), Stop> {
+        if self.course.phase == Phase::Finished {
+            self.course.phase = Phase::Beginning(0);
+        }
+        let ran = self.with_prover(search, endings, |prover| prover.run());
+
+        // An easy property need not wait for the end of the round. The end of a turn must leave no trace, though.
+        if ran.is_err() || search.effort.is_pause_due() {
+            self.claims.conclude(search, endings);
+        }
+        journal.record(INFERENCE, self.course.phase == Phase::Finished, search, endings);
+        ran
+    }
+
+    /// Returns the diagnosis of each open property that is wanted.
+    ///
+    /// # Errors
+    /// A limit of the budget other than work is reached.
+    pub(crate) fn diagnose(
+        &mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+    ) -> Result<Vec<Option<Diagnosis>>, Stop> {
+        self.with_prover(search, endings, |prover| prover.diagnoses())
+    }
+}
+
+impl Prover<'_, '_> {
+    /// Takes note of the results of other methods.
+    fn catch_up(&mut self) {
+        self.claims.import_clauses(self.search);
+        let wanted = self.search.wanted(self.endings);
+        for position in 0..self.claims.all.len() {
+            let claim = &mut self.claims.all[position];
+            let Some(property) = claim.property().filter(|_| !claim.is_dropped) else { continue };
+            if matches!(self.endings[property], Some(Ending::Violated(_))) {
+                self.claims.drop(position);
+            } else if !claim.is_lemma() && !wanted.contains(&property) {
+                claim.is_dropped = true;
+            }
+        }
+    }
+
+    fn run(&mut self) -> Result<(), Stop> {
+        while self.course.phase != Phase::Finished && !self.search.effort.must_pause() {
+            self.search.effort.allow(TASK_WORK);
+            let proceeded = self.proceed();
+            self.search.effort.unless_spent(proceeded)?;
+        }
+        Ok(())
+    }
+
+    /// Does the next thing. The phase moves on first, so that a task that runs out of work is not repeated.
+    fn proceed(&mut self) -> Result<(), Stop> {
+        match self.course.phase {
+            Phase::Planning => {
+                self.course.phase = Phase::Sampling;
+                self.plan()
+            }
+            Phase::Sampling => self.sample_next(),
+            Phase::Walking(instance) if instance < self.search.samples.instances.len() => {
+                self.course.phase = Phase::Walking(instance + 1);
+                self.walk_in(instance)
+            }
+            Phase::Walking(_) => self.begin_round(0),
+            Phase::Beginning(round) => self.begin_round(round),
+            Phase::Round(round) => {
+                self.course.phase = Phase::Beginning(round + 1);
+                if self.course.work_left == 0 {
+                    self.course.needs_work = true;
+                } else if self.take_obligation()? {
+                    self.course.phase = Phase::Round(round);
+                }
+                Ok(())
+            }
+            Phase::Finished => Ok(()),
+        }
+    }
+
+    /// Chooses the instances and the templates.
+    fn plan(&mut self) -> Result<(), Stop> {
+        self.course.trees = instances::trees(self.search)?.into();
+
+        let Search { theory, effort, .. } = &mut *self.search;
+        let witnesses = witnesses::topological(theory, effort, &self.course.relations)?;
+        self.course.topology = [&self.course.relations[..], &witnesses].concat();
+
+        self.course.templates = self.templates();
+        Ok(())
+    }
+
+    /// Returns the template of each round.
+    fn templates(&mut self) -> Vec<Template> {
+        let model = &self.search.samples.translation.theory;
+        let mut ordered = instances::ordered_sorts(self.search);
+        let atoms = atoms::propose(self.search, &ordered);
+        if ordered.is_empty() {
+            ordered.extend(model.sorts.indices());
+        }
+
+        let mut fields: Vec<_> = model.fields.indices().collect();
+        fields
+            .retain(|field| matches!(model.fields[*field].meaning, Meaning::Variable { .. } | Meaning::Less));
+        let has_wide_array = fields.iter().any(|field| model.fields[*field].arguments.len() >= 4);
+        fields.extend(&self.search.relations);
+
+        let first = Template {
+            fields,
+            derived: atoms.first,
+            ordered,
+            max_elements: if has_wide_array { 5 } else { 4 },
+            max_literals: 4,
+        };
+        let mut templates = vec![
+            first.clone(),
+            Template { derived: atoms.existential, ..first.clone() },
+            Template { derived: atoms.all, ..first.clone() },
+            Template { max_elements: 5, max_literals: 6, ..first },
+        ];
+        templates.dedup();
+        templates
+    }
+
+    /// Opens the next small instance, if there is one.
+    fn sample_next(&mut self) -> Result<(), Stop> {
+        let is_small =
+            |tree: &RewritingTree| instances::commands(&self.search.theory, tree) <= MAX_EARLY_COMMANDS;
+        let Some(tree) =
+            self.course.trees.iter().position(is_small).and_then(|next| self.course.trees.remove(next))
+        else {
+            self.course.phase = Phase::Walking(0);
+            return self.encode_instances();
+        };
+        self.open(&tree)
+    }
+
+    fn open(&mut self, tree: &RewritingTree) -> Result<(), Stop> {
+        self.search.samples.open(tree, &self.search.effort)?;
+        self.purge();
+        self.encode_instances()
+    }
+
+    /// Records the results of the last round, and begins the next one if there is any.
+    fn begin_round(&mut self, round: usize) -> Result<(), Stop> {
+        self.course.phase = Phase::Finished;
+        if round == 0 {
+            self.course.lemmas = backward_proofs(self.endings);
+        }
+        self.claims.conclude(self.search, self.endings);
+        if self.search.wanted(self.endings).is_empty() {
+            return Ok(());
+        }
+
+        if round > 0
+            && let Some(tree) = self.course.trees.pop_front()
+        {
+            self.course.phase = Phase::Beginning(round);
+            return self.open(&tree);
+        }
+
+        // The properties get another chance. The guesses that have survived are kept.
+        if let Some(template) = self.course.templates.get(round) {
+            self.course.phase = Phase::Round(round);
+            self.course.work_left = self.course.round_work;
+            self.search.samples.forget_ghosts();
+            *self.views = Views::new(template.clone());
+            for claim in self.claims.all.iter_mut().filter(|claim| claim.property().is_some()) {
+                claim.is_dropped = false;
+            }
+            self.catch_up();
+        } else if std::mem::take(&mut self.course.needs_work) {
+            self.course.round_work *= 2;
+            self.course.phase = Phase::Beginning(0);
+        }
+        self.find_violations()
+    }
+
+    /// Works on an obligation that a wanted property relies on. Returns whether there is one.
+    fn take_obligation(&mut self) -> Result<bool, Stop> {
+        let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) else {
+            return Ok(false);
+        };
+        let before = self.search.effort.spent();
+        self.search.effort.spend(100 * self.claims.all.len())?;
+        self.work_on(task)?;
+
+        let spent = self.search.effort.spent() - before;
+        self.course.work_left = self.course.work_left.saturating_sub(spent);
+        self.course.until_walk = self.course.until_walk.saturating_sub(spent);
+        if self.course.until_walk == 0 {
+            self.walk()?;
+            self.find_violations()?;
+        }
+        Ok(true)
+    }
+
+    fn diagnoses(&mut self) -> Result<Vec<Option<Diagnosis>>, Stop> {
+        self.search.effort.allow(DIAGNOSIS_WORK);
+        while matches!(self.course.phase, Phase::Planning | Phase::Sampling | Phase::Walking(_)) {
+            let proceeded = self.proceed();
+            if self.search.effort.unless_spent(proceeded)?.is_none() {
+                break;
+            }
+        }
+
+        // A diagnosis has views of its own, and inference may go on after it.
+        let mut diagnoses = vec![None; self.endings.len()];
+        let Some(mut template) = self.course.templates.first().cloned() else { return Ok(diagnoses) };
+        template.derived.retain(|derived| !is_defined(&self.search.theory, derived.field));
+        let views = std::mem::take(self.views);
+        for position in self.search.wanted(self.endings).into_iter().take(MAX_DIAGNOSES) {
+            let diagnosis = self.diagnose(position, &template);
+            diagnoses[position] = self.search.effort.unless_spent(diagnosis)?.flatten();
+        }
+        *self.views = views;
+        Ok(diagnoses)
+    }
+}

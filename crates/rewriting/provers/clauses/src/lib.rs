@@ -1,0 +1,168 @@
+//! The clause engine: infers inductive invariants that hold in all instances of a protocol.
+//!
+//! A *clause* says that a few components never look a certain way. The engine searches backward from the error states,
+//! generalizes each set of states that it meets as far as samples from small instances allow, and withdraws a guess
+//! when a real step refutes it. This is backward reachability with approximations (Conchon, Goel, Krstić, Mebsout and
+//! Zaïdi, FMCAD 2013), without restarts, and with relations and witness variables.
+//!
+//! Properties that are inductive as written, that alternate quantifiers or that depend on counts are proved by
+//! [`induction`], which uses a SAT solver on the same samples.
+//!
+//! A [`Prover`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
+//! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
+//! describes the method.
+//!
+//! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
+//! `defined`, `journal`, `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
+
+mod cover;
+mod cube;
+mod defined;
+mod effort;
+pub mod induction;
+mod journal;
+mod preimage;
+pub mod print;
+mod refute;
+mod samples;
+mod sat;
+mod search;
+pub mod smt;
+mod strategy;
+#[cfg(test)]
+mod tests;
+mod witnesses;
+
+pub use journal::{ATTEMPTS, Progress, Record};
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_explicit::system::{Action, Packed};
+use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::proof::Proof;
+use paramcheck_rewriting_logic::theory::{ErrorStates, StepId, Theory};
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+pub use strategy::Prover;
+
+/// A safety property.
+#[derive(Clone, Debug)]
+pub struct Property<'a> {
+    /// The property in terms of the protocol.
+    pub source: goal::SafetyGoal<'a>,
+    /// Its translation.
+    pub goal: ErrorStates,
+    /// Whether its result is needed. Otherwise, it serves only as a lemma.
+    pub is_wanted: bool,
+    /// Whether it is a generated proof obligation. That should follow from an invariant, and not become a part of it.
+    pub is_obligation: bool,
+}
+
+impl Property<'_> {
+    /// Whether the property is a condition on states that can serve as a lemma.
+    fn is_invariant(&self) -> bool {
+        matches!(self.source, goal::SafetyGoal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
+    }
+}
+
+/// The extent of a search for a proof.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Depth {
+    /// No search: only the invariants that are inductive as written are proved. Unless the topology matters, no instance
+    /// is sampled.
+    Written,
+    /// The first attempts of the backward search, with little work, and proofs by induction. It
+    /// suits conjectures, which may be false or needlessly hard.
+    Broad,
+    /// All attempts, with ever higher limits.
+    Full,
+}
+
+/// Decides claims about the initial states of all instances.
+pub trait DirectEngine {
+    /// Decides whether some instance starts in `cube`.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    fn decide(&mut self, theory: &Theory, cube: &Cube, budget: &Budget) -> Result<Start, Stop>;
+}
+
+/// The result of [`DirectEngine::decide`].
+#[derive(Clone, Debug)]
+pub enum Start {
+    /// No instance starts in the cube.
+    Impossible,
+    /// This instance may.
+    Possible(RewritingTree),
+    /// The engine cannot tell.
+    Unknown,
+}
+
+/// The reason why the search has found no proof.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    /// The error is reached if the guards of these steps are required of only a few components.
+    Blocked(Vec<StepId>),
+    /// The clauses grew, up to this cube.
+    Width(Cube),
+    /// No step is known to be enabled in some states.
+    Deadlock,
+    /// A claim about the initial states or the architecture was neither proved nor refuted.
+    Start,
+    /// The search reached its limits on guesses and work.
+    Effort,
+}
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// The property holds, if the proof is accepted.
+    Proved(Proof),
+    /// A random walk has violated the property.
+    Violated {
+        /// The instance.
+        tree: RewritingTree,
+        /// The states of its `ProtocolSystem`, each but the first with the command that leads to it.
+        run: Vec<(Option<Action>, Packed)>,
+    },
+    /// Neither was found.
+    Unknown(Obstacle, Option<induction::Diagnosis>),
+}
+
+/// The results of a [`Prover`].
+#[derive(Clone, Debug)]
+pub struct Outcomes {
+    /// The theory, with the witness variables that the results refer to.
+    pub theory: Theory,
+    /// The result for each property.
+    pub outcomes: Vec<Outcome>,
+    /// The actions that were enabled in some sample.
+    pub enabled: Vec<ActionId>,
+    /// The size of the largest instance that was sampled.
+    pub size: usize,
+    /// The number of reachable samples.
+    pub samples: usize,
+    /// The attempts, in the order in which they began.
+    pub attempts: Vec<Record>,
+}
+
+/// The settings of a [`Prover`].
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The attempts to make. The default is all of them.
+    pub depth: Depth,
+    /// The seed of the random walks.
+    pub seed: u64,
+    /// The [`ATTEMPTS`] to leave out, in order to measure what they contribute. Other names are ignored.
+    pub skipped: Vec<String>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Options { depth: Depth::Full, seed: 0, skipped: Vec::new() }
+    }
+}
+
+/// Returns the name of the method that has found a proof.
+pub fn method(proof: &Proof) -> &'static str {
+    if proof.induction.is_some() { "induction" } else { "backward search" }
+}

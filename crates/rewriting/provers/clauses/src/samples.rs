@@ -1,0 +1,207 @@
+//! The samples: states of small instances, which tell the search how far it may generalize.
+//!
+//! A *ghost* is a sample that may be unreachable, but that no clause of the present kind can exclude. Only some of its
+//! components are present. `instance` stores the samples of one instance and produces new ones, and `matching` finds
+//! those in a cube.
+
+pub(crate) mod algebra;
+mod instance;
+mod matching;
+mod novelty;
+
+use std::ops::ControlFlow;
+use std::rc::Rc;
+
+pub(crate) use instance::assignment::{Assignment, Standing};
+pub(crate) use instance::walks::Focus;
+pub(crate) use instance::{SampleId, Sampled};
+use itertools::Itertools;
+pub(crate) use matching::Among;
+use paramcheck_base::limits::Stop;
+use paramcheck_base::random::Random;
+use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
+use paramcheck_rewriting_logic::theory::Theory;
+use paramcheck_rewriting_rules::error::structure::Relation;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_translation::theory::Translation;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::structure::Signature;
+
+use crate::cube::{Cube, Elements, Pattern, bits};
+use crate::effort::Effort;
+use crate::induction::largest_array;
+
+/// The maximum number of instances of one size that are opened together.
+const MAX_TREES: usize = 16;
+
+/// The maximum number of instances.
+const MAX_INSTANCES: usize = 80;
+
+/// The maximum number of cells of one array in an instance.
+const MAX_CELLS: usize = 5_000;
+
+/// The number of rows that are searched together. Most cubes that contain a sample contain an early one.
+const CHUNK: usize = 128;
+
+/// The samples of all open instances.
+#[derive(Clone)]
+pub(crate) struct Samples<'a> {
+    pub(crate) translation: &'a Translation<'a>,
+    /// The instances, in the order in which they were opened.
+    pub(crate) instances: Vec<Sampled>,
+    pub(crate) random: Random,
+    signature: Rc<Signature>,
+    /// The largest size whose instances have been opened.
+    pub(crate) size: usize,
+    /// The number of steps of the first walks in a new instance, per component.
+    steps: usize,
+}
+
+/// A sample in a cube.
+#[derive(Clone, Debug)]
+pub(crate) struct Hit {
+    /// The position of the instance.
+    pub(crate) instance: usize,
+    pub(crate) sample: SampleId,
+    /// The component or the value that each element of the cube stands for.
+    pub(crate) image: Elements,
+}
+
+impl<'a> Samples<'a> {
+    /// Creates an empty collection. `signature` has the relations that the properties test.
+    pub(crate) fn new(translation: &'a Translation<'a>, mut signature: Signature, seed: u64) -> Self {
+        signature.relations.extend([Relation::Left, Relation::Above]);
+        signature
+            .relations
+            .extend(translation.theory.architecture.predicates.indices().map(Relation::Within));
+        let size = smallest_size(&translation.theory.architecture).min(MAX_ELEMENTS as u64 + 1) as usize - 1;
+        let steps = 10 * translation.theory.steps.len();
+        Samples {
+            translation,
+            instances: Vec::new(),
+            random: Random::new(seed.wrapping_add(1)),
+            signature: Rc::new(signature),
+            size,
+            steps,
+        }
+    }
+
+    /// Opens some instances of the next size that has any. Returns whether there is such a size.
+    pub(crate) fn grow(&mut self, effort: &Effort) -> Result<bool, Stop> {
+        let system = &*self.translation.theory.architecture;
+        let before = self.instances.len();
+        while self.size < MAX_ELEMENTS && self.instances.len() == before && before < MAX_INSTANCES {
+            self.size += 1;
+            let signature = Signature { relations: [Relation::Above].into(), ..Signature::default() };
+            let mut trees = trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature);
+            let mut all = Vec::new();
+            while let Some(tree) = trees.next_within(&effort.budget)?.filter(|_| all.len() < 8 * MAX_TREES) {
+                all.push(tree);
+            }
+            for tree in all.iter().step_by(all.len().div_ceil(MAX_TREES).max(1)) {
+                self.open(tree, effort)?;
+            }
+        }
+        Ok(self.instances.len() > before)
+    }
+
+    /// Opens the instance of `tree`, unless it is open or too large. Returns whether it is new.
+    pub(crate) fn open(&mut self, tree: &RewritingTree, effort: &Effort) -> Result<bool, Stop> {
+        let is_too_large =
+            tree.size() > MAX_ELEMENTS || largest_array(&self.translation.theory, tree) > MAX_CELLS;
+        if is_too_large || self.instances.iter().any(|known| known.net.tree() == tree) {
+            return Ok(false);
+        }
+        let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
+            return Ok(false);
+        };
+        let steps = 300 + self.steps * tree.size();
+        instance.explore(self.translation, steps, Focus::RareActions, &mut self.random, effort)?;
+        self.instances.push(instance);
+        Ok(true)
+    }
+
+    /// Returns the largest size that has been opened, without the components that are values.
+    pub(crate) fn user_size(&self) -> usize {
+        let system = &self.translation.theory.architecture;
+        if system.bounded.is_empty() {
+            return self.size;
+        }
+        self.instances.iter().map(|own| system.strip_bounds(own.net.tree()).size()).fold(0, usize::max)
+    }
+
+    pub(crate) fn forget_ghosts(&mut self) {
+        self.instances.iter_mut().for_each(Sampled::forget_ghosts);
+    }
+
+    /// Walks on in every instance, for the number of steps that `steps` computes from those that it has had.
+    pub(crate) fn explore(&mut self, steps: impl Fn(usize) -> usize, effort: &Effort) -> Result<(), Stop> {
+        self.instances.iter_mut().try_for_each(|it| {
+            it.explore(self.translation, steps(it.steps), Focus::RareActions, &mut self.random, effort)
+        })
+    }
+
+    /// Returns up to `limit` samples in the cube of `pattern`.
+    pub(crate) fn hits(
+        &self,
+        theory: &Theory,
+        pattern: &Pattern,
+        among: Among,
+        limit: usize,
+        effort: &Effort,
+    ) -> Vec<Hit> {
+        let mut hits = Vec::new();
+        let _ = self.instances.iter().enumerate().try_for_each(|(instance, own)| {
+            own.matches(theory, pattern, &[], &own.rows(among), effort, &mut |image, rows| {
+                let samples =
+                    rows.iter().flat_map(|row| bits(row.bits).map(|bit| SampleId::at(row.word, bit)));
+                // Different images are more likely to differ in what blocks a step.
+                let samples = samples.take((limit - hits.len()).min(1 + limit / 4));
+                hits.extend(samples.map(|sample| Hit { instance, sample, image: image.into() }));
+                if hits.len() == limit { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            })
+        });
+        hits
+    }
+
+    /// Whether some sample is in `cube`, whose values must be held by references.
+    pub(crate) fn intersect(&self, theory: &Theory, cube: &Cube, among: Among, effort: &Effort) -> bool {
+        let pattern = Pattern::new(theory, cube);
+        self.instances
+            .iter()
+            .any(|own| own.rows(among).chunks(CHUNK).any(|rows| own.contains(theory, &pattern, rows, effort)))
+    }
+
+    /// Tries to add a sample in `cube`, whose components must come first: an initial state, or else a ghost that has
+    /// only these components.
+    pub(crate) fn construct(
+        &mut self,
+        theory: &Theory,
+        cube: &Cube,
+        is_initial: bool,
+        effort: &Effort,
+    ) -> Result<Option<Hit>, Stop> {
+        let shape = Pattern::new(theory, &cube.shape(theory));
+        let pattern = Pattern::new(theory, &cube.without(theory, 0));
+        let places = self.hits(theory, &shape, Among::Shapes, 200, effort);
+        for (instance, places) in &places.into_iter().chunk_by(|hit| hit.instance) {
+            let own = &mut self.instances[instance];
+            let images = places.map(|hit| hit.image).collect_vec();
+            let is_wanted =
+                |own: &Sampled, sample| own.contains(theory, &pattern, &own.rows(Among::One(sample)), effort);
+            let found = own.construct(
+                self.translation,
+                cube,
+                &images,
+                is_initial,
+                &is_wanted,
+                &mut self.random,
+                effort,
+            )?;
+            if let Some((sample, image)) = found {
+                return Ok(Some(Hit { instance, sample, image }));
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,536 @@
+//! The agenda of the backward search.
+//!
+//! The agenda is a list of [`Stage`]s. When a stage is due, it is planned as a list of [`Job`]s, each of which is one
+//! attempt of the [search](crate::search). All open invariants take part, wanted or not, since each may be a lemma.
+
+use std::collections::VecDeque;
+
+use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_logic::formula::Update;
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
+use paramcheck_rewriting_protocol::model::Domain;
+use paramcheck_rewriting_rules::error::structure::Relation;
+use paramcheck_rewriting_translation::theory::Translation;
+
+use crate::cube::{Cube, WIDE_ARITY};
+use crate::defined::alternates;
+use crate::journal::{self, Journal};
+use crate::samples::Focus;
+use crate::search::{Attempt, Caution, Ending, Search};
+use crate::{Depth, Obstacle, witnesses};
+
+/// The work and the guesses of the first attempt.
+const WORK: u64 = 300_000_000;
+const GUESSES: usize = 700;
+/// The number of its wrong guesses from which any obstacle may be due to missing samples.
+const MANY_WRONG_GUESSES: usize = 30;
+/// The factor by which each long attempt exceeds the limits of the one before it.
+const GROWTH: usize = 4;
+/// The work of a long attempt and its restarts, without the walks, is this times a power of [`GROWTH`].
+/// A run that is [repeated](Backward::repeat) because of ghosts does not count.
+const LONG_WORK: u64 = 55_000_000;
+/// A long attempt restarts if its wrong guesses exceed this times the same power.
+const LONG_WRONG_GUESSES: usize = 5;
+/// The maximum number of restarts of one long attempt.
+const RESTARTS: usize = 3;
+/// The work of an attempt of which there are many variants.
+const SHORT_WORK: u64 = 10_000_000;
+/// The guesses of such an attempt, and of one at a deadlock.
+const VARIANT_GUESSES: usize = 150;
+const DEADLOCK_GUESSES: usize = 500;
+/// The work of all variants of one stage.
+const VARIANTS_WORK: u64 = 100_000_000;
+
+/// The number of steps of the walks before each start of a long attempt, in all instances together.
+const LONG_WALK: usize = 60_000;
+/// The size of the largest instances that the long walks open.
+const LONG_WALK_SIZE: usize = 6;
+
+/// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
+const MAX_GHOSTS: usize = 12;
+
+/// The width that clauses may always have.
+const WIDTH: usize = 4;
+/// The greatest width that a counter may cause.
+const COUNTER_WIDTH: usize = 8;
+
+/// An item of the agenda.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    /// All invariants together, with the witness variables that ghosts suggest.
+    Joint,
+    /// If that needs more work or samples: long walks in the instances from this position on.
+    Walk(usize),
+    /// After the walks: another joint attempt, with this multiple of [`GUESSES`], [`LONG_WORK`] and
+    /// [`LONG_WRONG_GUESSES`], and with this many restarts left.
+    Long { factor: usize, restarts: usize },
+    /// Only clauses of at most this width.
+    Narrow(usize),
+    /// One further witness variable at a time.
+    Witness,
+    /// The deadlocks, with more and more witness variables.
+    Deadlock,
+    /// The same with little work, so that an easy deadlock need not wait for a hard invariant.
+    EarlyDeadlock,
+}
+
+const SHORT_AGENDA: &[Stage] = &[Stage::Joint, Stage::Narrow(2), Stage::Deadlock];
+const FULL_AGENDA: &[Stage] = &[
+    Stage::Joint,
+    Stage::EarlyDeadlock,
+    Stage::Walk(0),
+    Stage::Long { factor: GROWTH, restarts: RESTARTS },
+    Stage::Narrow(2),
+    Stage::Narrow(3),
+    Stage::Witness,
+    Stage::Deadlock,
+];
+
+impl Stage {
+    fn name(self) -> &'static str {
+        match self {
+            Stage::Joint => journal::BACKWARD,
+            Stage::Walk(_) | Stage::Long { .. } => journal::BACKWARD_LONG,
+            Stage::Narrow(_) => journal::BACKWARD_NARROW,
+            Stage::Witness => journal::BACKWARD_WITNESS,
+            Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
+        }
+    }
+}
+
+/// One attempt for some properties.
+struct Job {
+    stage: Stage,
+    positions: Vec<usize>,
+    attempt: Attempt,
+}
+
+/// The chance that the backward search is the faster method.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Prospect {
+    /// It has lacked nothing but work.
+    #[default]
+    Good,
+    /// Its main attempt has failed, or has needed witness variables from the start, which make it slow.
+    Uncertain,
+    /// Steps assign an array with three or more indices, whose pre-images have many cases. Or an axiom says that some
+    /// component exists for all others, which no cube can express.
+    Poor,
+}
+
+impl Prospect {
+    fn of(theory: &Theory) -> Prospect {
+        let mut assigned = theory.steps.iter().flat_map(|step| step.updates.keys());
+        let has_wide_array = assigned.any(|field| theory.fields[*field].arguments.len() >= WIDE_ARITY);
+        if has_wide_array || alternates(&theory.axiom()) { Prospect::Poor } else { Prospect::Good }
+    }
+}
+
+/// The position in the agenda. The default has nothing to do.
+#[derive(Default)]
+pub(super) struct Backward {
+    is_short: bool,
+    stages: VecDeque<Stage>,
+    /// The remaining jobs of the current stage, and the work of the others.
+    jobs: VecDeque<Job>,
+    stage_work: u64,
+    running: Option<Job>,
+    /// The obstacles that the last job has met.
+    obstacles: Vec<Obstacle>,
+    /// The steps whose guards have been ignored to produce a ghost that mattered.
+    blocked: Vec<StepId>,
+    /// The witness variables of the last joint attempt.
+    witnesses: Vec<FieldId>,
+    /// Whether that attempt may succeed with more work or more samples.
+    needs_work: bool,
+    /// Its open guesses, which the long walks try to refute.
+    guesses: Vec<Cube>,
+    /// Whether an attempt of [`Stage::Joint`] has had [`MANY_WRONG_GUESSES`].
+    has_poor_samples: bool,
+    /// The work that the current long attempt has left for its restarts.
+    long_work: u64,
+    prospect: Prospect,
+    /// The number of open invariants when the deadlocks were last tried.
+    open_at_deadlocks: Option<usize>,
+}
+
+impl Backward {
+    pub(super) fn new(theory: &Theory, depth: Depth) -> Backward {
+        // A threshold variable has no pre-image.
+        let conditions = theory.steps.iter().flat_map(|step| step.formulas().chain([&step.enabled]));
+        let has_counts = conditions.chain([&theory.initial]).any(|formula| theory.has_threshold(formula));
+
+        let stages = match depth {
+            _ if has_counts => &[],
+            Depth::Written => &[][..],
+            Depth::Broad => SHORT_AGENDA,
+            Depth::Full => FULL_AGENDA,
+        };
+        Backward {
+            is_short: depth != Depth::Full,
+            stages: stages.iter().copied().collect(),
+            prospect: Prospect::of(theory),
+            ..Backward::default()
+        }
+    }
+
+    pub(super) fn is_finished(&self) -> bool {
+        self.running.is_none() && self.jobs.is_empty() && self.stages.is_empty()
+    }
+
+    pub(super) fn prospect(&self) -> Prospect {
+        self.prospect
+    }
+
+    /// Plans the next stage, begins the next job, or runs the current one until it ends or must pause.
+    ///
+    /// # Errors
+    /// A limit of the budget other than work is reached.
+    pub(super) fn resume(
+        &mut self,
+        search: &mut Search<'_>,
+        endings: &mut [Option<Ending>],
+        journal: &mut Journal,
+    ) -> Result<(), Stop> {
+        let before = search.effort.spent();
+        search.effort.allow(WORK);
+
+        if let Some(job) = self.running.take() {
+            let name = job.stage.name();
+            let ran = self.run(job, search, endings);
+            self.stage_work += search.effort.spent() - before;
+            journal.record(name, self.running.is_none(), search, endings);
+            search.effort.unless_spent(ran)?;
+        } else if let Some(job) = self.jobs.pop_front() {
+            self.begin(job, search, endings);
+        } else if let Some(stage) = self.stages.pop_front().filter(|stage| !journal.skips(stage.name())) {
+            self.stage_work = 0;
+            let planned = self.plan(stage, search, endings);
+            if search.effort.spent() > before {
+                journal.record(stage.name(), self.jobs.is_empty(), search, endings);
+            }
+            search.effort.unless_spent(planned)?;
+        }
+        Ok(())
+    }
+
+    /// Lists the jobs of a stage.
+    fn plan(
+        &mut self,
+        stage: Stage,
+        search: &mut Search<'_>,
+        endings: &[Option<Ending>],
+    ) -> Result<(), Stop> {
+        let invariants = open(search, endings, false);
+        let positions = if matches!(stage, Stage::Deadlock | Stage::EarlyDeadlock) {
+            open(search, endings, true)
+        } else {
+            invariants.clone()
+        };
+        let is_useless = match stage {
+            Stage::Walk(_) | Stage::Long { .. } => !self.needs_work,
+            // Only a new lemma can make a difference.
+            Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
+            // The full attempts would come next.
+            Stage::EarlyDeadlock => invariants.is_empty(),
+            Stage::Joint | Stage::Narrow(_) | Stage::Witness => false,
+        };
+        if positions.is_empty() || is_useless {
+            return Ok(());
+        }
+
+        // The attempts of all stages are variants of this one.
+        let usual = Attempt {
+            witnesses: blockers(search, &invariants, &[])?,
+            max_guesses: GUESSES,
+            max_work: if self.is_short { 2 * SHORT_WORK } else { WORK },
+            max_width: max_width(search)?,
+            ..Attempt::default()
+        };
+        if !usual.witnesses.is_empty() || matches!(stage, Stage::Narrow(_) | Stage::Witness) {
+            self.prospect = self.prospect.max(Prospect::Uncertain);
+        }
+
+        let attempts = match stage {
+            Stage::Joint => {
+                vec![Attempt { max_ghosts: Some(MAX_GHOSTS), caution: Caution::Adaptive, ..usual }]
+            }
+            Stage::Walk(instance) => return self.walk(search, instance),
+            Stage::Long { factor, restarts } => {
+                if restarts == RESTARTS {
+                    self.long_work = LONG_WORK.saturating_mul(factor as u64);
+                    let next = Stage::Long { factor: factor.saturating_mul(GROWTH), restarts };
+                    self.stages.extend([Stage::Walk(0), next, Stage::Deadlock]);
+                }
+                vec![Attempt {
+                    witnesses: self.witnesses.clone(),
+                    max_guesses: GUESSES.saturating_mul(factor),
+                    max_work: self.long_work,
+                    // More samples alone may lead to the same guesses again.
+                    caution: if (RESTARTS - restarts).is_multiple_of(2) {
+                        Caution::Always
+                    } else {
+                        Caution::Strict
+                    },
+                    max_wrong_guesses: (restarts > 0).then_some(LONG_WRONG_GUESSES.saturating_mul(factor)),
+                    max_ghosts: Some(MAX_GHOSTS),
+                    ..usual
+                }]
+            }
+            Stage::Narrow(max_width) => {
+                let max_work = SHORT_WORK.max(usual.max_work / 4);
+                vec![Attempt { max_width, is_bounded: true, max_work, ..usual }]
+            }
+            Stage::Witness => self.witness_attempts(search, &usual)?,
+            Stage::Deadlock | Stage::EarlyDeadlock => {
+                let max_work = if stage == Stage::Deadlock { 5 * SHORT_WORK } else { SHORT_WORK / 10 };
+                self.deadlock_attempts(search, &invariants, &Attempt { max_work, ..usual })?
+            }
+        };
+
+        for attempt in attempts {
+            self.jobs.push_back(Job { stage, positions: positions.clone(), attempt });
+        }
+        Ok(())
+    }
+
+    /// Takes long walks in the instance at this position, and puts the next instance on the agenda.
+    fn walk(&mut self, search: &mut Search<'_>, instance: usize) -> Result<(), Stop> {
+        let Search { samples, effort, .. } = search;
+        while samples.size < LONG_WALK_SIZE && samples.grow(effort)? {}
+        let count = samples.instances.len();
+        if instance + 1 < count {
+            self.stages.push_front(Stage::Walk(instance + 1));
+        }
+
+        // The earlier walks have seen most of the small instances.
+        let weights = samples.instances.iter().map(|instance| instance.size().pow(2).max(1)).collect_vec();
+        let steps = LONG_WALK * weights[instance] / weights.iter().sum::<usize>();
+
+        effort.allow(2 * WORK / count as u64);
+        let focus = Focus::Outliers(&self.guesses);
+        samples.instances[instance].explore(samples.translation, steps, focus, &mut samples.random, effort)
+    }
+
+    /// Returns an attempt for each claim that some component to the left, to the right or anywhere has some value.
+    fn witness_attempts(&self, search: &mut Search<'_>, usual: &Attempt) -> Result<Vec<Attempt>, Stop> {
+        let Search { theory, samples, effort, relations, .. } = search;
+        let mut orders = vec![None];
+        for &relation in relations.iter() {
+            if matches!(theory.fields[relation].meaning, Meaning::Tree(Relation::Left | Relation::Above)) {
+                orders.push(Some(relation));
+            }
+        }
+
+        let mut additions = Vec::new();
+        for (template, order) in witnesses::templates(samples.translation).iter().cartesian_product(orders) {
+            additions.extend(template.witnesses(theory, effort, order)?);
+        }
+
+        let mut attempts = Vec::new();
+        for (base, added) in
+            [&usual.witnesses, &self.witnesses].into_iter().dedup().cartesian_product(&additions)
+        {
+            let witnesses = [&base[..], added].concat();
+            attempts.push(Attempt {
+                witnesses,
+                max_guesses: VARIANT_GUESSES,
+                max_work: SHORT_WORK,
+                ..*usual
+            });
+        }
+        Ok(attempts)
+    }
+
+    /// Returns the attempts at deadlocks. Their witness variables name the components that may be able to move.
+    fn deadlock_attempts(
+        &self,
+        search: &mut Search<'_>,
+        invariants: &[usize],
+        usual: &Attempt,
+    ) -> Result<Vec<Attempt>, Stop> {
+        let steps = search.theory.steps.indices().collect_vec();
+        let base = blockers(search, invariants, &steps)?;
+
+        let Search { theory, effort, relations, .. } = search;
+        let mut links = relations.clone();
+        links.retain(|field| matches!(theory.fields[*field].meaning, Meaning::Bound(_)));
+        let mut structural = witnesses::landmarks(theory, effort)?;
+        structural.extend(witnesses::neighbors(theory, effort, &links)?);
+        let candidates = witnesses::candidates(theory, effort)?;
+        let both = [&structural[..], &candidates].concat();
+
+        let mut attempts = Vec::new();
+        for added in [Vec::new(), structural, candidates, both].into_iter().unique() {
+            let witnesses = [&base[..], &added].concat();
+            attempts.push(Attempt { witnesses, max_guesses: DEADLOCK_GUESSES, ..*usual });
+        }
+        if self.is_short {
+            attempts.truncate(2);
+        }
+        Ok(attempts)
+    }
+
+    /// Begins a job, unless its properties have been decided or its stage has had its work.
+    fn begin(&mut self, mut job: Job, search: &mut Search<'_>, endings: &[Option<Ending>]) {
+        job.positions.retain(|position| Ending::is_open(endings[*position].as_ref()));
+        if job.positions.is_empty() || job.stage == Stage::Witness && self.stage_work > VARIANTS_WORK {
+            return;
+        }
+
+        if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
+            self.witnesses.clone_from(&job.attempt.witnesses);
+        }
+        self.obstacles.clear();
+        search.begin(&job.positions, job.attempt.clone());
+        self.running = Some(job);
+    }
+
+    /// Runs a job until it ends or must pause, and records its results.
+    fn run(&mut self, job: Job, search: &mut Search<'_>, endings: &mut [Option<Ending>]) -> Result<(), Stop> {
+        for (position, ending) in search.resume(endings)? {
+            let Ending::Failed(obstacle) = &ending else {
+                endings[position] = Some(ending);
+                continue;
+            };
+            if let Obstacle::Blocked(steps) = obstacle {
+                self.blocked.extend(steps);
+            }
+            self.obstacles.push(obstacle.clone());
+            endings[position].get_or_insert(ending);
+        }
+
+        if search.is_running() {
+            self.running = Some(job);
+        } else if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
+            self.needs_work = self.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
+            if job.stage == Stage::Joint {
+                self.has_poor_samples |= search.wrong_guesses >= MANY_WRONG_GUESSES;
+                self.needs_work |= self.has_poor_samples;
+            }
+            self.guesses = search.open_guesses();
+
+            let stage = job.stage;
+            if !search.lacks_samples() {
+                let invariants = open(search, endings, false);
+                self.repeat(job, search, &invariants)?;
+            }
+            if self.jobs.is_empty() {
+                self.restart(stage, search);
+            }
+        }
+        Ok(())
+    }
+
+    /// Puts further walks and a restart on the agenda if a long attempt has failed, perhaps because of wrong guesses.
+    fn restart(&mut self, stage: Stage, search: &Search<'_>) {
+        let Stage::Long { factor, restarts: restarts @ 1.. } = stage else { return };
+        if self.obstacles.is_empty() || search.wrong_guesses == 0 || search.work_left() == 0 {
+            return;
+        }
+
+        self.needs_work = true;
+        self.long_work = search.work_left();
+        self.stages.push_front(Stage::Long { factor, restarts: restarts - 1 });
+        self.stages.push_front(Stage::Walk(0));
+    }
+
+    /// Puts a failed job on the agenda again if its ghosts suggest further witness variables, or have ended it early.
+    fn repeat(&mut self, mut job: Job, search: &mut Search<'_>, invariants: &[usize]) -> Result<(), Stop> {
+        if self.obstacles.is_empty() {
+            return Ok(());
+        }
+
+        // The last suspect is the step whose guard was ignored most often.
+        let is_haunted = search.is_haunted();
+        let mut suspects = Vec::new();
+        if is_haunted {
+            let counts = search.forced.iter().copied().sorted().dedup_with_count();
+            suspects.extend(counts.sorted().map(|(_, step)| step));
+        }
+
+        loop {
+            let witnesses = blockers(search, invariants, &self.blocked)?;
+            if witnesses.iter().any(|witness| !job.attempt.witnesses.contains(witness)) {
+                job.attempt.witnesses = witnesses;
+                break;
+            } else if let Some(step) = suspects.pop() {
+                self.blocked.push(step);
+            } else if is_haunted {
+                job.attempt.max_ghosts = None;
+                break;
+            } else {
+                return Ok(());
+            }
+        }
+        self.jobs.push_front(job);
+        Ok(())
+    }
+}
+
+/// Returns the open deadlocks that are wanted, or all other open properties. None has a count.
+fn open(search: &Search<'_>, endings: &[Option<Ending>], is_deadlock: bool) -> Vec<usize> {
+    let all = search.properties.iter().zip(endings);
+    all.positions(|(property, ending)| {
+        Ending::is_open(ending.as_ref())
+            && property.goal.is_deadlock == is_deadlock
+            && (property.is_wanted || property.is_invariant())
+            && !search.theory.has_threshold(&property.goal.condition)
+    })
+    .collect()
+}
+
+/// Returns the width at which clauses count as growing without end.
+fn max_width(search: &Search<'_>) -> Result<usize, Stop> {
+    let theory = &search.theory;
+    let Translation { protocol, sources, .. } = search.samples.translation;
+    let mut width = WIDTH;
+
+    // A clause about a shared counter names as many components as the counter has values.
+    for (field, update) in theory.steps.iter().flat_map(|step| &step.updates) {
+        let is_counter = theory.fields[*field].arguments.is_empty()
+            && matches!(protocol.variables[sources[field].variable].ty.domain, Domain::Range { .. })
+            && update.parts().any(|part| matches!(part, Update::Table(atom, _) if atom.field == *field));
+        if is_counter {
+            let values = theory.fields[*field].range.all().count_ones() as usize;
+            width = width.max(values.min(COUNTER_WIDTH));
+        }
+    }
+
+    // A clause may name one more component than an error.
+    for property in &search.properties {
+        for region in search.expander().satisfying(&Cube::default(), &property.goal.condition)? {
+            width = width.max(region.cube.width(theory) + 1);
+        }
+    }
+    Ok(width)
+}
+
+/// Returns the witness variables for the universal formulas of the errors at these positions, and of some steps.
+fn blockers(search: &mut Search<'_>, positions: &[usize], steps: &[StepId]) -> Result<Vec<FieldId>, Stop> {
+    let Search { theory, effort, properties, relations, samples, .. } = search;
+    let mut found = Vec::new();
+    for &position in positions {
+        found.extend(witnesses::blockers(theory, effort, &properties[position].goal.condition, &[])?);
+    }
+    for &step in steps {
+        let step = &samples.translation.theory.steps[step];
+        found.extend(witnesses::blockers(theory, effort, &step.enabled, &step.parameters)?);
+    }
+    if found.is_empty() && steps.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    // In a tree, the component that blocks is often the neighbor on the path to some other one.
+    let mut all = found.into_iter().map(|blocker| blocker.witness).collect_vec();
+    for (&link, &above) in relations.iter().cartesian_product(relations.iter()) {
+        if matches!(theory.fields[link].meaning, Meaning::Bound(_))
+            && theory.fields[link].arguments.len() == 2
+            && matches!(theory.fields[above].meaning, Meaning::Tree(Relation::Above) | Meaning::Closure(_))
+        {
+            all.extend(witnesses::ways(theory, effort, link, above)?);
+        }
+    }
+    Ok(all.into_iter().unique().collect())
+}

@@ -1,0 +1,117 @@
+//! Opens the first instances, and chooses the relations of the architecture that clauses may use.
+
+use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_logic::formula::TRUE;
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Theory};
+use paramcheck_rewriting_rules::error::structure::Relation;
+
+use crate::Depth;
+use crate::cube::{Element, Literal};
+use crate::induction::shape_relations;
+use crate::search::Search;
+
+/// The number of instances up to which an architecture counts as having few shapes, like a ring.
+const FEW_INSTANCES: usize = 5;
+
+/// The work after which no further size is tried for a first sample.
+const FIRST_SAMPLE_WORK: u64 = 30_000_000;
+
+/// Sets the relations of `search`, and opens instances that tell them apart. Returns whether there is a sample.
+pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Stop> {
+    search.relations = tested_relations(search);
+    if depth == Depth::Written && (search.relations.is_empty() || shape_relations(search).is_empty()) {
+        return Ok(false);
+    }
+
+    let has_links = search.relations.iter().any(|field| is_link(&search.theory, *field));
+    open_instances(search, has_links)?;
+    if search.samples.instances.iter().all(|instance| instance.count() == 0) {
+        return Ok(false);
+    }
+
+    if has_links {
+        for order in orders(search) {
+            if !search.relations.contains(&order) {
+                search.relations.push(order);
+            }
+        }
+    }
+    Ok(true)
+}
+
+fn is_link(theory: &Theory, field: FieldId) -> bool {
+    matches!(theory.fields[field].meaning, Meaning::Bound(_)) && theory.fields[field].arguments.len() > 1
+}
+
+/// Returns the relations that the model or a property mentions.
+fn tested_relations(search: &Search<'_>) -> Vec<FieldId> {
+    let theory = &search.theory;
+    let mut formulas = vec![&theory.initial];
+    formulas.extend(theory.steps.iter().flat_map(|step| step.formulas()));
+    formulas.extend(search.properties.iter().map(|property| &property.goal.condition));
+    for field in &theory.fields {
+        if let Meaning::Threshold(threshold) = &field.meaning {
+            formulas.extend(threshold.counts.iter().map(|count| &count.condition));
+        }
+    }
+
+    let fields = formulas.into_iter().flat_map(|formula| formula.atoms()).map(|atom| atom.field);
+    fields.filter(|field| theory.fields[*field].is_topological()).sorted().dedup().collect()
+}
+
+/// Opens the smallest instances. With links, some components must be far apart, which takes larger ones.
+fn open_instances(search: &mut Search<'_>, has_links: bool) -> Result<(), Stop> {
+    let Search { samples, effort, .. } = search;
+    let smallest = samples.size + 1;
+    loop {
+        let wanted = match has_links {
+            false => (smallest + 1).max(3),
+            true if samples.instances.len() <= FEW_INSTANCES => (smallest + 3).max(6),
+            true => 5,
+        };
+        // The assumptions may exclude the smallest instances.
+        let has_sample = samples.instances.iter().any(|instance| instance.count() > 0);
+        let is_enough = if has_sample { samples.size >= wanted } else { effort.spent() > FIRST_SAMPLE_WORK };
+        if is_enough || !samples.grow(effort)? {
+            return Ok(());
+        }
+    }
+}
+
+/// Returns the partial orders that differ from each other and from the links in the open instances, or else `left of`.
+fn orders(search: &Search<'_>) -> Vec<FieldId> {
+    let theory = &search.theory;
+    let links = search.relations.iter().filter(|field| is_link(theory, **field));
+    let mut known = links.map(|link| extension(search, *link)).collect_vec();
+    let nearly_total = extension(search, theory.left).len() * 9 / 10;
+
+    let mut orders = Vec::new();
+    for (id, field) in theory.fields.enumerate() {
+        match field.meaning {
+            Meaning::Tree(Relation::Above) => {}
+            Meaning::Closure(link) if search.relations.contains(&link) => {}
+            _ => continue,
+        }
+        let pairs = extension(search, id);
+        if (1..nearly_total).contains(&pairs.len()) && !known.contains(&pairs) {
+            known.push(pairs);
+            orders.push(id);
+        }
+    }
+    if orders.is_empty() { vec![theory.left] } else { orders }
+}
+
+/// Returns the pairs of components that are in a relation, each with the position of its instance.
+fn extension(search: &Search<'_>, relation: FieldId) -> Vec<(usize, Vec<Element>)> {
+    let mut pairs = Vec::new();
+    for (position, instance) in search.samples.instances.iter().enumerate() {
+        for pair in (0..instance.size() as Element).permutations(2) {
+            let literal = Literal::new(&search.theory, relation, &pair, TRUE);
+            if literal.is_ok_and(|literal| instance.relation(&search.theory, literal) == Some(true)) {
+                pairs.push((position, pair));
+            }
+        }
+    }
+    pairs
+}

@@ -1,0 +1,206 @@
+//! Reachable states and steps of small instances of a monitor.
+
+use indexmap::IndexSet;
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
+use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::validation::initial_state;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::structure::Signature;
+use paramcheck_rewriting_unfolding::unfold::try_unfold;
+use rustc_hash::FxBuildHasher;
+use std::ops::Range;
+
+/// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
+const SIZES: usize = 4;
+const MAX_SIZES: usize = 8;
+
+/// The number of sizes that the assumptions may exclude before the first that is sampled.
+const MAX_EXCLUDED: usize = 32;
+
+/// The number of instances of one size that are sampled, and that are tried.
+const INSTANCES: usize = 4;
+const MAX_TREES: usize = 32;
+
+/// The number of initial states of an instance.
+const INITIAL_STATES: usize = 12;
+
+/// The maximum number of steps that are sampled in one instance, and of its transitions.
+const MAX_STEPS: usize = 3_000;
+
+/// The work for sampling one instance, in budget checks.
+const MAX_WORK: u64 = 500;
+
+/// The number of values in successors that count as one check of the budget. Each successor counts as `STEP_COST` more.
+const VALUES_PER_CHECK: usize = 2_000;
+const STEP_COST: usize = 40;
+
+/// The average length of a random walk.
+const WALK: u64 = 25;
+
+/// A step between two sampled states.
+pub(crate) struct Step {
+    /// Its position in [`Monitor::steps`].
+    pub(crate) kind: usize,
+    /// Its position among the steps of its source.
+    pub(crate) number: usize,
+    /// The arguments that are components.
+    pub(crate) components: Vec<i64>,
+    pub(crate) source: usize,
+    pub(crate) target: usize,
+}
+
+/// A part of the state space of an instance.
+#[derive(Default)]
+pub(crate) struct Graph {
+    pub(crate) states: IndexSet<State, FxBuildHasher>,
+    pub(crate) steps: Vec<Step>,
+}
+
+impl Graph {
+    /// Adds random walks from the known states, beginning with the last.
+    fn walk(&mut self, interpreter: &Interpreter<'_>) -> Result<(), Stop> {
+        let instance = interpreter.instance;
+        let mut random = Random::new(0);
+        let starts = self.states.len();
+        let mut open = (0..starts).collect_vec();
+        while self.steps.len() < MAX_STEPS
+            && let Some(source) = open.pop()
+        {
+            let known = self.states.len();
+            let state = &self.states[source];
+            for (number, step) in (0..MAX_STEPS).zip(interpreter.steps(state, &interpreter.known(state))?) {
+                let Ok(target) = &step.target else { continue };
+                self.steps.push(Step {
+                    kind: step.origin.action().map_or(instance.protocol.actions.len(), Idx::index),
+                    number,
+                    components: step.components(instance).into_iter().map(reference).collect(),
+                    source,
+                    target: self.states.insert_full(interpreter.spread(target)).0,
+                });
+            }
+            open.extend(known..self.states.len());
+
+            // Go on from a new successor. Otherwise, start again from an unused start, or from any open state.
+            let new = self.states.len() - known;
+            let Some(last) = open.len().checked_sub(1) else { break };
+            let next = if new > 0 && random.below(WALK) > 0 {
+                last - random.below(new as u64) as usize
+            } else {
+                let unused = open.iter().take(starts).rposition(|state| *state < starts);
+                unused.unwrap_or_else(|| last - random.below(open.len() as u64) as usize)
+            };
+            open.swap(last, next);
+        }
+        Ok(())
+    }
+}
+
+/// The samples of some instances.
+pub struct Samples<'a> {
+    pub(crate) monitor: &'a Monitor,
+    pub(crate) signature: Signature,
+    pub(crate) instances: Vec<(Net, Graph)>,
+    /// The next size, and the end of the sizes that remain to be tried.
+    sizes: Range<usize>,
+    /// The number of sizes that have been sampled.
+    sampled: usize,
+}
+
+impl<'a> Samples<'a> {
+    /// Creates an empty collection.
+    pub fn new(monitor: &'a Monitor) -> Self {
+        let signature = monitor.signature();
+        let smallest = smallest_size(&monitor.protocol.architecture).min(u8::MAX.into()) as usize;
+        let sizes = smallest..(smallest + MAX_EXCLUDED).min(u8::MAX.into());
+        Samples { monitor, signature, instances: Vec::new(), sizes, sampled: 0 }
+    }
+
+    /// Samples the smallest instances that the assumptions allow, unless that has been done.
+    ///
+    /// # Errors
+    /// The budget is exhausted. Another call goes on with the size that was interrupted.
+    pub fn complete(&mut self, budget: &Budget) -> Result<(), Stop> {
+        while self.sampled < SIZES && !self.sizes.is_empty() {
+            let known = self.instances.len();
+            self.add_size(self.sizes.start, budget).inspect_err(|_| self.instances.truncate(known))?;
+            if self.instances.len() > known {
+                self.sampled += 1;
+                self.sizes.end = self.sizes.end.min(self.sizes.start + MAX_SIZES);
+            }
+            self.sizes.start += 1;
+        }
+        Ok(())
+    }
+
+    fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Stop> {
+        let end = self.instances.len() + INSTANCES;
+        let mut trees = trees_within(&self.monitor.protocol.architecture, size, budget)?;
+        for _ in 0..MAX_TREES {
+            let Some(tree) = trees.next_within(budget)?.filter(|_| self.instances.len() < end) else { break };
+            self.add(&tree, budget, initial_states)?;
+        }
+        Ok(())
+    }
+
+    /// Samples an instance from the reachable states that `starts` returns. An instance that is too large adds nothing.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn add(
+        &mut self,
+        tree: &RewritingTree,
+        budget: &Budget,
+        starts: impl FnOnce(&Interpreter<'_>) -> Vec<State>,
+    ) -> Result<(), Stop> {
+        let protocol = &self.monitor.protocol;
+        let sampled = budget.bounded(MAX_WORK, |budget| {
+            let net = try_unfold(&protocol.architecture, tree, MAX_STEPS, budget).ok()?;
+            let instance = Instance::new(protocol, &net, &self.signature, budget).ok()?;
+            let interpreter = Interpreter::new(&instance, budget);
+            let mut graph = Graph::default();
+            graph.states.extend(starts(&interpreter).iter().map(|state| interpreter.spread(state)));
+            // The samples so far are useful even if the work runs out.
+            let _ = graph.walk(&interpreter);
+            Some((net, graph))
+        });
+
+        // A walk that the caller's limit has cut short is not kept.
+        let graphs = sampled.iter().map(|(_, graph)| graph);
+        let values: usize = graphs
+            .flat_map(|it| it.states.first().map(|state| it.steps.len() * (state.len() + STEP_COST)))
+            .sum();
+        budget.spend((values / VALUES_PER_CHECK) as u64)?;
+        self.instances.extend(sampled.filter(|(_, graph)| !graph.states.is_empty()));
+        Ok(())
+    }
+}
+
+/// Returns random initial states, and variants of them in which the components agree. Many waits begin only in those.
+fn initial_states(interpreter: &Interpreter<'_>) -> Vec<State> {
+    let Some(first) = initial_state(interpreter, 0) else { return Vec::new() };
+    let others = (1..INITIAL_STATES).filter_map(|number| initial_state(interpreter, number));
+    let states = [first].into_iter().chain(others).unique();
+    states.flat_map(|state| [unanimous(interpreter, &state), state]).collect()
+}
+
+/// Gives all elements of each variable the value of its last one, as far as the state remains initial.
+fn unanimous(interpreter: &Interpreter<'_>, initial: &State) -> State {
+    let slots = &interpreter.instance.slots;
+    let mut state = initial.clone();
+    for variable in interpreter.instance.protocol.variables.indices() {
+        let own = slots.indices().filter(|slot| slots[*slot].variable == variable).collect_vec();
+        let mut changed = state.clone();
+        own.iter().for_each(|slot| changed[*slot] = state[own[own.len() - 1]]);
+        if changed != state && interpreter.is_initial(&changed) == Ok(true) {
+            state = changed;
+        }
+    }
+    state
+}

@@ -1,0 +1,476 @@
+//! Selects lemmas that hold on all samples, until they leave no state in which a wait can go on forever.
+//!
+//! A sampled state or step is *late* if no lemma so far excludes it. A new lemma must hold of all late steps. In the
+//! end, the search goes backward from the contradiction, and keeps only the lemmas and premises that some sample needs.
+
+pub mod examples;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
+use std::rc::Rc;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_certificate::check::ranking::read_set;
+use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Lemma, Premise, Set};
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
+use paramcheck_rewriting_translation::monitor::FairAction;
+use rustc_hash::FxHashMap;
+
+use self::examples::Examples;
+use crate::candidates::{ALL, Candidates};
+use crate::samples::Samples;
+use crate::waits::{Members, Move, Point, Table, Waits};
+
+/// The lessons from earlier arguments that were not proved.
+#[derive(Default)]
+pub struct Hints {
+    /// The claims to avoid.
+    pub unproved: Vec<Claim>,
+    /// Whether to count all actions as helpful that can be, even those that no sample needs.
+    pub needs_all_actions: bool,
+}
+
+/// The reason why there is no proof.
+#[derive(Clone, Debug)]
+pub enum Gap {
+    /// These kinds of steps may fire forever during a wait.
+    Cycle(Vec<usize>, Examples),
+    /// All steps stop, but no fair action is known to be enabled then.
+    Blocked(Examples),
+    /// An obligation of the lemma at this position was not proved.
+    Lemma(Argument, usize),
+    /// It was not proved that one of the helpful actions of this argument is enabled.
+    Enabledness(Argument),
+    /// The clause engine does not apply. The text is a clause that names the construct.
+    Unsupported(String),
+    /// The budget is exhausted.
+    Stopped(Stop),
+}
+
+impl From<Stop> for Gap {
+    fn from(stop: Stop) -> Self {
+        Gap::Stopped(stop)
+    }
+}
+
+/// Returns an argument whose obligations hold on the samples, under the `granted` fairness.
+///
+/// # Errors
+/// No such argument was found, or the budget is exhausted.
+pub fn conjecture(
+    samples: &Samples<'_>,
+    granted: &Fairness,
+    hints: &Hints,
+    budget: &Budget,
+) -> Result<Argument, Gap> {
+    with_search(samples, granted, hints, budget, |search| search.saturate().map(|()| search.argument()))
+}
+
+/// Calls `run` on a search without lemmas.
+fn with_search<T, E: From<Stop>>(
+    samples: &Samples<'_>,
+    granted: &Fairness,
+    hints: &Hints,
+    budget: &Budget,
+    run: impl FnOnce(&mut Search<'_>) -> Result<T, E>,
+) -> Result<T, E> {
+    let monitor = samples.monitor;
+    let instances = samples
+        .instances
+        .iter()
+        .map(|(net, _)| Instance::new(&monitor.protocol, net, &samples.signature, budget));
+    // These instances have been built before, so only a limit can prevent it now.
+    let instances: Vec<_> =
+        instances.try_collect().map_err(|_| budget.check().err().unwrap_or(Stop::Work))?;
+    let waits = &Waits::new(
+        samples,
+        instances.iter().map(|instance| Interpreter::new(instance, budget)).collect(),
+        budget,
+    );
+    let mut search = Search {
+        waits,
+        granted,
+        hints,
+        budget,
+        candidates: &Candidates::new(monitor),
+        enabled: monitor.actions.iter().map(|action| waits.table(action.enabled.clone(), 0)).collect(),
+        sets: FxHashMap::default(),
+        lemmas: Vec::new(),
+        deferred: Vec::new(),
+        points: waits.points.clone(),
+        moves: waits.moves.iter().collect(),
+    };
+    let result = run(&mut search);
+    waits.check()?;
+    result
+}
+
+/// A set with its members in the samples.
+struct Sampled {
+    set: Set,
+    table: Table,
+}
+
+type Guess = Claim<Rc<Sampled>>;
+
+fn written(guess: &Guess) -> Claim {
+    let Ok(claim) = guess.try_map(|sampled| Ok::<_, Infallible>(sampled.set.clone()));
+    claim
+}
+
+/// Returns some of `reasons` that together explain all `items`. Earlier reasons are preferred.
+fn cover<T, R: Copy>(items: Vec<T>, reasons: &[R], explains: impl Fn(R, &T) -> bool) -> Vec<R> {
+    let with_first = |item| Some((reasons.iter().position(|reason| explains(*reason, &item))?, item));
+    let mut open = items.into_iter().filter_map(with_first).collect_vec();
+    let mut chosen = Vec::new();
+    while let Some(last) = open.iter().map(|(first, _)| *first).max() {
+        chosen.push(reasons[last]);
+        open.retain(|(first, item)| *first < last && !explains(reasons[last], item));
+    }
+    chosen
+}
+
+struct Search<'a> {
+    waits: &'a Waits<'a>,
+    granted: &'a Fairness,
+    hints: &'a Hints,
+    budget: &'a Budget,
+    candidates: &'a Candidates<'a>,
+    /// The components for which each fair action is enabled.
+    enabled: Vec<Table>,
+    /// The sets that have been read; `None` for an invalid one.
+    sets: FxHashMap<Set, Option<Rc<Sampled>>>,
+    lemmas: Vec<Guess>,
+    /// The kinds of steps that must not be claimed to stop yet.
+    deferred: Vec<usize>,
+    /// The late states.
+    points: Vec<Point>,
+    /// The late steps.
+    moves: Vec<&'a Move<'a>>,
+}
+
+impl Search<'_> {
+    /// Adds lemmas until they are contradictory. Simple ones come first, since their obligations are easier.
+    fn saturate(&mut self) -> Result<(), Gap> {
+        let candidates = self.candidates;
+        let is_termination = self.waits.monitor.is_termination;
+        let mut simple = candidates.simple_ranks();
+        let mut compound = candidates.compound_ranks();
+
+        // If all steps stop, all fair actions are helpful. A step that no sampled wait has may still need a rank.
+        if self.hints.needs_all_actions {
+            self.deferred =
+                (0..self.waits.monitor.steps.len()).filter(|kind| !self.is_sampled(*kind)).collect();
+            while self.add_ranks(&mut simple, usize::MAX)? {}
+            self.deferred.clear();
+        }
+        self.add_stops();
+
+        while if is_termination { !self.all_steps_stop() } else { !self.points.is_empty() } {
+            let helpful = self.helpful(|action| candidates.simple_choices(action))?;
+            let suffices = self
+                .points
+                .iter()
+                .all(|point| helpful.iter().any(|guess| self.excludes_point(guess, *point)));
+            let has_progress = !suffices && self.add_ranks(&mut simple, usize::MAX)?
+                || self.add_all(helpful)
+                || self.add_ranks(&mut compound, 1)?;
+            if !has_progress {
+                let helpful = self.helpful(|action| candidates.compound_choices(action))?;
+                if !self.add_all(helpful) {
+                    return Err(self.gap()?);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn sampled(&mut self, set: &Set) -> Result<Option<Rc<Sampled>>, Stop> {
+        self.budget.check()?;
+        let waits = self.waits;
+        let read = || {
+            let table = waits.table(read_set(waits.monitor, set).ok()?, waits.monitor.waiters().len());
+            Some(Rc::new(Sampled { set: set.clone(), table }))
+        };
+        Ok(self.sets.entry(set.clone()).or_insert_with(read).clone())
+    }
+
+    /// Like [`Search::sampled`], for the choices of components for `action`.
+    fn sampled_choices(&mut self, action: &FairAction, set: &Set) -> Result<Option<Rc<Sampled>>, Stop> {
+        if action.lemma.is_none() {
+            return self.sampled(set);
+        }
+
+        self.budget.check()?;
+        let monitor = self.waits.monitor;
+        let Ok(Ok(condition)) = read_set(monitor, set).map(|whole| monitor.restricted(action, whole)) else {
+            return Ok(None);
+        };
+        Ok(Some(Rc::new(Sampled {
+            set: set.clone(),
+            table: self.waits.table(condition, monitor.waiters().len()),
+        })))
+    }
+
+    /// Returns the position of the lemma that a kind of steps stops.
+    fn stop_of(&self, kind: usize) -> Option<usize> {
+        self.lemmas.iter().position(|lemma| matches!(lemma, Claim::Stops(stopped) if *stopped == kind))
+    }
+
+    /// Whether some sampled wait has a step of this kind.
+    fn is_sampled(&self, kind: usize) -> bool {
+        self.waits.moves.iter().any(|step| step.kind == kind)
+    }
+
+    fn all_steps_stop(&self) -> bool {
+        (0..self.waits.monitor.steps.len()).all(|kind| self.stop_of(kind).is_some())
+    }
+
+    /// Returns the members of `set` for which an action is enabled.
+    fn enabled(&self, action: usize, set: &Sampled, point: Point) -> Members {
+        match self.waits.members(&self.enabled[action], point) {
+            0 => 0,
+            enabled => enabled & self.waits.members(&set.table, point),
+        }
+    }
+
+    /// Whether a step violates an obligation of `guess`, apart from its premises.
+    fn refutes(&self, step: &Move<'_>, guess: &Guess) -> bool {
+        let waits = self.waits;
+        match guess {
+            Claim::Stops(kind) => step.kind == *kind,
+            Claim::Constant { set, grows } => waits.changes(&set.table, *grows, step),
+            Claim::Disabled { action, set, by } => {
+                let is_member =
+                    waits.monitor.actions[*action].members.iter().any(|id| id.index() == step.kind);
+                let fires =
+                    is_member && waits.members(&set.table, step.source) & set.table.tuple_of(step) != 0;
+                fires
+                    || match by {
+                        Assumed::Progress => true,
+                        Assumed::Weak => {
+                            self.enabled(*action, set, step.source) & !self.enabled(*action, set, step.target)
+                                != 0
+                        }
+                        Assumed::Strong => waits.changes(&set.table, true, step),
+                    }
+            }
+        }
+    }
+
+    fn is_plausible(&self, guess: &Guess) -> bool {
+        !self.moves.iter().any(|step| self.refutes(step, guess))
+            && !self.hints.unproved.contains(&written(guess))
+    }
+
+    fn excludes_point(&self, lemma: &Guess, point: Point) -> bool {
+        matches!(lemma, Claim::Disabled { action, set, .. } if self.enabled(*action, set, point) != 0)
+    }
+
+    /// Whether a step contradicts `lemma` as a [`Premise`].
+    fn excludes(&self, lemma: &Guess, is_after: bool, step: &Move<'_>) -> bool {
+        match lemma {
+            Claim::Stops(_) => false,
+            Claim::Constant { set, grows } => is_after && self.waits.changes(&set.table, !grows, step),
+            Claim::Disabled { .. } => {
+                self.excludes_point(lemma, if is_after { step.target } else { step.source })
+            }
+        }
+    }
+
+    /// Adds lemmas, and returns whether there were any.
+    fn add_all(&mut self, lemmas: Vec<Guess>) -> bool {
+        let known = self.lemmas.len();
+        for lemma in lemmas {
+            let is_late =
+                |step: &&Move<'_>| !self.excludes(&lemma, false, step) && !self.excludes(&lemma, true, step);
+            self.moves = self.moves.iter().copied().filter(is_late).collect();
+            self.points =
+                self.points.iter().copied().filter(|point| !self.excludes_point(&lemma, *point)).collect();
+            self.lemmas.push(lemma);
+        }
+        self.add_stops();
+        self.lemmas.len() > known
+    }
+
+    fn add_stops(&mut self) {
+        for kind in 0..self.waits.monitor.steps.len() {
+            if self.stop_of(kind).is_none()
+                && !self.deferred.contains(&kind)
+                && self.is_plausible(&Claim::Stops(kind))
+            {
+                self.lemmas.push(Claim::Stops(kind));
+            }
+        }
+    }
+
+    /// Adds up to `most` sets that late steps change in exactly one direction, and returns whether there were any. Only
+    /// the sets that may be useful later remain in `sets`.
+    fn add_ranks(&mut self, sets: &mut Vec<Set>, most: usize) -> Result<bool, Stop> {
+        let mut added = 0;
+        let mut candidates = std::mem::take(sets).into_iter();
+        while added < most
+            && let Some(candidate) = candidates.next()
+        {
+            let Some(set) = self.sampled(&candidate)? else { continue };
+            let directions = self.moves.iter().cartesian_product([false, true]);
+            let first =
+                directions.into_iter().find(|(step, from)| self.waits.changes(&set.table, *from, step));
+            let Some((_, from)) = first else {
+                self.sets.remove(&candidate);
+                continue;
+            };
+            let guess = Claim::Constant { set, grows: !from };
+            if self.is_plausible(&guess) {
+                self.add_all(vec![guess]);
+                added += 1;
+            } else {
+                sets.push(candidate);
+            }
+        }
+        sets.extend(candidates);
+        Ok(added > 0)
+    }
+
+    /// Returns the plausible lemmas that an action is disabled for one of its `choices`, and that exclude a late state.
+    fn helpful(&mut self, choices: impl Fn(&FairAction) -> Vec<Set>) -> Result<Vec<Guess>, Stop> {
+        let monitor = self.waits.monitor;
+        let levels: &[Assumed] =
+            if self.all_steps_stop() { &[Assumed::Progress] } else { &[Assumed::Strong, Assumed::Weak] };
+        let mut found = Vec::new();
+        for (position, action) in monitor.actions.iter().enumerate() {
+            let levels = levels
+                .iter()
+                .filter(|level| Strength::from(**level) <= monitor.strength(action, self.granted))
+                .collect_vec();
+            if levels.is_empty() {
+                continue;
+            }
+
+            // A larger instance may need an action that no sample enables.
+            let is_its_own =
+                |lemma: &&Guess| matches!(lemma, Claim::Disabled { action, .. } if *action == position);
+            let is_missing = !self.lemmas.iter().filter(is_its_own).any(is_general);
+            if self.hints.needs_all_actions && *levels[0] == Assumed::Progress && is_missing {
+                let set = self.sampled_choices(action, &self.candidates.all_choices(action))?;
+                found.extend(set.map(|set| Claim::Disabled { action: position, set, by: Assumed::Progress }));
+                continue;
+            }
+
+            let is_enabled = |point: &Point| self.waits.members(&self.enabled[position], *point) != 0;
+            let points = self.points.iter().copied().filter(is_enabled).collect_vec();
+            for set in choices(action).iter().filter(|_| !points.is_empty()) {
+                let Some(set) = self.sampled_choices(action, set)? else { continue };
+                if points.iter().any(|point| self.enabled(position, &set, *point) != 0) {
+                    let mut guesses = levels.iter().map(|&&by| Claim::Disabled {
+                        action: position,
+                        set: Rc::clone(&set),
+                        by,
+                    });
+                    let Some(guess) = guesses.find(|guess| self.is_plausible(guess)) else { continue };
+                    found.push(guess);
+                    if set.set.condition == ALL {
+                        break;
+                    }
+                }
+            }
+        }
+        // If the actions of the waiters suffice, the proof that one is enabled needs no other component.
+        found.sort_by_key(is_general);
+        Ok(found)
+    }
+
+    /// Returns the premises that the samples need for a lemma, and adds the lemmas that it relies on to `needed`.
+    fn premises(&self, position: usize, needed: &mut BTreeSet<usize>) -> Vec<Premise> {
+        let lemma = &self.lemmas[position];
+        let mut premises = Vec::new();
+        for step in 0..self.waits.monitor.steps.len() {
+            let mut offenders =
+                self.waits.moves.iter().filter(|it| it.kind == step && self.refutes(it, lemma));
+            if let Some(stop) = self.stop_of(step).filter(|stop| *stop < position) {
+                if matches!(lemma, Claim::Disabled { by: Assumed::Progress, .. })
+                    || offenders.next().is_some()
+                {
+                    needed.insert(stop);
+                }
+                continue;
+            }
+            let earlier = (0..position).cartesian_product([false, true]).map(|(lemma, is_after)| Premise {
+                step,
+                lemma,
+                is_after,
+            });
+            premises.extend(cover(offenders.collect(), &earlier.collect_vec(), |premise, offender| {
+                self.excludes(&self.lemmas[premise.lemma], premise.is_after, offender)
+            }));
+        }
+
+        // Without samples, any set that the step can change may be the reason why it stops.
+        if let Claim::Stops(step) = *lemma
+            && !self.is_sampled(step)
+        {
+            let is_changed =
+                |guess: &Guess| matches!(guess, Claim::Constant { set, .. } if set.table.is_affected[step]);
+            let ranks = self.lemmas[..position].iter().positions(is_changed);
+            premises.extend(ranks.map(|lemma| Premise { step, lemma, is_after: true }));
+        }
+        needed.extend(premises.iter().map(|premise| premise.lemma));
+        premises
+    }
+
+    /// Returns lemmas that together exclude all states of the waits.
+    fn contradicted(&self) -> BTreeSet<usize> {
+        let covering = |lemmas: Vec<usize>| {
+            cover(self.waits.points.clone(), &lemmas, |lemma, point| {
+                self.excludes_point(&self.lemmas[lemma], *point)
+            })
+        };
+        let (general, special): (Vec<_>, Vec<_>) =
+            (0..self.lemmas.len()).partition(|lemma| is_general(&self.lemmas[*lemma]));
+        let mut chosen = covering((0..self.lemmas.len()).collect());
+        // Once other components matter, the proof is easier if it does not single out the waiters.
+        if self.hints.needs_all_actions || chosen.iter().any(|lemma| general.contains(lemma)) {
+            chosen = covering([&general[..], &special].concat());
+        }
+        if self.hints.needs_all_actions {
+            chosen.extend(general);
+        }
+        chosen.into_iter().collect()
+    }
+
+    /// Returns the lemmas that the contradiction depends on.
+    fn argument(&self) -> Argument {
+        let monitor = self.waits.monitor;
+
+        let mut helpful = BTreeSet::new();
+        let mut needed = BTreeSet::new();
+        if monitor.is_termination {
+            needed.extend((0..monitor.steps.len()).filter_map(|kind| self.stop_of(kind)));
+        } else {
+            helpful = self.contradicted();
+            needed.clone_from(&helpful);
+        }
+        let mut kept = BTreeMap::new();
+        while let Some(position) = needed.pop_last() {
+            kept.insert(position, self.premises(position, &mut needed));
+        }
+        let renumbered = |position: usize| kept.range(..position).count();
+        let lemmas = kept.iter().map(|(position, premises)| Lemma {
+            claim: written(&self.lemmas[*position]),
+            premises: premises
+                .iter()
+                .map(|premise| Premise { lemma: renumbered(premise.lemma), ..*premise })
+                .collect(),
+        });
+        Argument { lemmas: lemmas.collect(), helpful: helpful.into_iter().map(renumbered).collect() }
+    }
+}
+
+/// Whether a lemma says that an action is disabled, regardless of the subjects.
+fn is_general(lemma: &Guess) -> bool {
+    matches!(lemma, Claim::Disabled { set, .. } if !set.table.depends_on_subjects)
+}

@@ -1,0 +1,209 @@
+//! Selects the states and steps that show why there is no proof. The reference semantics has evaluated all of them.
+
+use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_certificate::data::ranking::{Argument, Claim, Set};
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_protocol::semantics::Step;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
+use paramcheck_rewriting_rules::tree::RewritingTree;
+
+use super::{Gap, Guess, Hints, Sampled, Search, with_search, written};
+use crate::samples::Samples;
+use crate::waits::{Move, Point};
+
+/// The evidence for a [`Gap`].
+#[derive(Clone, Debug, Default)]
+pub struct Examples {
+    /// The lemmas that the samples suggest, if they do not complete an argument.
+    pub lemmas: Vec<Claim>,
+    /// The sets after `by` that no late step of the samples changes.
+    pub unchanged: Vec<Set>,
+    /// The states, the most telling first.
+    pub states: Vec<Example>,
+}
+
+/// A state of a monitor in which some subjects wait.
+#[derive(Clone, Debug)]
+pub struct Example {
+    /// The fact that it shows.
+    pub role: Role,
+    /// The instance.
+    pub tree: RewritingTree,
+    /// The state.
+    pub state: State,
+    /// Whether a run is known to reach it. Otherwise it only satisfies the invariants.
+    pub is_reachable: bool,
+    /// The values of the subjects.
+    pub subjects: Vec<i64>,
+    /// Whether the wait has begun in an earlier state, and the variables of the model do not show that.
+    pub has_begun_earlier: bool,
+    /// The step that `role` is about. The wait goes on after it.
+    pub step: Option<Step>,
+}
+
+/// The fact that an [`Example`] shows.
+#[derive(Clone, Debug)]
+pub enum Role {
+    /// No lemma excludes the step, which is of this kind.
+    Repeats(usize),
+    /// The step adds a member to a set after `by`.
+    Adds(Set),
+    /// The step removes a member from such a set.
+    Removes(Set),
+    /// The step violates this claim.
+    Violates(Claim),
+    /// The step violates the invariant with this name, on which the argument relies. The example has no subjects.
+    NotPreserved(String),
+    /// None of these helpful actions is known to be enabled.
+    Blocks(Vec<Helpful>),
+}
+
+/// An action with the components for which it would help.
+#[derive(Clone, Debug)]
+pub struct Helpful {
+    /// The action.
+    pub action: ActionId,
+    /// The choices for its first component parameters.
+    pub components: Vec<Vec<i64>>,
+}
+
+/// Confirms that the first state of `samples` is a counterexample to an obligation of `argument`: of the lemma at some
+/// position, or else that a helpful action is enabled.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn confirm(
+    samples: &Samples<'_>,
+    granted: &Fairness,
+    argument: &Argument,
+    lemma: Option<usize>,
+    budget: &Budget,
+) -> Result<Option<Example>, Stop> {
+    with_search(samples, granted, &Hints::default(), budget, |search| {
+        for own in &argument.lemmas {
+            let guess = own.claim.try_map(|set| {
+                let sampled = match own.claim {
+                    Claim::Disabled { action, .. } => {
+                        search.sampled_choices(&samples.monitor.actions[action], set)
+                    }
+                    _ => search.sampled(set),
+                };
+                sampled.map(|set| set.unwrap_or_else(|| unreachable!("the argument has obligations")))
+            })?;
+            search.lemmas.push(guess);
+        }
+        search.points.retain(|point| point.state == 0);
+        search.moves.retain(|step| step.source.state == 0);
+
+        let example = match lemma {
+            Some(position) => search.violation(argument, position)?,
+            None => {
+                search.blocked(&argument.helpful.iter().map(|lemma| &search.lemmas[*lemma]).collect_vec())
+            }
+        };
+        Ok(example.map(|example| Example { is_reachable: false, ..example }))
+    })
+}
+
+impl Search<'_> {
+    /// Returns the reason why the lemmas are not contradictory, although no further one is plausible.
+    pub(super) fn gap(&mut self) -> Result<Gap, Stop> {
+        let mut examples =
+            Examples { lemmas: self.lemmas.iter().map(written).collect(), ..Examples::default() };
+        let kinds = self.moves.iter().map(|step| step.kind).unique().sorted().collect_vec();
+        if kinds.is_empty() {
+            examples.states.extend(self.final_state());
+            return Ok(Gap::Blocked(examples));
+        }
+
+        self.judge_hints(&mut examples)?;
+        for &kind in &kinds {
+            examples.states.extend(self.late_step(Role::Repeats(kind), |step| step.kind == kind)?);
+        }
+        Ok(Gap::Cycle(kinds, examples))
+    }
+
+    fn example(&self, role: Role, point: Point) -> Example {
+        let (net, graph) = &self.waits.samples.instances[point.instance];
+        Example {
+            role,
+            tree: net.tree().clone(),
+            state: graph.states[point.state].clone(),
+            is_reachable: true,
+            subjects: self.waits.subjects[point.instance][point.subjects].clone(),
+            has_begun_earlier: !self.waits.begins(point),
+            step: None,
+        }
+    }
+
+    /// Returns the late step of the smallest instance that passes `test`, if possible one that changes the state.
+    fn late_step(&self, role: Role, test: impl Fn(&Move<'_>) -> bool) -> Result<Option<Example>, Stop> {
+        let passing = self.moves.iter().filter(|step| test(step));
+        let Some(found) = passing.min_by_key(|step| (step.source == step.target, step.source)) else {
+            return Ok(None);
+        };
+        Ok(Some(Example { step: Some(self.waits.replay(found)?), ..self.example(role, found.source) }))
+    }
+
+    /// Adds the reason why each set after `by` is no rank.
+    fn judge_hints(&mut self, examples: &mut Examples) -> Result<(), Stop> {
+        for set in self.candidates.hinted_ranks() {
+            let Some(sampled) = self.sampled(&set)? else { continue };
+            let Sampled { table, .. } = &*sampled;
+            let adds =
+                self.late_step(Role::Adds(set.clone()), |step| self.waits.changes(table, false, step))?;
+            let removes =
+                self.late_step(Role::Removes(set.clone()), |step| self.waits.changes(table, true, step))?;
+            match (adds, removes) {
+                (Some(adds), Some(removes)) => examples.states.extend([adds, removes]),
+                (None, None) => examples.unchanged.push(set),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the smallest late state, with all actions that have to make progress.
+    fn final_state(&self) -> Option<Example> {
+        let monitor = self.waits.monitor;
+        let mut helpful = Vec::new();
+        for fair in
+            monitor.actions.iter().filter(|fair| monitor.strength(fair, self.granted) > Strength::Unfair)
+        {
+            helpful
+                .extend(fair.members.iter().map(|&action| Helpful { action, components: vec![Vec::new()] }));
+        }
+        Some(self.example(Role::Blocks(helpful), *self.points.iter().min()?))
+    }
+
+    /// Returns a state that none of these lemmas excludes.
+    fn blocked(&self, lemmas: &[&Guess]) -> Option<Example> {
+        let point = *self
+            .points
+            .iter()
+            .find(|point| !lemmas.iter().any(|lemma| self.excludes_point(lemma, **point)))?;
+        let mut helpful = Vec::new();
+        for lemma in lemmas {
+            let Claim::Disabled { action, set, .. } = lemma else {
+                unreachable!("a helpful lemma is about an action")
+            };
+            for &action in &self.waits.monitor.actions[*action].members {
+                helpful.push(Helpful { action, components: self.waits.tuples_in(&set.table, point) });
+            }
+        }
+        Some(self.example(Role::Blocks(helpful), point))
+    }
+
+    /// Returns a step that violates the lemma at `position`, and respects its premises.
+    fn violation(&self, argument: &Argument, position: usize) -> Result<Option<Example>, Stop> {
+        let lemma = &argument.lemmas[position];
+        self.late_step(Role::Violates(lemma.claim.clone()), |step| {
+            let mut premises = lemma.premises.iter().filter(|premise| premise.step == step.kind);
+            self.stop_of(step.kind).is_none_or(|stop| stop >= position)
+                && self.refutes(step, &self.lemmas[position])
+                && !premises.any(|premise| self.excludes(&self.lemmas[premise.lemma], premise.is_after, step))
+        })
+    }
+}

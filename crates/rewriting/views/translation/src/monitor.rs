@@ -1,0 +1,258 @@
+//! States a liveness property of a protocol in the terms that a proof by rankings needs. It is part of the trusted base.
+//!
+//! A run violates the property only if, from some point on, some *subjects* wait in every state. A [`Monitor`] expresses
+//! waiting as a condition on one state, with the help of a history variable (Abadi and Lamport, *The existence of
+//! refinement mappings*, 1991). It also has the conditions under which steps fire and fair actions are enabled. A
+//! [`Rewriter`] combines these into safety properties. `docs/internals/rankings.md` has the proof rule.
+
+mod lemma;
+
+use std::slice;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+pub use paramcheck_rewriting_protocol::condition::{Inexpressible, Rewriter, StepKind, Time};
+pub use paramcheck_rewriting_protocol::model::Condition;
+use paramcheck_rewriting_rules::live::fairness::Subject;
+use paramcheck_rewriting_rules::live::{Fairness, Liveness, Strength};
+use paramcheck_text::source::Span;
+
+pub use self::lemma::LivenessLemma;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::model::build::{all, any, is, not, place, read, truth, values};
+use paramcheck_rewriting_protocol::model::{
+    ActionId, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable, VariableId,
+};
+
+/// The number of subjects up to which an `exists` on the left of `~>` adds one.
+const MAX_SUBJECTS: usize = 3;
+
+/// An action, or a union of actions. Fairness applies to it for each choice of its components.
+#[derive(Clone, Debug)]
+pub struct FairAction {
+    /// The actions.
+    pub members: Vec<ActionId>,
+    /// A sufficient condition for a step without a fault. Its names are the first component parameters of each member.
+    pub enabled: Condition,
+    /// The liveness property that this entry stands for. Then it has no members, and is enabled where a wait begins.
+    pub lemma: Option<LivenessLemma>,
+}
+
+fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairAction>, Inexpressible> {
+    // The members of a union have only their first component parameter in common.
+    let union = |id: ActionId| {
+        let first = steps[id.index()].components().next()?;
+        Some((protocol.fairness.union_of(Subject::Action(id.index()))?, &first.ty))
+    };
+    let mut actions = Vec::new();
+    for id in protocol.actions.indices() {
+        let mut components = steps[id.index()].components().cloned().collect_vec();
+        let mut members = vec![id];
+        if union(id).is_some() {
+            components.truncate(1);
+            members = protocol.actions.indices().filter(|other| union(*other) == union(id)).collect();
+        }
+        if members[0] != id {
+            continue;
+        }
+        let mut rewriter = Rewriter::new(protocol);
+        let names = rewriter.names(&components);
+        let cases: Vec<_> = members
+            .iter()
+            .map(|member| steps[member.index()].can_fire(&mut rewriter, &names))
+            .try_collect()?;
+        actions.push(FairAction { members, enabled: Condition { names, body: any(cases) }, lemma: None });
+    }
+    Ok(actions)
+}
+
+/// A property `forall subjects: from ~> to`.
+struct Wait {
+    subjects: Vec<Local>,
+    /// `None` if the only wait begins with the run.
+    from: Option<Expr>,
+    to: Expr,
+}
+
+/// Returns the waits of which one never ends in a violating run.
+fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
+    let violation = match goal {
+        LiveGoal::States(live) => live.violation(&protocol.architecture),
+        LiveGoal::Response(response) => {
+            let mut subjects = response.locals.clone();
+            let mut from = response.from.as_ref();
+            // `(exists y: A) ~> B` means `forall y: A ~> B`, whose invariants need no `exists`.
+            while let Some(Expr { kind: ExprKind::Quantified(Quantifier::Exists, name, body), .. }) = from
+                && subjects.len() < MAX_SUBJECTS
+            {
+                subjects.push(name.clone());
+                from = Some(body);
+            }
+            subjects.sort_by_key(|subject| subject.ty.component().is_none());
+            return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
+        }
+    };
+
+    // A property of states has one wait for each type that can wait, or else one without subjects.
+    let mut rewriter = Rewriter::new(protocol);
+    let by_some = rewriter.some_in(&violation.avoided);
+    let Some(waiting) = &violation.waiting else {
+        let from = if violation.is_from_start { None } else { Some(truth(true)) };
+        return vec![Wait { subjects: Vec::new(), from, to: by_some }];
+    };
+    let subjects = rewriter.owners(waiting);
+    subjects
+        .into_iter()
+        .map(|subject| Wait {
+            from: Some(rewriter.is_in(&subject, waiting)),
+            to: any([rewriter.is_in(&subject, &violation.serving), by_some.clone()]),
+            subjects: vec![subject],
+        })
+        .collect()
+}
+
+/// A protocol that records which subjects wait.
+#[derive(Clone, Debug)]
+pub struct Monitor {
+    /// The protocol with the history variable, which changes none of its steps.
+    pub protocol: Protocol,
+    /// The history variable, if there is one. It is true of the subjects that waited in the previous state.
+    pub history: Option<VariableId>,
+    /// The condition that a wait has begun. Its names are the subjects, and those that are components come first.
+    pub has_begun: Condition,
+    /// The condition that the wait of these subjects does not end in this state.
+    pub goes_on: Condition,
+    /// The kinds of steps: the actions in their order, and then the interactions, if there are any.
+    pub steps: Vec<StepKind>,
+    /// The fair actions, and then the liveness lemmas.
+    pub actions: Vec<FairAction>,
+    /// Whether only infinite runs violate the property.
+    pub is_termination: bool,
+    is_possibility: bool,
+}
+
+impl Monitor {
+    /// Returns the monitors of a property: one for each type whose components can wait.
+    ///
+    /// # Errors
+    /// A condition of the protocol or the property has no translation.
+    pub fn all(protocol: &Protocol, goal: LiveGoal<'_>) -> Result<Vec<Monitor>, Inexpressible> {
+        // A ranking needs finite instances, and would take a bound for the end of a run.
+        if protocol.has_passive_types() {
+            return Err(Inexpressible);
+        }
+        waits(protocol, goal).iter().map(|wait| Monitor::new(protocol, goal, wait)).collect()
+    }
+
+    fn new(
+        protocol: &Protocol,
+        goal: LiveGoal<'_>,
+        Wait { subjects, from, to }: &Wait,
+    ) -> Result<Monitor, Inexpressible> {
+        let mut steps: Vec<_> =
+            protocol.actions.indices().map(|id| StepKind::of_action(protocol, id)).try_collect()?;
+        steps.extend(StepKind::of_interactions(protocol));
+
+        let mut monitor = Monitor {
+            protocol: protocol.clone(),
+            history: None,
+            has_begun: Condition::new(protocol, subjects, &truth(true))?,
+            goes_on: Condition::new(protocol, subjects, to)?.negated(),
+            actions: fair_actions(protocol, &steps)?,
+            steps,
+            is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),
+            is_possibility: goal.is_possibility(),
+        };
+
+        // A fault on the left of `~>` counts as true.
+        let begins = Condition::new(protocol, subjects, &from.clone().map_or(truth(true), not))?.negated();
+        // An interaction has no block that could update the history. Without one, a wait may have begun at any time.
+        let can_record = monitor.steps.iter().all(|step| step.action.is_some())
+            && !begins.is_only_for_properties()
+            && !monitor.goes_on.is_only_for_properties();
+        if can_record && !is(&begins.body, true) {
+            monitor.record_history(begins, from.is_none())?;
+        }
+        Ok(monitor)
+    }
+
+    /// Adds the history variable, and appends its update to every action.
+    fn record_history(&mut self, begins: Condition, initial: bool) -> Result<(), Inexpressible> {
+        let history = self.protocol.variables.push(Variable {
+            name: "has waited".to_owned(),
+            owner: None,
+            indices: begins.names.iter().map(|subject| subject.ty.clone()).collect(),
+            ty: Type::BOOL,
+            initial: Initial::OneOf(vec![initial.into()]),
+            span: Span::default(),
+        });
+        self.history = Some(history);
+
+        let has_waited = read(&self.protocol, history, values(&begins.names));
+        self.has_begun = Condition { body: any([begins.body, has_waited]), ..begins };
+
+        for id in self.protocol.actions.indices().collect_vec() {
+            // The update comes last, so it may reuse all names but the parameters.
+            let mut rewriter = Rewriter::new(&self.protocol);
+            rewriter.names(&self.protocol.actions[id].parameters);
+            let subjects = rewriter.names(self.subjects());
+            let arguments = values(&subjects);
+            let waits = all([
+                rewriter.apply(&self.has_begun, &arguments)?,
+                rewriter.apply(&self.goes_on, &arguments)?,
+            ]);
+            let update =
+                Statement::Assign { place: place(&self.protocol, history, arguments), value: Some(waits) };
+            let update =
+                subjects.into_iter().rfold(update, |body, subject| Statement::For(subject, vec![body]));
+            self.protocol.actions[id].body.block.push(update);
+            self.steps[id.index()].assigned.insert(history);
+        }
+        Ok(())
+    }
+
+    /// Returns the subjects.
+    pub fn subjects(&self) -> &[Local] {
+        &self.goes_on.names
+    }
+
+    /// Returns the first subjects, which are components.
+    pub fn waiters(&self) -> &[Local] {
+        let count = self.subjects().iter().filter(|subject| subject.ty.component().is_some()).count();
+        &self.subjects()[..count]
+    }
+
+    /// Returns the fairness that a proof may assume for an action.
+    pub fn strength(&self, action: &FairAction, granted: &Fairness) -> Strength {
+        // From a state in which a goal is unreachable, some run that is strongly fair to every action avoids it.
+        if self.is_possibility {
+            return Strength::Strong;
+        }
+        action
+            .members
+            .iter()
+            .map(|id| granted.of([Subject::Action(id.index())]))
+            .fold(Strength::Strong, Strength::min)
+    }
+
+    /// Returns the name of a kind of steps, for messages.
+    pub fn step_name(&self, step: usize) -> String {
+        match &self.steps[step].action {
+            Some(action) => self.action_name(slice::from_ref(action)),
+            None => "an interaction".to_owned(),
+        }
+    }
+
+    /// Returns the name of a fair action or a liveness lemma, for messages.
+    pub fn fair_name(&self, action: &FairAction) -> String {
+        match &action.lemma {
+            Some(lemma) => format!("`{}`", lemma.name),
+            None => self.action_name(&action.members),
+        }
+    }
+
+    /// Returns the name of a union of actions, for messages.
+    pub fn action_name(&self, members: &[ActionId]) -> String {
+        format!("`{}`", members.iter().map(|id| &self.protocol.actions[*id].name).join(" | "))
+    }
+}

@@ -1,0 +1,465 @@
+//! Translates a protocol to a first-order [`Theory`], for the clause engine and its checker. The translation is part
+//! of the trusted base of their proofs.
+//!
+//! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
+//! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
+//! large automata small. `counts` translates counts, and `intervals` abstracts variables with many values.
+//! `subsets` eliminates the sets of components that a step chooses.
+//!
+//! The theory does not depend on the property that is checked, so one certificate can use several properties. A property
+//! can only add threshold variables, which a certificate defines again.
+
+mod conditions;
+mod counts;
+mod expression;
+mod hints;
+mod interactions;
+mod intervals;
+mod numbers;
+mod steps;
+mod subsets;
+mod tables;
+mod tuples;
+
+use std::sync::Arc;
+
+use expression::Cases;
+pub use hints::HintedFormula;
+use intervals::{Interval, approximated};
+use itertools::Itertools;
+use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name};
+use paramcheck_rewriting_logic::theory::{
+    self, Field, FieldId, MAX_ARITY, Meaning, Range, Sort, StepId, Theory,
+};
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
+use paramcheck_rewriting_rules::rule::{self, RuleId};
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::model::{
+    ActionId, Domain, Initial, LocalId, NONE, Protocol, Relation, Type, VariableId,
+};
+
+/// The maximum number of values of a finite type that a field can have.
+pub const MAX_VALUES: usize = 64;
+
+/// The maximum number of fields, and of steps.
+const MAX_ITEMS: usize = 2_000;
+
+/// The maximum number of components in a link or an interaction. Facts about it take time exponential in that number.
+const MAX_LINK_ARITY: usize = 4;
+
+/// The reason why a protocol or a property has no translation.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoTheory {
+    /// A construct is not supported. The text is a clause that names it.
+    #[error("{0}")]
+    Unsupported(String),
+    /// The use of a count, a size or a parameter is not supported.
+    #[error("a count {problem}")]
+    Count {
+        /// Its position, if known.
+        span: Option<Span>,
+        /// The use, as a predicate.
+        problem: &'static str,
+    },
+    /// The budget is exhausted.
+    #[error("{0}")]
+    Stopped(Stop),
+}
+
+impl From<Stop> for NoTheory {
+    fn from(stop: Stop) -> Self {
+        NoTheory::Stopped(stop)
+    }
+}
+
+type Translated<T> = Result<T, NoTheory>;
+
+/// The applications of a relation: rules, each with some of its variables.
+type Uses = Vec<(RuleId, Vec<rule::VariableId>)>;
+
+fn unsupported<T>(reason: impl Into<String>) -> Translated<T> {
+    Err(NoTheory::Unsupported(reason.into()))
+}
+
+/// The part of a variable that a field represents.
+#[derive(Clone, Debug)]
+pub struct Source {
+    /// The variable.
+    pub variable: VariableId,
+    /// The indices. Those that are components are `None`; they follow the owner among the field's arguments.
+    pub indices: Vec<Option<i64>>,
+    /// The values of a finite type, in ascending order.
+    pub values: Vec<i64>,
+    /// The greatest value of the type, if each of `values` stands for an interval that ends before the next one.
+    pub last: Option<i64>,
+}
+
+impl Source {
+    /// Returns the greatest value that the value at `position` stands for.
+    pub fn high(&self, position: usize) -> i64 {
+        self.last
+            .map_or(self.values[position], |last| self.values.get(position + 1).map_or(last, |next| next - 1))
+    }
+
+    /// Returns the values of the field, which has this range, that an initial value allows.
+    fn initial_mask(&self, range: &Range, initial: &Initial) -> Mask {
+        match initial {
+            Initial::OneOf(values) if !self.values.is_empty() => {
+                values.iter().fold(0, |mask, value| mask | self.mask(Interval::point(*value)))
+            }
+            Initial::OneOf(values) if values[..] == [NONE] => formula::NONE,
+            Initial::OneOf(_) | Initial::Any | Initial::Owner | Initial::Number(_) | Initial::Neighbor(_) => {
+                range.all()
+            }
+        }
+    }
+
+    fn interval(&self, position: usize) -> Interval {
+        Interval { low: self.values[position], high: self.high(position) }
+    }
+
+    /// Returns the values of the field that stand for some integer of `interval`.
+    fn mask(&self, interval: Interval) -> Mask {
+        (0..self.values.len()).filter(|bit| self.interval(*bit).overlaps(interval)).map(|bit| 1 << bit).sum()
+    }
+}
+
+/// The theory of a protocol, and its correspondence with the protocol.
+pub struct Translation<'a> {
+    /// The protocol.
+    pub protocol: &'a Protocol,
+    /// The theory.
+    pub theory: Theory,
+    /// The origin of each field that is a variable.
+    pub sources: FxHashMap<FieldId, Source>,
+    /// The fields of the relations that expressions can test.
+    pub relations: FxHashMap<Relation, FieldId>,
+    /// The action that each step belongs to; `None` for an interaction of a rule.
+    pub actions: IndexVec<StepId, Option<ActionId>>,
+    /// For each threshold variable, whether the model writes it with `>` rather than with `>=`.
+    pub is_strict: FxHashMap<FieldId, bool>,
+    /// The [hinted sets](Protocol::hinted_sets) that have a translation.
+    pub hinted: Vec<HintedFormula>,
+    variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
+    /// The relations of the interactions, with the port and the possible types of each named participant.
+    meetings: Vec<interactions::Meeting>,
+    /// The conditions under which some step has a fault.
+    faults: Vec<Formula>,
+    locals: FxHashMap<LocalId, Cases>,
+    names: usize,
+    budget: Budget,
+}
+
+/// Returns the name that an update uses for an argument of its field.
+pub(crate) fn argument(position: usize) -> Name {
+    Name::argument(position)
+}
+
+fn component_sort(ty: TypeId) -> theory::SortId {
+    theory::SortId::new(ty.index())
+}
+
+/// Returns the values of a finite type, or `None` if there are more than `limit`.
+fn finite_values(ty: &Type, limit: usize) -> Option<Vec<i64>> {
+    let values = match &ty.domain {
+        Domain::Bool => vec![0, 1],
+        Domain::Range { low, high } => (*low..=*high).take(limit + 1).collect(),
+        Domain::Enumeration(values) => values.to_vec(),
+        Domain::Subset(member) => (0..1 << finite_values(member, limit)?.len()).collect(),
+        Domain::Component(_) | Domain::Sort(_) | Domain::Empty => return None,
+    };
+    (values.len() <= limit).then_some(values)
+}
+
+/// Returns the bit of `value` among `values`, or 0.
+fn bit(values: &[i64], value: i64) -> Mask {
+    values.binary_search(&value).map_or(0, |position| 1 << position)
+}
+
+impl<'a> Translation<'a> {
+    /// Translates the variables, the initial states and the steps of `protocol`.
+    ///
+    /// # Errors
+    /// The protocol has an unsupported construct or is too large, or the budget is exhausted.
+    pub fn new(protocol: &'a Protocol, budget: &Budget) -> Translated<Self> {
+        let mut translation = Translation::empty(protocol, budget);
+        translation.declare_relations()?;
+
+        // Parameters are not fields, and the theory already has the assumptions about them.
+        let mut initial = Vec::new();
+        for variable in protocol.variables.indices() {
+            if !protocol.parameters.variables.contains(&variable) && !numbers::is_unused(protocol, variable) {
+                translation.declare_variable(variable, &mut initial)?;
+            }
+        }
+        initial.extend(translation.arithmetic_axioms());
+        for condition in &protocol.initial[protocol.parameters.conditions..] {
+            let condition = translation.condition(condition)?;
+            // An instance with a fault here is an error of the model, which must not be hidden.
+            initial.push(Formula::any([condition.fault, condition.holds]));
+        }
+        translation.theory.initial = approximated(Formula::all(initial), true);
+
+        for (id, action) in protocol.actions.enumerate() {
+            translation.action(id, action)?;
+        }
+        translation.interactions()?;
+        translation.add_hints()?;
+        Ok(translation)
+    }
+
+    /// Returns a translation with the component types and the parameters, but without fields and steps.
+    fn empty(protocol: &'a Protocol, budget: &Budget) -> Self {
+        let left = FieldId::new(0);
+        let types = protocol.architecture.types.iter();
+        let parameters = protocol.parameters.variables.iter();
+        let theory = Theory {
+            architecture: Arc::clone(&protocol.architecture),
+            sorts: types.map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect(),
+            fields: IndexVec::new(),
+            left,
+            initial: Formula::constant(true),
+            steps: IndexVec::new(),
+            parameters: parameters.map(|id| protocol.variables[*id].name.clone()).collect(),
+            assumptions: protocol.parameters.assumptions.clone(),
+        };
+
+        Translation {
+            protocol,
+            theory,
+            sources: FxHashMap::default(),
+            relations: FxHashMap::default(),
+            actions: IndexVec::new(),
+            is_strict: FxHashMap::default(),
+            hinted: Vec::new(),
+            variables: FxHashMap::default(),
+            meetings: Vec::new(),
+            faults: Vec::new(),
+            locals: FxHashMap::default(),
+            names: 0,
+            budget: budget.clone(),
+        }
+    }
+
+    /// Translates a safety property.
+    ///
+    /// # Errors
+    /// The property has an unsupported construct, or the budget is exhausted.
+    pub fn goal(&mut self, goal: SafetyGoal<'_>) -> Translated<theory::ErrorStates> {
+        let goal = match goal {
+            SafetyGoal::Fault => {
+                theory::ErrorStates { condition: Formula::any(self.faults.clone()), is_deadlock: false }
+            }
+            SafetyGoal::Condition(error) => self.error(error)?,
+        };
+        Ok(theory::ErrorStates { condition: approximated(goal.condition, true), ..goal })
+    }
+
+    /// Returns the variables whose values are abstracted by intervals.
+    pub fn abstracted(&self) -> impl Iterator<Item = VariableId> {
+        self.sources
+            .values()
+            .filter(|source| source.last.is_some())
+            .map(|source| source.variable)
+            .sorted()
+            .dedup()
+    }
+
+    fn fresh(&mut self) -> Name {
+        self.names += 1;
+        Name::numbered(Name::Local, self.names - 1)
+    }
+
+    /// Returns the sort of a reference, or of an opaque or ordered value.
+    fn sort(&self, ty: &Type) -> Option<theory::SortId> {
+        let first = self.protocol.architecture.types.len();
+        ty.component().map(component_sort).or(ty.sort().map(|sort| theory::SortId::new(first + sort.index())))
+    }
+
+    fn add_field(&mut self, mut field: Field) -> Translated<FieldId> {
+        let max_arity = if matches!(field.meaning, Meaning::Bound(_)) { MAX_LINK_ARITY } else { MAX_ARITY };
+        if self.theory.fields.len() == MAX_ITEMS {
+            return unsupported("the model has too many variables and relations");
+        } else if field.arguments.len() > max_arity {
+            return unsupported(format!("`{}` relates more than {max_arity} components", field.name));
+        }
+        while self.theory.fields.iter().any(|other| other.name == field.name) {
+            field.name.push('\'');
+        }
+        Ok(self.theory.fields.push(field))
+    }
+
+    fn add_relation(&mut self, name: String, arity: usize, meaning: Meaning) -> Translated<FieldId> {
+        self.add_field(Field { name, arguments: vec![None; arity], range: Range::boolean(), meaning })
+    }
+
+    /// Returns the relation with these uses, and declares it if it is new.
+    fn bound(&mut self, name: String, arity: usize, uses: Uses) -> Translated<FieldId> {
+        let uses = uses.into_iter().sorted().dedup().collect_vec();
+        let is_same = |field: &Field| {
+            field.arguments.len() == arity && matches!(&field.meaning, Meaning::Bound(own) if *own == uses)
+        };
+        match self.theory.fields.iter().position(is_same) {
+            Some(known) => Ok(FieldId::new(known)),
+            None => self.add_relation(name, arity, Meaning::Bound(uses)),
+        }
+    }
+
+    fn declare_relations(&mut self) -> Translated<()> {
+        let protocol = self.protocol;
+        let system = &*self.protocol.architecture;
+
+        // The relations of the rewriting tree.
+        let within = system
+            .predicates
+            .enumerate()
+            .map(|(id, it)| (format!("within {}", it.name), TreeRelation::Within(id)));
+        let fixed = [("left of".to_owned(), TreeRelation::Left), ("above".to_owned(), TreeRelation::Above)];
+        for (name, relation) in fixed.into_iter().chain(within) {
+            let field = self.add_relation(name, 2, Meaning::Tree(relation))?;
+            self.relations.insert(Relation::Tree(relation), field);
+        }
+        assert_eq!(self.relations[&Relation::Tree(TreeRelation::Left)], self.theory.left);
+        for (id, predicate) in system.predicates.enumerate() {
+            self.add_relation(format!("created by {}", predicate.name), 1, Meaning::CreatedBy(id))?;
+        }
+
+        // The opaque and ordered types follow the component types.
+        for sort in &protocol.sorts {
+            let name = format!("{} <", sort.name);
+            let arguments = vec![Some(theory::SortId::new(self.theory.sorts.len())); 2];
+            let less = Field { name, arguments, range: Range::boolean(), meaning: Meaning::Less };
+            let order = sort.is_ordered.then(|| self.add_field(less)).transpose()?;
+            self.theory.sorts.push(Sort { name: sort.name.clone(), order });
+        }
+
+        // A wider link has no field, so `literal` declines the conditions that depend on it.
+        for (id, link) in
+            system.links.enumerate().filter(|(_, link)| (1..=MAX_LINK_ARITY).contains(&link.arity))
+        {
+            let mut uses = Uses::new();
+            for (rule, definition) in system.rules.enumerate() {
+                uses.extend(definition.applications(id).map(|arguments| (rule, arguments.to_vec())));
+            }
+            let field = self.bound(link.name.clone(), link.arity, uses)?;
+            self.relations.insert(Relation::Link(id), field);
+            if link.arity == 2 {
+                let closure = self.add_relation(format!("{}+", link.name), 2, Meaning::Closure(field))?;
+                self.relations.insert(Relation::Closure(id), closure);
+            }
+        }
+
+        // The patterns are declared now, so that the theory does not depend on the property.
+        for (id, rule) in system.rules.enumerate() {
+            for pattern in &rule.patterns {
+                self.pattern_relation(id, pattern)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Declares one field for each combination of finite indices, unless the variable has no abstraction. Appends the
+    /// constraints on their initial values to `initial`.
+    fn declare_variable(&mut self, id: VariableId, initial: &mut Vec<Formula>) -> Translated<()> {
+        let protocol = self.protocol;
+        let variable = &protocol.variables[id];
+        let Some((range, source)) = self.representation(id)? else { return Ok(()) };
+
+        // An initial value in brackets applies to the components of a unary relation.
+        let mut options = vec![&variable.initial];
+        let mut overrides = Vec::new();
+        for (number, brackets) in protocol.overrides.iter().enumerate() {
+            for (_, value) in brackets.values.iter().filter(|(variable, _)| *variable == id) {
+                let uses = brackets.atoms.iter().map(|&(rule, created)| (rule, vec![created])).collect();
+                let relation = self.bound(format!("start {}", number + 1), 1, uses)?;
+                overrides.push((relation, source.initial_mask(&range, value)));
+                options.push(value);
+            }
+        }
+        let meaning =
+            Meaning::Variable { initial: source.initial_mask(&range, &variable.initial), overrides };
+
+        // The owner and the indices that are components become arguments. The other indices select the field.
+        let components =
+            variable.owner.into_iter().chain(variable.indices.iter().filter_map(Type::component));
+        let sorts = components.map(component_sort).collect_vec();
+        let indices = variable.indices.iter().map(|ty| match finite_values(ty, usize::MAX - 1) {
+            Some(values) => values.into_iter().map(Some).collect(),
+            None => vec![None],
+        });
+        for indices in indices.multi_cartesian_product() {
+            let field = self.add_field(Field {
+                name: self.field_name(id, &indices),
+                arguments: sorts.iter().copied().map(Some).collect(),
+                range: range.clone(),
+                meaning: meaning.clone(),
+            })?;
+            self.variables.insert((id, indices.clone()), field);
+            self.sources.insert(field, Source { indices, ..source.clone() });
+            initial.push(self.starts_among(field, &sorts, &options));
+        }
+        Ok(())
+    }
+
+    /// Returns the range of a variable's fields, and their source without indices; `None` if it has no abstraction.
+    fn representation(&self, id: VariableId) -> Translated<Option<(Range, Source)>> {
+        let ty = &self.protocol.variables[id].ty;
+        let mut source = Source { variable: id, indices: Vec::new(), values: Vec::new(), last: None };
+        if let Some(sort) = self.sort(ty) {
+            return Ok(Some((Range::Reference { sort, is_optional: ty.is_optional }, source)));
+        }
+
+        if let Some(values) = finite_values(ty, MAX_VALUES) {
+            source.values = values;
+        } else if let Some(cuts) = intervals::cuts(self.protocol, id) {
+            source.values = cuts;
+            source.last = Some(Interval::of(ty).high);
+        } else if self.protocol.is_state(id) {
+            return unsupported(format!("a type has more than {MAX_VALUES} states"));
+        } else {
+            return Ok(None);
+        }
+        let names = source.values.iter().map(|value| self.protocol.constant_name(ty, *value));
+        Ok(Some((Range::Finite(names.collect()), source)))
+    }
+
+    /// Returns the name of the field for these indices, as in `Node.seen[2]`.
+    fn field_name(&self, id: VariableId, indices: &[Option<i64>]) -> String {
+        let variable = &self.protocol.variables[id];
+        let mut name = match variable.owner {
+            Some(owner) => format!("{}.{}", self.protocol.architecture.types[owner].name, variable.name),
+            None => variable.name.clone(),
+        };
+        for (ty, index) in variable.indices.iter().zip_eq(indices) {
+            if let Some(index) = index {
+                name += &format!("[{}]", self.protocol.constant_name(ty, *index));
+            }
+        }
+        name
+    }
+
+    /// Returns the formula that a field has one of these initial values, for all arguments of these sorts.
+    fn starts_among(&mut self, field: FieldId, sorts: &[theory::SortId], options: &[&Initial]) -> Formula {
+        let atom = Atom::new(field, sorts.iter().map(|_| self.fresh()));
+        let range = &self.theory.fields[field].range.clone();
+        let mut cases = Vec::new();
+        for option in options {
+            let mask = self.sources[&field].initial_mask(range, option);
+            cases.push(match option {
+                Initial::Owner => atom.points_to(atom.arguments[0]),
+                Initial::Number(number) => self.is_number(&atom, *number),
+                _ if mask == range.all() => Formula::constant(true),
+                _ => atom.within(mask),
+            });
+        }
+
+        let quantified = atom.arguments.iter().zip(sorts);
+        quantified.rfold(Formula::any(cases), |body, (name, sort)| Formula::forall(*name, *sort, body))
+    }
+}
