@@ -47,7 +47,7 @@ fn merging_preserves_verdicts_and_counterexample_sizes() {
             });
             let place = format!("seed {seed}, {}\n{text}", error.name);
             match (plain, coarse) {
-                (Outcome::Proved { .. } | Outcome::Unsettled { .. }, Outcome::Proved { evidence, .. }) => {
+                (Outcome::Proved { .. } | Outcome::Unsettled, Outcome::Proved { evidence, .. }) => {
                     assert!(is_accepted(&system, &evidence), "{place}");
                     merged += usize::from(merges(&evidence));
                 }
@@ -58,8 +58,8 @@ fn merging_preserves_verdicts_and_counterexample_sizes() {
                     assert_eq!(tree.size(), other.size(), "{place}");
                     candidates += 1;
                 }
-                (Outcome::Unsettled { .. } | Outcome::Unsupported(_), _)
-                | (_, Outcome::Unsettled { .. } | Outcome::Unsupported(_)) => {}
+                (Outcome::Unsettled | Outcome::Unsupported(_), _)
+                | (_, Outcome::Unsettled | Outcome::Unsupported(_)) => {}
                 different => panic!("{different:?}, {place}"),
             }
         }

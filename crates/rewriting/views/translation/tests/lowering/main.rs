@@ -1,4 +1,5 @@
 //! Tests of the way from a text to its trivial product, grouped by topic.
+#![cfg(test)]
 
 use paramcheck_text::source::SourceFile;
 
