@@ -237,7 +237,7 @@ fn check_finite_start(protocol: &Protocol, id: VariableId, initial: &Initial) ->
     Err(error.help("give that value in the declaration, and add an action that assigns single elements"))
 }
 
-fn variables(model: &Model) -> Vec<&data::Variables> {
+pub(super) fn variables(model: &Model) -> Vec<&data::Variables> {
     let mut all = items!(model, Variables).collect_vec();
     for item in items!(model, Component).flat_map(|component| &component.items) {
         if let ComponentItem::Variables(variables) = item {
