@@ -54,10 +54,10 @@ pub(super) fn explain(
     match &verdict.status {
         Status::Proved(Proved { clauses: Some(_), .. }) | Status::Violated(_) => Ok(lines),
         Status::Proved(proved) if proved.invariants.is_empty() => {
-            let lemmas = proved.lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).join(" or ");
+            let lemmas = proved.lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).join(" and ");
             let reason = match lemmas.is_empty() {
                 true => "no instance has an error state, reachable or not".to_owned(),
-                false => format!("each error state contradicts the proof of {lemmas}"),
+                false => format!("the property follows from the proof of {lemmas}"),
             };
             Ok(Explanation {
                 remarks: vec![format!("conclusion: {reason}, so no invariant is needed")],

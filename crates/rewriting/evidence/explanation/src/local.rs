@@ -119,6 +119,9 @@ fn invariant(
         let is_preserved = kind.admits_transition(step.pre().value(&weights), step.post().value(&weights));
         assert!(is_preserved, "a step violates a local {kind} invariant");
     }
+    for taken in &neighborhood.quantified {
+        assert_eq!(weights[taken.from], weights[taken.to], "a quantified interaction changes a local sum");
+    }
 
     let grammar = neighborhood.grammar(system, &weights);
     let form = Form::Local(LocalInvariant { neighborhood: Rc::clone(neighborhood), weights });

@@ -39,7 +39,13 @@ impl ShownSet {
             Form::Group(group) => sentence::of_symmetric_group(system, group, claim),
             Form::Single(_, set) => {
                 let words = sentence::of_set(system, example, set, claim);
-                Words { statement: format!("in one instance only, {}", words.statement), ..words }
+                let mut atoms = system.rules.iter().flat_map(|rule| rule.instance_atoms());
+                let start = if atoms.any(|atom| atom.initial.len() > 1) {
+                    " and from one initial state,"
+                } else {
+                    ""
+                };
+                Words { statement: format!("in one instance only,{start} {}", words.statement), ..words }
             }
         };
 

@@ -61,7 +61,7 @@ impl Explainer<'_> {
 fn limits(system: &System, Explained { sets, net, missing_rules, .. }: &Explained) -> Option<String> {
     if !sets.iter().all(ShownSet::is_general) {
         return Some(format!(
-            "note: no general form was found for the invariants of one instance, so other instances need their own. \
+            "note: no general form was found for the invariants of one instance, so others may need their own. \
              The instance is {}, and [c s] is 1 if component c is in state s",
             print_term(system, net.tree())
         ));

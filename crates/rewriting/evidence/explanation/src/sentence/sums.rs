@@ -137,8 +137,8 @@ impl Steps {
             lines.push(format!("and {} more kinds of steps", count - MAX_STEPS));
         }
         lines.extend(others.map(|others| match count {
-            0 => format!("steps {others}"),
-            _ => format!("other steps {others}"),
+            0 => format!("in small instances, steps {others}"),
+            _ => format!("in small instances, other steps {others}"),
         }));
         lines
     }
