@@ -8,11 +8,12 @@ use paramcheck_rewriting_rules::quantified_interaction::Side;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, Operator};
 use paramcheck_rewriting_syntax::ast::structure::Relation as WrittenRelation;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::counts::{compare_count, count_hint, uncounted_state};
 use super::did_you_mean;
-use super::expression::{Lowering, Scope, conjunction, too_large};
+use super::expression::{Lowering, Scope, ambiguous, conjunction, too_large};
 use super::value::Value;
 use crate::codes;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, NONE, Relation, Type};
@@ -127,6 +128,11 @@ impl Scope<'_> {
         if let Some(state) = self.state_name(found)
             && expected.domain == Domain::Bool
         {
+            if self.protocol.names.errors.contains_key(state) {
+                let name = Ident { text: state.to_owned(), span: found.span };
+                return ambiguous(&name, "state", "property");
+            }
+
             let help =
                 format!("write `#{state} >= 1` for some component, or `p.state == {state}` for a given one");
             return uncounted_state(state, "a condition", found.span).help(help);

@@ -85,6 +85,10 @@ impl<'a> Layout<'a> {
             return Err(NoProduct::Unsupported("a variable has an unbounded type".to_owned()));
         }
 
+        if self.protocol.parameters.variables.contains(&id) && self.values(&variable.ty).is_err() {
+            return Err(NoProduct::Unsupported(format!("it depends on the `param` `{}`", variable.name)));
+        }
+
         let components = variable.indices.iter().filter_map(Type::component);
         let homes = match (
             &variable.owner.into_iter().chain(components).collect_vec()[..],
