@@ -91,7 +91,7 @@ impl Provisional {
     fn needs_fault(&self, model: &RewritingModel) -> bool {
         self.has_proof()
             && !self.support.excludes_faults
-            && model.protocol.can_fault()
+            && model.can_fault
             && !model.is_fault(&self.result.property)
     }
 }
@@ -127,7 +127,7 @@ pub(super) fn conclude(
     }
 
     // A runtime error hides the runs that go on after it.
-    let mut fault_certificate = (!model.protocol.can_fault()).then_some(AnyProof::Types);
+    let mut fault_certificate = (!model.can_fault).then_some(AnyProof::Types);
     if needs_fault {
         let fault = &fault.ok_or_else(|| Bug::new("a proof lacks the result for `fault`"))?.result;
         assert_eq!(fault.property.name, FAULT);

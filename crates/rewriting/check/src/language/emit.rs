@@ -82,7 +82,7 @@ fn net_errors(model: &RewritingModel, format: &str, about: &About<'_>) -> Option
 /// Returns [`FAULT_CAVEAT`] as a comment of a verification condition, or nothing if it does not apply.
 fn fault_comment(model: &RewritingModel, format: &str, about: &About<'_>) -> String {
     let is_about_fault = about.properties.iter().any(|id| model.is_fault(&model.properties[id.index()]));
-    if is_about_fault || !model.protocol.can_fault() {
+    if is_about_fault || !model.can_fault {
         return String::new();
     }
 

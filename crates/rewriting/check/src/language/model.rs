@@ -43,6 +43,8 @@ pub(super) struct RewritingModel {
     /// The kind and the text of each property that was defined later.
     pub(super) defined: Vec<(paramcheck_rewriting_protocol::property::Kind, String)>,
     pub(super) protocol: Arc<Protocol>,
+    /// The result of [`Protocol::can_fault`], which visits all steps. Every proof needs it.
+    pub(super) can_fault: bool,
     pub(super) trivial: Option<Arc<TrivialProduct>>,
     pub(super) dialect: Dialect,
     /// The properties that Cubicle assumes, if the model is one of its files.
@@ -90,6 +92,7 @@ impl RewritingModel {
             syntax: Arc::new(syntax.clone()),
             defined: Vec::new(),
             trivial: TrivialProduct::new(&protocol).map(Arc::new),
+            can_fault: protocol.can_fault(),
             protocol,
             dialect,
             assumed: Vec::new(),

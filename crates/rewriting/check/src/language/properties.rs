@@ -29,7 +29,7 @@ impl RewritingModel {
         let has_variables = protocol.variables.indices().any(|variable| !protocol.is_state(variable));
         let fault = if self.trivial.is_some() {
             Inclusion::OnRequest
-        } else if has_variables || protocol.can_fault() {
+        } else if has_variables || self.can_fault {
             self.dialect.fault
         } else {
             Inclusion::IfViolated

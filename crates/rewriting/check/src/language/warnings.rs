@@ -184,7 +184,7 @@ pub(super) fn idle_actions(
         Some(_) => "the selected instances",
         None => "any instance",
     };
-    let until = if model.protocol.can_fault() { ", barring runtime errors" } else { "" };
+    let until = if model.can_fault { ", barring runtime errors" } else { "" };
     let mut warnings = Vec::new();
     for Action { name, span, .. } in idle {
         let warning =

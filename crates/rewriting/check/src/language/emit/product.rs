@@ -37,7 +37,7 @@ pub(super) fn emit(
         SelectedInstance::unfold(&system, Product::lift(&system, tree), budget).map_err(not_unfolded)?;
     let core = Core { system: Arc::new(system), ..model.core.clone() };
     let mut bytes = net::emit(&core, &lifted, &[], format, about, budget)?;
-    if format == "pnml" && model.protocol.can_fault() {
+    if format == "pnml" && model.can_fault {
         bytes.extend(FAULT_COMMENT.bytes());
     }
     Ok(bytes)

@@ -145,7 +145,7 @@ pub(super) fn emit(
 fn omits_fault(model: &RewritingModel, format: &str, about: &About<'_>) -> bool {
     let ids = if about.properties.is_empty() { defaults(model) } else { about.properties.to_vec() };
     let has_fault = ids.iter().any(|id| model.is_fault(&model.properties[id.index()]));
-    export::is_program(format) && model.protocol.can_fault() && !has_fault
+    export::is_program(format) && model.can_fault && !has_fault
 }
 
 /// Copies a complete state space, and adds a loop to its root, which lacks the steps to some initial states.
