@@ -110,10 +110,10 @@ scenario("a lasso repeats its cycle and can be printed", async (page) => {
   await shoot(page, "lasso-print");
 });
 
-scenario("an unknown result shows its potential counterexample next to a reachable state", async (page) => {
+scenario("an unknown result shows its potential counterexample", async (page) => {
   await visit(page, "unknown/crew.rws");
   await open(page, "late", "unknown");
-  assert.equal(await count(page, ".pair .paper svg"), 2);
+  assert.equal(await count(page, ".evidence .stack .paper svg"), 1);
   await see(page, ".advice li");
   await audit(page, "unknown");
 });

@@ -77,10 +77,11 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
 }
 
 #[test]
-fn a_potential_counterexample_is_shown_with_the_nearest_reachable_state_and_advice() {
+fn a_potential_counterexample_is_shown_with_advice() {
     let model = read("examples/unknown/crew.rws");
     let pictures = &evidence(&model, "late")["explanation"]["pictures"];
-    assert_ne!(pictures[0]["svg"].as_str().unwrap(), pictures[1]["svg"].as_str().unwrap());
+    assert_eq!(list(pictures).len(), 1);
+    assert!(pictures[0]["svg"].is_string());
     let all = events(json!({ "model": model, "properties": ["late"] }));
     let advised = all.iter().find(|event| event["event"] == "advice").unwrap();
     assert!(!list(&advised["outcome"]["advice"]).is_empty(), "{advised}");

@@ -3,8 +3,6 @@
 pub(crate) mod bounded_exploration;
 pub(crate) mod decider;
 pub(crate) mod mona_program;
-pub mod nearest;
-pub(crate) mod potential_counterexamples;
 pub(crate) mod reconcile;
 pub(crate) mod sets;
 pub(crate) mod vacuity;

@@ -75,8 +75,6 @@ pub struct Unresolved {
     pub subformula: Option<String>,
     /// The smallest potential counterexample, if one was found.
     pub potential_counterexample: Option<PotentialCounterexample>,
-    /// Potential counterexamples with other local states, which are sought if the first is not reached.
-    pub others: Vec<PotentialCounterexample>,
     /// The kinds of invariants whose search finished, cheapest first.
     pub tried: Vec<InvariantKind>,
     /// Whether the clause engine was tried too.
@@ -92,7 +90,6 @@ impl Unresolved {
             why: why.into(),
             subformula: None,
             potential_counterexample: None,
-            others: Vec::new(),
             tried: Vec::new(),
             clauses: false,
             explored: Explored::default(),

@@ -1,10 +1,7 @@
 //! Advice for unknown results: the commands to try next.
 
-use itertools::Itertools;
-use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Reason};
-use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::systems::nearest::{Nearest, nearest};
+use paramcheck_base::limits::Stop;
+use paramcheck_interface::{Advice, CheckResult, Kind, Options, Reason};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_unfolding::term::print_term;
@@ -14,25 +11,20 @@ use super::model::RewritingModel;
 use super::words;
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
-pub(super) fn advise(
-    model: &RewritingModel,
-    result: &mut CheckResult,
-    options: &Options<'_>,
-    budget: &Budget,
-) {
+pub(super) fn advise(model: &RewritingModel, result: &mut CheckResult, options: &Options<'_>) {
     let Some(evidence) =
         Evidence::of(result).filter(|_| result.verdict() == paramcheck_interface::Verdict::Unknown)
     else {
         return;
     };
-    let system = model.shown_system();
     let advisor = Advisor { model, kind: result.property.kind, request: &model.request(&result.property) };
     let unresolved = match evidence.on_nets.as_deref() {
         Some(Verdict { status: Status::Unknown(unresolved), .. }) => Some(unresolved),
         _ => None,
     };
     let unexcluded = unresolved.and_then(|unresolved| unresolved.potential_counterexample.as_ref());
-    let beyond_invariants = unexcluded.filter(|_| unresolved.is_some_and(Unresolved::is_beyond_invariants));
+    let is_beyond_invariants =
+        unexcluded.is_some() && unresolved.is_some_and(Unresolved::is_beyond_invariants);
 
     // First the way to a verdict, and then a look at the potential counterexample.
     let mut all = Vec::new();
@@ -43,7 +35,7 @@ pub(super) fn advise(
         unresolved.and_then(|unresolved| advisor.other_engine(unresolved, evidence.is_by_mona))
     {
         all.push(advice);
-    } else if lacks_clauses && (beyond_invariants.is_some() || evidence.limit.is_some()) {
+    } else if lacks_clauses && (is_beyond_invariants || evidence.limit.is_some()) {
         all.push(advisor.default_invariants());
     } else if evidence.limit.is_none() && unexcluded.is_none_or(|state| state.reach == Reach::Unreached) {
         all.extend(evidence.next_sizes.clone());
@@ -57,11 +49,6 @@ pub(super) fn advise(
         ));
     }
 
-    // The nearest reachable state is printed directly below the potential counterexample.
-    let detail =
-        beyond_invariants.and_then(|state| Some(nearest_state(system, state, &nearest(state, budget)?)));
-    let position = result.details.len().min(1);
-    result.details.splice(position..position, detail);
     result.advice.extend(all);
 }
 
@@ -75,23 +62,6 @@ fn after_limit(stop: Stop) -> Option<Advice> {
         Stop::Memory => Some(without_command("raise `--memory-limit`, or lower `--max-states`")),
         Stop::Interrupted | Stop::Work | Stop::Lost => None,
     }
-}
-
-/// The differences between a potential counterexample and the most similar reachable state.
-fn nearest_state(
-    system: &System,
-    PotentialCounterexample { net, marking, .. }: &PotentialCounterexample,
-    nearest: &Nearest,
-) -> Detail {
-    let differences = nearest.differing.iter().map(|&id| {
-        let [reached, potential] =
-            [&nearest.marking, marking].map(|state| words::state(system, net, state, id));
-        format!("{} in `{reached}` instead of `{potential}`", net.components()[id].name)
-    });
-    let which = if nearest.is_of_all { "" } else { " that was found" };
-    let text =
-        format!("the most similar reachable state{which} has {}", words::listed(&differences.collect_vec()));
-    Detail::new("nearest", text).with_value(words::marking_argument(system, net, &nearest.marking))
 }
 
 struct Advisor<'a> {

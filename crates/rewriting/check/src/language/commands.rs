@@ -166,8 +166,8 @@ impl Family for RewritingModel {
         certificate::certify(self, certificate, budget)
     }
 
-    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
-        advice::advise(self, result, options, budget);
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, _: &Budget) {
+        advice::advise(self, result, options);
     }
 
     fn explain(

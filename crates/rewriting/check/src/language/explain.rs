@@ -13,10 +13,9 @@ use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::systems::nearest::nearest;
 use paramcheck_rewriting_strategy::task::Proof;
 use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
-use paramcheck_rewriting_unfolding::net::{Marking, Net};
+use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::term::print_term;
 
 use super::evidence::Evidence;
@@ -113,20 +112,9 @@ impl Explainer<'_> {
             words::marking(system, net, &potential_counterexample.marking),
             verdict.error.name,
         );
-        let nearest = self.with_pictures.then(|| nearest(potential_counterexample, self.budget)).flatten();
-        let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
-        let picture = |title, marking: &Marking| {
-            self.picture("architecture", title, || {
-                pictures::framed(Scene::new(system, net, marking), differing)
-            })
-        };
-        let reachable = nearest
-            .as_ref()
-            .and_then(|nearest| picture("The most similar reachable state", &nearest.marking));
-        let pictures = picture("The potential counterexample", &potential_counterexample.marking)
-            .into_iter()
-            .chain(reachable);
-        Explanation { pictures: pictures.collect(), ..self.within(net.tree(), vec![remark]) }
+        let draw = || pictures::state(Scene::new(system, net, &potential_counterexample.marking));
+        let pictures = Vec::from_iter(self.picture("architecture", "The potential counterexample", draw));
+        Explanation { pictures, ..self.within(net.tree(), vec![remark]) }
     }
 
     fn limit(&self, live: &NamedLiveness, limit: &Limit) -> Explanation {

@@ -33,7 +33,7 @@ use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 
 use super::model::RewritingModel;
-pub(super) use evidence::{framed, invariant, limit, witnesses};
+pub(super) use evidence::{invariant, limit, state, witnesses};
 pub(super) use model::{draw, highlight};
 pub(super) use valuation::{Pointer, Valuation};
 

@@ -212,7 +212,7 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
         }
         Obstacle::Sets(_, None) => {
             if let Some(Verdict { status: Status::Unknown(unresolved), .. }) = evidence.on_nets.as_deref() {
-                result.details.extend(unexcluded_states(model, unresolved));
+                result.details.extend(unexcluded_state(model, unresolved));
             }
         }
 
@@ -250,21 +250,17 @@ Obstacle::NoMonitor(reason) => {
     }
 }
 
-/// Describes the potential counterexamples to a safety property, and the invariants that fail to exclude them.
-fn unexcluded_states(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Detail> {
+/// Describes the potential counterexample to a safety property, and the invariants that fail to exclude it.
+fn unexcluded_state(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Detail> {
     let system = model.shown_system();
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
 
-    let all = unresolved.potential_counterexample.iter().chain(&unresolved.others);
-    for (position, PotentialCounterexample { net, marking, reach, .. }) in all.enumerate() {
+    if let Some(PotentialCounterexample { net, marking, reach, .. }) = &unresolved.potential_counterexample {
         let scene = Scene::new(system, net, marking);
         let lines = [words::marking(system, net, marking)];
         let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
-        details.push(Detail {
-            is_verbose: position > 0,
-            ..potential_counterexample(model, scene, spurious, &lines)
-        });
+        details.push(potential_counterexample(model, scene, spurious, &lines));
     }
 
     let tried = kind_names(&unresolved.tried, unresolved.clauses);

@@ -5,13 +5,12 @@ use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_successors::nets::system::Reach;
 use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 
+use crate::Unresolved;
 use crate::methods::{Method, Turn};
 use crate::problem::{Problem, SystemView};
 use crate::recheck::recheck;
 use crate::systems::bounded_exploration::Explorer;
-use crate::systems::potential_counterexamples::further;
 use crate::task::{Ending, Obstacle};
-use crate::{EngineChoice, Tuning, Unresolved};
 
 /// The budget checks that a turn gets at least, and the number of states for which it gets another.
 const LEAST_CHECKS: u64 = 20_000;
@@ -28,7 +27,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 
         let states = turn.states.min(problem.tuning.max_states);
         let reached = turn.budget.bounded(LEAST_CHECKS + states as u64 / STATES_PER_CHECK, |budget| {
-            explore(problem.tuning, view, unresolved, &Turn { budget, states, ..*turn })
+            explore(view, unresolved, &Turn { budget, states, ..*turn })
         });
 
         let reached = reached.ok_or(Ending::Paused)?;
@@ -37,28 +36,18 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     })
 }
 
-/// Searches for a run to the error, and records in `unresolved` which potential counterexamples are spurious.
-fn explore(
-    tuning: &Tuning,
-    view: &SystemView<'_>,
-    unresolved: &mut Unresolved,
-    turn: &Turn<'_>,
-) -> Option<Box<ReachedError>> {
+/// Searches for a run to the error, and records in `unresolved` whether its potential counterexample is spurious.
+fn explore(view: &SystemView<'_>, unresolved: &mut Unresolved, turn: &Turn<'_>) -> Option<Box<ReachedError>> {
     let mut explorer = Explorer::new(view.decider.system, &view.error, 1, turn.budget);
-    let first = unresolved.potential_counterexample.as_mut()?;
-    if first.reach == Reach::Undecided {
-        first.reach = explorer.reach(&first.tree, &first.marking, turn.states).unwrap_or(Reach::Undecided);
+    let suspect = unresolved.potential_counterexample.as_mut()?;
+    if suspect.reach == Reach::Undecided {
+        suspect.reach =
+            explorer.reach(&suspect.tree, &suspect.marking, turn.states).unwrap_or(Reach::Undecided);
     }
 
-    let is_spurious = first.reach == Reach::Unreached;
-    if turn.is_last && unresolved.is_beyond_invariants() {
-        if !is_spurious {
-            unresolved.why = Unknown::new(Reason::StateLimit, "not proved within --max-states");
-        }
-        // With MONA, further queries cost far more than they gain.
-        if tuning.engine == EngineChoice::Direct {
-            unresolved.others = further(&mut explorer, unresolved, turn.states / 10);
-        }
+    let is_spurious = suspect.reach == Reach::Unreached;
+    if turn.is_last && !is_spurious && unresolved.is_beyond_invariants() {
+        unresolved.why = Unknown::new(Reason::StateLimit, "not proved within --max-states");
     }
     explorer.reached
 }

@@ -88,9 +88,9 @@ fn draw_full_if_legible(scene: Scene<'_>, view: View) -> Result<String, TooLarge
         .or_else(|_| architecture::draw(scene, &view))
 }
 
-/// Draws a state with heavy frames around some components.
-pub(in crate::language) fn framed(scene: Scene<'_>, components: &[ComponentId]) -> Result<String, TooLarge> {
-    draw_full_if_legible(scene, View { marked: components.iter().copied().collect(), ..View::default() })
+/// Draws a state without annotations.
+pub(in crate::language) fn state(scene: Scene<'_>) -> Result<String, TooLarge> {
+    draw_full_if_legible(scene, View::default())
 }
 
 /// Draws an invariant, given as the weight of each state of each component.
