@@ -8,8 +8,13 @@
 )]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{Tuning, decide};
+use paramcheck_rewriting_strategy::Tuning;
+
+use self::nets::{NetModel, decide};
+
+#[allow(dead_code, reason = "the tests use the rest")]
+#[path = "../crates/rewriting/check/tests/suite/support/nets.rs"]
+mod nets;
 
 fn engine(criterion: &mut Criterion) {
     let models = [

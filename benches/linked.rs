@@ -11,9 +11,14 @@
 use std::fs;
 
 use paramcheck_bench::measure;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{EngineChoice, MonaSetup, Tuning, decide};
+use paramcheck_rewriting_strategy::{EngineChoice, MonaSetup, Tuning};
 use paramcheck_rewriting_wsks::mona::Worker;
+
+use self::nets::{NetModel, decide};
+
+#[allow(dead_code, reason = "the tests use the rest")]
+#[path = "../crates/rewriting/check/tests/suite/support/nets.rs"]
+mod nets;
 
 /// The number of runs, of which the fastest counts.
 const RUNS: usize = 7;

@@ -21,10 +21,15 @@ use std::time::Duration;
 use paramcheck_bench::measure::Limits;
 use paramcheck_bench::{families, measure};
 use paramcheck_rewriting_automata::kind::InvariantKind;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{Status, Tuning};
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::query::query;
+
+use self::nets::{NetModel, decide};
+
+#[allow(dead_code, reason = "the tests use the rest")]
+#[path = "../crates/rewriting/check/tests/suite/support/nets.rs"]
+mod nets;
 
 const LIMITS: Limits = Limits { time: Duration::from_secs(60), memory_kib: 4 << 20 };
 /// The number of runs, and the time above which `mona` runs only once.

@@ -6,10 +6,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck::page::{Example, ModelText};
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning};
 use paramcheck_rewriting_syntax::print::format;
 use paramcheck_test_support::corpus;
+
+use crate::suite::support::nets::{NetModel, decide};
 
 /// The maximum length of a line, in characters.
 const MAX_COLUMNS: usize = 80;

@@ -4,6 +4,7 @@
 
 #[path = "../../crates/rewriting/check/tests/suite/support"]
 mod rewriting {
+    pub(crate) mod nets;
     pub(crate) mod plain;
     #[cfg(feature = "distributed")]
     pub(crate) mod random;
@@ -19,10 +20,10 @@ pub(super) mod random_labs;
 pub(super) mod random_rcheck;
 
 use paramcheck_test_support::scale::{Tier, is_long};
-pub(super) use rewriting::plain;
 #[cfg(feature = "distributed")]
 pub(super) use rewriting::random;
 pub(super) use rewriting::systems::*;
+pub(super) use rewriting::{nets, plain};
 
 /// The tier of this run.
 pub(super) fn tier() -> Tier {

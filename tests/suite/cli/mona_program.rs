@@ -2,11 +2,12 @@
 
 use paramcheck::Verdict;
 use paramcheck::interface::Options;
-use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, Status, Tuning};
 use paramcheck_test_support::scale::every;
 use paramcheck_test_support::tools::{output, program};
 
 use super::{file, folder, run};
+use crate::suite::support::nets::decide;
 use crate::suite::support::{case, expected};
 
 #[test]
@@ -25,7 +26,7 @@ fn table1_by_the_program_mona() {
             Status::Unknown(_) => Verdict::Unknown,
         };
         assert_eq!(found, entry.outcome.verdict, "{model}: {error}");
-        assert!(!verdict.queries.is_empty(), "{model}: {error}");
+        assert!(verdict.has_run_mona, "{model}: {error}");
         decided += 1;
     }
     assert!(decided >= 3, "{decided}");

@@ -7,11 +7,11 @@
 //!
 //! | layer | modules |
 //! | --- | --- |
-//! | the loop | [`schedule`]; [`decide`] is a shortcut for a system without variables |
+//! | the loop | [`schedule`] |
 //! | the methods | `methods`, [`counters`] for their equations, and [`remarks`] for facts that change no verdict |
 //! | their input and output | [`subject`], [`problem`], [`task`], [`Tuning`] |
 //! | many instances | [`instances`], which also serves fixed sizes |
-//! | one engine, and the recheck of its evidence | [`systems`], [`live`], [`protocol`], [`net`] |
+//! | one engine, and the recheck of its evidence | `systems`, [`live`], [`protocol`], [`net`] |
 //!
 //! This crate reads no file and starts no process. Other verifiers run on the host that the caller provides.
 
@@ -25,21 +25,20 @@ pub mod protocol;
 mod recheck;
 pub mod remarks;
 pub mod schedule;
-mod shortcut;
 pub mod subject;
-pub mod systems;
+mod systems;
 pub mod task;
 mod tuning;
 mod verdict;
 
 pub use paramcheck_rewriting_automata::strategy::InvariantChoice;
 pub use paramcheck_rewriting_successors::nets::system::Reach;
+pub use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
 pub use recheck::recheck;
-pub use shortcut::{NetModel, decide, decide_all};
-pub use systems::decider::Decider;
+pub(crate) use systems::decider::Decider;
 pub use systems::mona_program::MonaProgram;
-pub use systems::reconcile::reconcile;
+pub use systems::reconcile::{EngineResults, reconcile};
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
 pub use verdict::{
-    ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, UpTo, Vacuous, Verdict,
+    ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, UpTo, Vacuous,
 };

@@ -284,6 +284,20 @@ impl<'a> Task<'a> {
         goal.unwrap_or_else(|| unreachable!("the method is for liveness properties"))
     }
 
+    /// Returns the proof, if it is an inductive invariant.
+    pub fn invariant(&self) -> Option<&Proved> {
+        let Some(Ok(Decision::Proved(proof))) = &self.decision else { return None };
+        if let Proof::Invariant(proved, _) = &**proof { Some(proved) } else { None }
+    }
+
+    /// Returns the failure of the sets of states on the trivial product, if the property is still open.
+    pub fn unresolved(&self) -> Option<&Unresolved> {
+        self.obstacles.iter().find_map(|obstacle| match obstacle {
+            Obstacle::Sets(unresolved, None) if self.decision.is_none() => Some(&**unresolved),
+            _ => None,
+        })
+    }
+
     /// Records an obstacle, in place of an earlier one of its kind.
     pub(crate) fn note(&mut self, obstacle: Obstacle) {
         let kind = std::mem::discriminant(&obstacle);

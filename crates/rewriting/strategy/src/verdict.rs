@@ -2,13 +2,11 @@
 
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_automata::kind::InvariantKind;
-use paramcheck_rewriting_automata::record::QueryRecord;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma};
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
-use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::nets::system::Reach;
@@ -17,19 +15,6 @@ use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use crate::protocol::clauses::StatedLemmas;
-
-/// The verdict on one safety property, with its evidence.
-#[derive(Clone, Debug)]
-pub struct Verdict {
-    /// The error condition.
-    pub error: NamedError,
-    /// The result.
-    pub status: Status,
-    /// The invariants that the engine was allowed to use.
-    pub allowed: InvariantChoice,
-    /// The formulas that MONA has decided.
-    pub queries: Vec<QueryRecord>,
-}
 
 /// A verdict with its evidence, by default that of a safety property for all sizes.
 pub type Status<P = Proved, V = ReachedError, U = Unresolved> = paramcheck_dispatch::Status<P, V, U>;
@@ -47,8 +32,6 @@ pub struct Proved {
     pub certificate: Option<Certificate>,
     /// The other properties that `certificate` assumes. Its error condition excludes their violations.
     pub lemmas: Vec<ProvedLemma>,
-    /// Signs that the property holds vacuously, if any. They are not part of the evidence.
-    pub vacuous: Option<Vacuous>,
 }
 
 impl Proved {
@@ -77,23 +60,12 @@ pub struct Unresolved {
     pub potential_counterexample: Option<PotentialCounterexample>,
     /// The kinds of invariants whose search finished, cheapest first.
     pub tried: Vec<InvariantKind>,
-    /// Whether the clause engine was tried too.
-    pub clauses: bool,
-    /// The instances that were explored without reaching the error.
-    pub explored: Explored,
 }
 
 impl Unresolved {
     /// An unknown result with only a reason.
-    pub(crate) fn because(why: impl Into<Unknown>) -> Self {
-        Unresolved {
-            why: why.into(),
-            subformula: None,
-            potential_counterexample: None,
-            tried: Vec::new(),
-            clauses: false,
-            explored: Explored::default(),
-        }
+    pub fn because(why: impl Into<Unknown>) -> Self {
+        Unresolved { why: why.into(), subformula: None, potential_counterexample: None, tried: Vec::new() }
     }
 
     /// Whether the engine has tried all its invariants, and they leave a potential counterexample.

@@ -1,8 +1,8 @@
 //! Advice for unknown results: the commands to try next.
 
 use paramcheck_base::limits::Stop;
-use paramcheck_interface::{Advice, CheckResult, Kind, Options, Reason};
-use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
+use paramcheck_interface::{Advice, CheckResult, Kind, Options, Reason, Verdict};
+use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Tuning, Unresolved};
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_unfolding::term::print_term;
 
@@ -12,16 +12,11 @@ use super::words;
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
 pub(super) fn advise(model: &RewritingModel, result: &mut CheckResult, options: &Options<'_>) {
-    let Some(evidence) =
-        Evidence::of(result).filter(|_| result.verdict() == paramcheck_interface::Verdict::Unknown)
-    else {
+    let Some(evidence) = Evidence::of(result).filter(|_| result.verdict() == Verdict::Unknown) else {
         return;
     };
     let advisor = Advisor { model, kind: result.property.kind, request: &model.request(&result.property) };
-    let unresolved = match evidence.on_nets.as_deref() {
-        Some(Verdict { status: Status::Unknown(unresolved), .. }) => Some(unresolved),
-        _ => None,
-    };
+    let unresolved = evidence.unresolved.as_ref();
     let unexcluded = unresolved.and_then(|unresolved| unresolved.potential_counterexample.as_ref());
     let is_beyond_invariants =
         unexcluded.is_some() && unresolved.is_some_and(Unresolved::is_beyond_invariants);

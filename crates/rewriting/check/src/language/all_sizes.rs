@@ -81,16 +81,20 @@ impl AllSizes<'_> {
     /// Words the state of a task.
     fn result(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Decided {
         let model = self.model;
-        let on_nets = problem.verdict_on_nets(task, budget)?.map(Arc::new);
-        if let Some(verdict) = &on_nets {
-            model.results.add(task.id, &self.tuning.engine, verdict)?;
+        let is_on_nets = model.net_error(task.id).is_some();
+        if is_on_nets {
+            model.results.add(task, &self.tuning)?;
         }
         let is_by_mona = self.tuning.engine != EngineChoice::Direct;
-        let mut evidence = Evidence { on_nets, is_by_mona, ..Evidence::default() };
+        let mut evidence =
+            Evidence { unresolved: task.unresolved().cloned(), is_by_mona, ..Evidence::default() };
 
         let mut result = match task.decision.clone().transpose()? {
             Some(Decision::Proved(proof)) => {
                 let mut result = proofs::result(model, problem, task, *proof, &mut evidence, budget);
+                if let Some(vacuous) = problem.vacuity(task, budget)? {
+                    result.remarks.extend(proofs::vacuity(model.shown_system(), &vacuous));
+                }
                 result.warnings.extend(warnings::vacuous_instance(model, &problem.seen.borrow().starts));
                 result
             }
@@ -104,9 +108,7 @@ impl AllSizes<'_> {
             result.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
         }
         result.details.extend(words::smallest(&model.core.system));
-        if let Goal::Safety(violation) = task.goal
-            && problem.subject.net_error(task.property, violation).is_some()
-        {
+        if is_on_nets {
             let formulas = task.queries.iter().map(|query| proofs::formula(&task.property.name, query));
             result.details.extend(formulas);
         }

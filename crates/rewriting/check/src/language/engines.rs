@@ -1,40 +1,14 @@
-//! The engines for all sizes, `direct` and `mona`: their settings, and the comparison of their results.
+//! The engines for all sizes, `direct` and `mona`: their settings.
 
-use std::sync::{Arc, Mutex, PoisonError};
-
-use paramcheck_interface::{Bug, Failure, Options, PropertyId};
+use paramcheck_interface::{Failure, Options};
 use paramcheck_rewriting_strategy::schedule::method_names;
-use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, MonaSetup, Tuning, Verdict, reconcile};
+use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, MonaSetup, Tuning};
 use paramcheck_rewriting_wsks::mona;
 use paramcheck_rewriting_wsks::mona::Worker;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
-use rustc_hash::FxHashMap;
 
 pub(super) const DIRECT: &str = "direct";
 pub(super) const MONA: &str = "mona";
-
-/// The latest results of `direct` and `mona` for each error condition. The driver compares only verdicts, but
-/// the engines also contradict each other if one finds a proof and the other a potential counterexample.
-#[derive(Default)]
-pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Verdict>>; 2]>>);
-
-impl Results {
-    /// Stores a result, and compares it with the other engine's result.
-    pub(super) fn add(
-        &self,
-        id: PropertyId,
-        engine: &EngineChoice,
-        verdict: &Arc<Verdict>,
-    ) -> Result<(), Bug> {
-        let mut results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let pair = results.entry(id).or_default();
-        pair[usize::from(*engine != EngineChoice::Direct)] = Some(verdict.clone());
-        match pair {
-            [Some(direct), Some(mona)] => reconcile(direct, mona),
-            _ => Ok(()),
-        }
-    }
-}
 
 /// Configures the engine with this name.
 pub(super) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {

@@ -1,21 +1,21 @@
 //! The evidence that a result carries, for certificates, explanations, pictures and advice.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use paramcheck_interface::{Advice, CheckResult};
 use paramcheck_rewriting_automata::direct::live::Limit;
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_rules::live::NamedLiveness;
-use paramcheck_rewriting_strategy::Verdict;
+use paramcheck_rewriting_strategy::Unresolved;
 use paramcheck_rewriting_strategy::task::Proof;
 
 /// The evidence of a proof, or of its failure.
 #[derive(Default)]
 pub(super) struct Evidence {
     pub(super) proof: Option<Proof>,
-    /// The verdict on a safety property without variables, whose invariants and potential counterexamples users can read.
-    pub(super) on_nets: Option<Arc<Verdict>>,
+    /// The failure to prove a safety property without variables, with its potential counterexample.
+    pub(super) unresolved: Option<Unresolved>,
     /// The potential counterexample to a liveness property without variables.
     pub(super) limit: Option<(NamedLiveness, Limit)>,
     /// Whether the engine is MONA.

@@ -9,12 +9,12 @@ use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_automata::direct::live::Limit;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_explanation::{Explained, Links, live};
-use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::task::Proof;
-use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
+use paramcheck_rewriting_strategy::{Proved, Unresolved};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::term::print_term;
 
@@ -40,6 +40,9 @@ pub(super) fn explain(
     let explainer = Explainer { system, with_pictures, budget };
     let Some(evidence) = Evidence::of(result) else { return Ok(Explanation::default()) };
 
+    if let Some(unresolved) = &evidence.unresolved {
+        return Ok(explainer.potential_counterexample(&result.property.name, unresolved));
+    }
     if let Some((live, limit)) = &evidence.limit {
         return Ok(explainer.limit(live, limit));
     }
@@ -49,26 +52,35 @@ pub(super) fn explain(
     }
 
     let lines = Explanation { remarks: evidence.explanation.clone(), ..Explanation::default() };
-    let Some(verdict) = &evidence.on_nets else { return Ok(lines) };
-    match &verdict.status {
-        Status::Proved(Proved { clauses: Some(_), .. }) | Status::Violated(_) => Ok(lines),
-        Status::Proved(proved) if proved.invariants.is_empty() => {
-            let lemmas = proved.lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).join(" and ");
-            let reason = match lemmas.is_empty() {
-                true => "no instance has an error state, reachable or not".to_owned(),
-                false => format!("the property follows from the proof of {lemmas}"),
-            };
-            Ok(Explanation {
-                remarks: vec![format!("conclusion: {reason}, so no invariant is needed")],
-                ..lines
-            })
-        }
-        Status::Proved(proved) => match explained(model, verdict, budget) {
-            Ok(explained) => explainer.invariants(&explained, proved, chosen),
-            Err(reason) => Ok(Explanation { remarks: vec![format!("no explanation: {reason}")], ..lines }),
-        },
-        Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
+    let Some((error, proved)) = proof_on_nets(model, result) else { return Ok(lines) };
+    if proved.clauses.is_some() {
+        return Ok(lines);
     }
+
+    if proved.invariants.is_empty() {
+        let lemmas = proved.lemmas.iter().map(|lemma| format!("`{}`", lemma.property)).join(" and ");
+        let reason = match lemmas.is_empty() {
+            true => "no instance has an error state, reachable or not".to_owned(),
+            false => format!("the property follows from the proof of {lemmas}"),
+        };
+        let remarks = vec![format!("conclusion: {reason}, so no invariant is needed")];
+        return Ok(Explanation { remarks, ..lines });
+    }
+
+    match explained(model, &error, proved, budget) {
+        Ok(explained) => explainer.invariants(&explained, proved, chosen),
+        Err(reason) => Ok(Explanation { remarks: vec![format!("no explanation: {reason}")], ..lines }),
+    }
+}
+
+/// Returns the error condition of a result on the trivial product, and the invariant that proves it.
+pub(super) fn proof_on_nets<'a>(
+    model: &RewritingModel,
+    result: &'a CheckResult,
+) -> Option<(NamedError, &'a Proved)> {
+    let Some(Proof::Invariant(proved, _)) = &Evidence::of(result)?.proof else { return None };
+    let error = model.net_error(model.find(&result.property.name)?)?;
+    Some((error, proved))
 }
 
 struct Explainer<'a> {
@@ -101,16 +113,15 @@ impl Explainer<'_> {
         })
     }
 
-    fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
+    fn potential_counterexample(&self, name: &str, unresolved: &Unresolved) -> Explanation {
         let Some(potential_counterexample) = &unresolved.potential_counterexample else {
             return Explanation::default();
         };
         let system = self.system;
         let net = &potential_counterexample.net;
         let remark = format!(
-            "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
+            "potential counterexample: the state {} satisfies `{name}`, and no invariant found excludes it",
             words::marking(system, net, &potential_counterexample.marking),
-            verdict.error.name,
         );
         let draw = || pictures::state(Scene::new(system, net, &potential_counterexample.marking));
         let pictures = Vec::from_iter(self.picture("architecture", "The potential counterexample", draw));
@@ -128,13 +139,14 @@ impl Explainer<'_> {
 /// The invariants of a safety proof. They do not depend on the instance in which they are shown.
 pub(super) fn explained(
     model: &RewritingModel,
-    verdict: &Verdict,
+    error: &NamedError,
+    proved: &Proved,
     budget: &Budget,
 ) -> Result<Explained, String> {
-    if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
+    if proved.clauses.is_some() {
         return Err("the proof consists of clauses, which `--why` prints".to_owned());
     }
-    let Status::Proved(Proved { certificate: Some(_), invariants, lemmas, .. }) = &verdict.status else {
+    let Proved { certificate: Some(_), invariants, lemmas, .. } = proved else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
     if invariants.is_empty() {
@@ -142,7 +154,7 @@ pub(super) fn explained(
     }
 
     let system = model.shown_system();
-    let mut conjuncts = vec![verdict.error.formula.clone()];
+    let mut conjuncts = vec![error.formula.clone()];
     for lemma in lemmas {
         let assumed =
             system.error_named(&lemma.property).ok_or("the proof assumes a property that has no formula")?;

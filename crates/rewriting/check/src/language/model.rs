@@ -19,6 +19,7 @@ use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::EngineResults;
 use paramcheck_rewriting_strategy::live::{level, strongest};
 use paramcheck_rewriting_strategy::subject::{Invalid, Subject};
 use paramcheck_rewriting_syntax::ast;
@@ -29,7 +30,6 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::engines::Results;
 use super::instance::Selected;
 use super::instance::{self, not_unfolded};
 use super::words;
@@ -64,7 +64,7 @@ pub(super) struct RewritingModel {
     pub(super) scope: OnceLock<Scope>,
     /// Whether every instance is known to have an initial state.
     pub(super) every_instance_starts: OnceLock<bool>,
-    pub(super) results: Arc<Results>,
+    pub(super) results: Arc<EngineResults>,
 }
 
 /// The text, the settings and the rules of a model.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{grouped, plural, time};
-use paramcheck_interface::{CheckResult, CheckedBy, Detail, Proof, Property};
+use paramcheck_interface::{CheckResult, CheckedBy, Detail, Proof, Property, Status};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_automata::record::{Finding, QueryRecord};
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
@@ -19,7 +19,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::live::level;
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Exhaustive, LimitProof, Task};
-use paramcheck_rewriting_strategy::{Proved, Status, UpTo, Vacuous, Verdict, remarks, task};
+use paramcheck_rewriting_strategy::{Proved, UpTo, Vacuous, remarks, task};
 use paramcheck_rewriting_translation::product::Product;
 use serde_json::json;
 
@@ -51,7 +51,7 @@ pub(super) fn result(
         }
         task::Proof::Counters { equations, proof: reduced, .. } => {
             let mut result = result(model, problem, task, (**reduced).clone(), evidence, budget);
-            if let paramcheck_interface::Status::Proved { proof } = &mut result.status {
+            if let Status::Proved { proof } = &mut result.status {
                 *proof = counters::method(proof.clone());
             }
             evidence.explanation.splice(0..0, counters::explanation(problem, equations));
@@ -90,11 +90,6 @@ pub(super) fn result(
         }
     };
 
-    if let Some(Verdict { status: Status::Proved(Proved { vacuous: Some(vacuous), .. }), .. }) =
-        evidence.on_nets.as_deref()
-    {
-        result.remarks.extend(vacuity(model.shown_system(), vacuous));
-    }
     if let task::Proof::Limits(LimitProof { strength, .. }) | task::Proof::Ranking { strength, .. } = &proof
         && fairness::matters(task.goal)
     {
@@ -292,7 +287,7 @@ pub(super) fn certificate_size<'a>(
 }
 
 /// The remarks that explain why a proof may be vacuous.
-fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
+pub(super) fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     let mut states = Vec::new();
     for &((owner, state), up_to) in &vacuous.states {
         states.push((up_to, format!("`{}`", system.state_name(owner, state))));

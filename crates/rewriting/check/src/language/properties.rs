@@ -7,6 +7,7 @@ use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
 use paramcheck_rewriting_rules::codes::errors::DUPLICATE_DEFINITION;
+use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_strategy::protocol::Violation;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -127,6 +128,12 @@ impl RewritingModel {
         self.properties.push(property);
         self.goals.push(goal);
         PropertyId::new(self.goals.len() - 1)
+    }
+
+    /// Returns a safety property as an error condition of the trivial product, if there is one that can express it.
+    pub(super) fn net_error(&self, id: PropertyId) -> Option<NamedError> {
+        let Goal::Safety(violation) = &self.goals[id.index()] else { return None };
+        self.subject().net_error(&self.properties[id.index()], violation)
     }
 
     /// The property `id` and its meaning.

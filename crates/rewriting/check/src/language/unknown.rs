@@ -4,14 +4,14 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Unknown};
+use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::Limit;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_strategy::instances::sizes::{balanced_counts, counts_of};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Obstacle, Task};
-use paramcheck_rewriting_strategy::{PotentialCounterexample, Status, Unresolved, Verdict};
+use paramcheck_rewriting_strategy::{PotentialCounterexample, Unresolved};
 use paramcheck_rewriting_successors::nets::system::Reach;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_unfolding::enumerate::nearest_sizes;
@@ -107,7 +107,7 @@ pub(super) fn result(
 
     let explored = std::mem::take(&mut result.details);
     if let Some(largest) = problem.largest_cleared(task, budget)
-        && let paramcheck_interface::Status::Unknown { unknown } = &mut result.status
+        && let Status::Unknown { unknown } = &mut result.status
     {
         let start = if explored.is_empty() { "; no counterexample" } else { ", nor" };
         unknown.text += &format!("{start} in an instance with {}", sizes::of_tree(system, largest));
@@ -211,8 +211,8 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
             result.details.push(words::product_size(&product.system));
         }
         Obstacle::Sets(_, None) => {
-            if let Some(Verdict { status: Status::Unknown(unresolved), .. }) = evidence.on_nets.as_deref() {
-                result.details.extend(unexcluded_state(model, unresolved));
+            if let Some(unresolved) = task.unresolved() {
+                result.details.extend(unexcluded_state(model, problem, unresolved));
             }
         }
 
@@ -251,7 +251,7 @@ Obstacle::NoMonitor(reason) => {
 }
 
 /// Describes the potential counterexample to a safety property, and the invariants that fail to exclude it.
-fn unexcluded_state(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Detail> {
+fn unexcluded_state(model: &RewritingModel, problem: &Problem<'_>, unresolved: &Unresolved) -> Vec<Detail> {
     let system = model.shown_system();
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
@@ -263,7 +263,7 @@ fn unexcluded_state(model: &RewritingModel, unresolved: &Unresolved) -> Vec<Deta
         details.push(potential_counterexample(model, scene, spurious, &lines));
     }
 
-    let tried = kind_names(&unresolved.tried, unresolved.clauses);
+    let tried = kind_names(&unresolved.tried, problem.translated().is_some());
     if !tried.is_empty() {
         details.push(Detail::new("tried", tried.join(", ")).with_value(tried));
     }

@@ -11,7 +11,6 @@ use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::unfold::unfold;
@@ -19,6 +18,7 @@ use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
 
 use super::support;
+use super::support::nets::NetModel;
 use super::support::random::Random;
 use super::support::reaches;
 

@@ -7,12 +7,12 @@ use std::path::Path;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Settings;
 use paramcheck_rewriting_rules::error::NamedError;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
+use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::every;
 
 use super::replay::{case_text, check, is_counterexample, model};
+use super::support::nets::{NetModel, Verdict, decide};
 use super::support::{case, errors, expected, system};
 use crate::suite::support::oracle::{Observation, Plan, Seen, compare, sweep};
 
@@ -218,7 +218,7 @@ fn table1_by(engine: &EngineChoice) {
             Status::Unknown(_) => "unknown",
         };
         assert_eq!(found, entry.outcome.verdict.name(), "{file}: {name}");
-        assert!(!verdict.queries.is_empty(), "{file}: {name}");
+        assert!(verdict.has_run_mona, "{file}: {name}");
         decided += 1;
     }
     assert!(decided >= 3, "{decided}");
@@ -244,10 +244,10 @@ fn every_cross_of_table_1_is_resolved() {
                 assert_eq!(Some(found.tree.size()), entry.outcome.size, "{file} {name}");
                 violated += 1;
             }
-            Status::Unknown(unknown) => {
+            Status::Unknown(_) => {
                 let expected =
                     entry.notes["explored-up-to"].as_u64().expect("what is not violated was explored");
-                assert!(unknown.explored.up_to_size as u64 >= expected, "{file} {name}");
+                assert!(verdict.explored_size as u64 >= expected, "{file} {name}");
             }
             Status::Proved(_) => panic!("{file} {name} is proved"),
         }

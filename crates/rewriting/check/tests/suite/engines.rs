@@ -21,7 +21,6 @@ use paramcheck_rewriting_automata::outcome::Outcome;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
 use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Worker};
@@ -34,6 +33,7 @@ use paramcheck_test_support::tools::Limits;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
+use super::support::nets::NetModel;
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::{NoExplorer, random, standalone};
 use super::{components, support};

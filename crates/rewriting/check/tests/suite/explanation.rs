@@ -16,7 +16,7 @@ use paramcheck_rewriting_explanation::{Explained, Links, NotExplained, Set, Show
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::{InvariantChoice, NetModel, Proved, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Proved, Status, Tuning};
 use paramcheck_rewriting_successors::nets::system::search::reachable;
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
@@ -28,6 +28,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::support;
+use super::support::nets::{NetModel, decide};
 use super::support::random;
 
 /// Invariants are evaluated in instances with up to this many more components than the smallest.

@@ -15,7 +15,6 @@ use paramcheck_interface::{
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::{Fairness, Liveness, NamedLiveness, Strength};
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check, judge};
 use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system};
@@ -26,6 +25,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
+use super::support::nets::NetModel;
 use super::support::random::Random;
 use super::support::with_instance;
 use super::support::{random, system};

@@ -13,12 +13,12 @@ use paramcheck_rewriting_rules::component::{StateId, Transition, TypeId};
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::rule::{Atom, InteractionId, RuleId};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{Status, Tuning};
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 use super::support;
 use super::support::forge::{Edit, Need};
+use super::support::nets::{NetModel, decide};
 use super::support::{forge, oracle, random};
 
 /// A system, an unreachable error, and the engine's certificate.

@@ -11,7 +11,6 @@ use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
 use paramcheck_rewriting_rules::component::Transition;
 use paramcheck_rewriting_rules::live::{NamedLiveness, Strength, print};
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::count;
@@ -20,6 +19,7 @@ use serde_json::{Value, json};
 
 use super::fair::counterexample;
 use super::liveness::{EFFORT, prove};
+use super::support::nets::NetModel;
 use super::support::random::{Random, live as random};
 use super::support::{case, system};
 

@@ -10,7 +10,6 @@ use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
@@ -28,6 +27,7 @@ use super::components;
 use super::support::evaluate::{Domain, Valuation, evaluate};
 use super::support::flow::Flow;
 use super::support::is_small;
+use super::support::nets::NetModel;
 
 const STEPS: u64 = 20_000_000;
 const FEW_STEPS: u64 = 200_000;

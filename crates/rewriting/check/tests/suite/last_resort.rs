@@ -5,7 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_rewriting_automata::direct::{Direct, Outcome};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_rules::component::StateId;
-use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking, from_tree};
 use paramcheck_rewriting_unfolding::net::Net;
@@ -14,6 +14,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support;
 use super::support::naive::product;
+use super::support::nets::decide;
 use super::support::{NoExplorer, random, reaches};
 
 /// The maximum number of weight vectors to try for a net.
@@ -174,19 +175,19 @@ fn clauses_only_add_proofs() {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let case = format!("seed {seed}, {}\n{text}", error.name);
-            let statuses = [true, false].map(|clauses| {
+            let verdicts = [true, false].map(|clauses| {
                 let invariants =
                     InvariantChoice { clauses, ..InvariantChoice::only([InvariantKind::Exactly(2)]) };
-                support::decide_briefly(&system, &error, &invariants, &case)
+                support::brief_verdict(&system, &error, &invariants, &case)
             });
-            let [Some(with), Some(without)] = statuses else { continue };
-            let has_used_clauses = match &without {
+            let [Some(with), Some(without)] = verdicts else { continue };
+            let has_used_clauses = match &without.status {
                 Status::Proved(proof) => proof.uses_clauses(),
-                Status::Unknown(open) => open.clauses,
+                Status::Unknown(_) => without.has_tried_clauses,
                 Status::Violated(_) => false,
             };
             assert!(!has_used_clauses, "{case}");
-            match (without, with) {
+            match (without.status, with.status) {
                 (Status::Proved(_), with) => {
                     proved += 1;
                     assert!(matches!(with, Status::Proved(_)), "{case}");
@@ -203,7 +204,7 @@ fn clauses_only_add_proofs() {
                     }
                 }
                 (_, Status::Unknown(open)) => {
-                    assert!(open.clauses && open.tried == [InvariantKind::Exactly(2)], "{case}");
+                    assert!(with.has_tried_clauses && open.tried == [InvariantKind::Exactly(2)], "{case}");
                 }
                 (_, Status::Violated(_)) => {}
             }

@@ -12,7 +12,6 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness};
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
@@ -22,6 +21,7 @@ use rule::{Mistake, Rule};
 
 use super::fair::counterexample;
 use super::fair::reference::Semantics;
+use super::support::nets::NetModel;
 use super::support::random::live::queries;
 use super::support::random::{live as random, quantified_interaction};
 use super::support::{case, system};

@@ -6,7 +6,6 @@ use std::fs;
 use paramcheck_expected::Expectation;
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
@@ -20,6 +19,7 @@ use paramcheck_test_support::scale::{count, every, is_long, is_sampled};
 
 use super::support::ALONE;
 use super::support::flow::Flow;
+use super::support::nets::NetModel;
 use super::support::standalone::{is_satisfiable, run, witness};
 
 mod quantified_interactions;

@@ -10,7 +10,6 @@ use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Ltl;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::live::ltl_assumption;
 use paramcheck_rewriting_strategy::protocol::temporal;
@@ -23,6 +22,7 @@ use paramcheck_rewriting_unfolding::net::{Net, NetTransitionId};
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
+use super::support::nets::NetModel;
 use super::support::random;
 use super::support::with_instance;
 

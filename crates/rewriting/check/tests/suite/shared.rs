@@ -1,9 +1,9 @@
 //! Sharing work between the properties of a system changes no verdict and no certificate.
 
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{Tuning, decide, decide_all};
+use paramcheck_rewriting_strategy::Tuning;
 use paramcheck_test_support::scale::every;
 
+use super::support::nets::{NetModel, decide, decide_all};
 use super::support::{case, errors, system};
 
 /// A lock that can be held in six modes, with an error for each pair of user states. The errors with `idle`
@@ -36,15 +36,15 @@ fn results_are_those_of_one_query_alone_in_any_order() {
         // The clauses of several properties share one certificate.
         let mut options = Tuning { max_states: 2_000, ..Tuning::default() };
         options.invariants.clauses = false;
-        let alone: Vec<_> =
-            errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
+        let alone: Vec<_> = errors.iter().map(|error| decide(&system, error, &options).unwrap()).collect();
         for stride in [1, errors.len() - 1] {
             // Repeat enough times to build everything that is computed on demand.
             let order: Vec<_> = (0..errors.len() + 18).map(|turn| turn * stride % errors.len()).collect();
             let repeated: Vec<_> = order.iter().map(|at| errors[*at].clone()).collect();
             for (at, verdict) in order.into_iter().zip(decide_all(&system, &repeated, &options).unwrap()) {
-                let shared = verdict.status;
-                assert_eq!(format!("{shared:?}"), format!("{:?}", alone[at]), "{}", errors[at].name);
+                let [shared, alone] =
+                    [&verdict, &alone[at]].map(|verdict| (&verdict.status, &verdict.vacuous));
+                assert_eq!(format!("{shared:?}"), format!("{alone:?}"), "{}", errors[at].name);
             }
         }
     }

@@ -9,19 +9,21 @@ use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::live::fairness::Subject;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning};
 use paramcheck_rewriting_successors::nets::system::search::reachable;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
+use self::nets::{NetModel, Verdict, decide};
+
 pub(super) mod edits;
 pub(super) mod evaluate;
 pub(super) mod flow;
 pub(super) mod forge;
 pub(super) mod naive;
+pub(super) mod nets;
 pub(super) mod oracle;
 pub(super) mod plain;
 pub(super) mod random;
@@ -68,11 +70,22 @@ pub(super) fn decide_briefly(
     invariants: &InvariantChoice,
     context: &str,
 ) -> Option<Status> {
+    Some(brief_verdict(system, error, invariants, context)?.status)
+}
+
+/// Like [`decide_briefly`], but returns the whole verdict.
+pub(super) fn brief_verdict(
+    system: &NetModel,
+    error: &NamedError,
+    invariants: &InvariantChoice,
+    context: &str,
+) -> Option<Verdict> {
     let invariants = invariants.clone();
     let tuning = Tuning { invariants, max_states: 2_000, budget: small_budget(), ..Tuning::default() };
-    match decide(system, error, &tuning).unwrap_or_else(|bug| panic!("{bug:?}: {context}")).status {
+    let verdict = decide(system, error, &tuning).unwrap_or_else(|bug| panic!("{bug:?}: {context}"));
+    match &verdict.status {
         Status::Unknown(unknown) if unknown.why == Stop::Work.into() => None,
-        status => Some(status),
+        _ => Some(verdict),
     }
 }
 

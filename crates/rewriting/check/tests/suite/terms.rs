@@ -12,10 +12,11 @@ use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::support;
+use super::support::nets::decide;
 use super::support::{NoExplorer, oracle, random};
 
 /// The outcome of the direct engine with these invariant kinds. Asserts that the checker accepts any proof.

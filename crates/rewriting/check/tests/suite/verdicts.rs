@@ -4,12 +4,12 @@ use paramcheck_expected::Expectation;
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
-use paramcheck_rewriting_strategy::{InvariantChoice, Reach, Status, Tuning, Verdict, decide};
+use paramcheck_rewriting_strategy::{InvariantChoice, Reach, Status, Tuning};
 use paramcheck_test_support::scale::{every, is_long};
 
 use super::support;
 use super::support::ALONE;
+use super::support::nets::{NetModel, Verdict, decide};
 
 /// One expected result.
 struct Case {
@@ -96,32 +96,30 @@ const QUEUE: &str = "
     error overtaken_or_full = #gotb >= 1 | #Cell.a >= 1 & #Cell.b >= 1;";
 
 /// Decides an error without lemmas, which would capture the order of the queue.
-fn decide_queue(error: &str, mut options: Tuning) -> Status {
+fn decide_queue(error: &str, mut options: Tuning) -> Verdict {
     options.invariants.clauses = false;
     let system = NetModel::load(QUEUE).unwrap();
-    decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
+    decide(&system, &system.error_named(error).unwrap(), &options).unwrap()
 }
 
 /// If the smallest potential counterexample is spurious, the search in order of size still finds a real one.
 #[test]
 fn a_spurious_counterexample_does_not_hide_a_real_one() {
     let options = Tuning { sweep_states: Some(4_000), ..Tuning::default() };
-    let Status::Violated(violated) = decide_queue("overtaken_or_full", options.clone()) else {
+    let Status::Violated(violated) = decide_queue("overtaken_or_full", options.clone()).status else {
         panic!("not found");
     };
     assert_eq!(violated.tree.size(), 4);
-    let Status::Unknown(unknown) = decide_queue("overtaken", options) else { panic!("not unknown") };
+    let Status::Unknown(unknown) = decide_queue("overtaken", options).status else { panic!("not unknown") };
     assert_eq!(unknown.potential_counterexample.map(|candidate| candidate.reach), Some(Reach::Unreached));
 }
 
 #[test]
 fn the_smallest_instances_are_explored_as_far_as_was_asked() {
-    let explored = |states| match decide_queue(
-        "overtaken",
-        Tuning { sweep_states: Some(states), ..Tuning::default() },
-    ) {
-        Status::Unknown(unknown) => unknown.explored.up_to_size,
-        _ => panic!("not unknown"),
+    let explored = |states| {
+        let verdict = decide_queue("overtaken", Tuning { sweep_states: Some(states), ..Tuning::default() });
+        assert!(matches!(verdict.status, Status::Unknown(_)));
+        verdict.explored_size
     };
     let [none, few, more] = [0, 400, 4_000].map(explored);
     assert!(none == 0 && few >= 3 && more > few, "{none}, {few}, {more}");
@@ -216,7 +214,7 @@ mod with_mona {
             let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_mona-worker")));
             case.check(&direct.status);
             case.check(&mona.status);
-            reconcile(&direct, &mona).unwrap();
+            reconcile(&case.error, &direct.status, &mona.status).unwrap();
         }
     }
 
@@ -239,7 +237,7 @@ mod with_mona {
         let (system, error) = case.load();
         let lie = by_mona(liar("denies.sh", r#""Unsatisfiable""#));
         let [direct, mona] = [Tuning::default(), lie].map(|tuning| decide(&system, &error, &tuning).unwrap());
-        let bug = reconcile(&direct, &mona).unwrap_err();
+        let bug = reconcile(&case.error, &direct.status, &mona.status).unwrap_err();
 
         assert!(bug.message.starts_with("`mona` proves"), "{bug:?}");
         let lie = by_mona(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Bug, Unknown};
+use paramcheck_interface::Bug;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::live::Fairness;
@@ -19,9 +19,9 @@ use crate::net::ProductNet;
 use crate::problem::Problem;
 use crate::protocol::projected;
 use crate::subject::Subject;
-use crate::systems::sets::not_proved;
-use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Task, require};
-use crate::{Decider, Proved, Status, Unresolved, Verdict};
+use crate::systems::vacuity::vacuous;
+use crate::task::{Attempt, Decision, Ending, Proof, Task, require};
+use crate::{Decider, Proved, Vacuous};
 
 /// The work for mapping a run of an inexact product back to the model, in budget checks.
 const MAPPING_WORK: u64 = 2_000;
@@ -195,37 +195,14 @@ impl<'s> Problem<'s> {
         Ok(LiveView { subject, violation: product.violation.clone(), product: Some(Arc::new(product)) })
     }
 
-    /// Returns the result of a safety property in terms of the trivial product, unless it is a counterexample. It includes
-    /// the signs that a proof is vacuous.
+    /// Returns the signs that a proof by an invariant of the trivial product is vacuous, if there are any.
     ///
     /// # Errors
     /// Evidence has failed its recheck.
-    pub fn verdict_on_nets(&self, task: &Task<'_>, budget: &Budget) -> Result<Option<Verdict>, Bug> {
-        let Some((decider, error)) = self.on_trivial(task) else { return Ok(None) };
-
-        let status = match task.decision.clone().transpose()? {
-            Some(Decision::Proved(proof)) => {
-                let Proof::Invariant(proved, _) = *proof else { return Ok(None) };
-                let vacuous = crate::systems::vacuity::vacuous(decider, &error, budget)?;
-                Status::Proved(Proved { vacuous, ..*proved })
-            }
-            Some(Decision::Violated(_)) => return Ok(None),
-            None => {
-                let by_sets = task.obstacles.iter().find_map(|obstacle| match obstacle {
-                    Obstacle::Sets(unresolved, _) => Some((**unresolved).clone()),
-                    _ => None,
-                });
-                let unresolved = by_sets.unwrap_or_else(|| Unresolved::because(not_proved()));
-                let why = budget.check().map_or_else(Unknown::from, |()| unresolved.why.clone());
-                let clauses = self.translated().is_some();
-                Status::Unknown(Unresolved { why, clauses, explored: task.explored, ..unresolved })
-            }
-        };
-        Ok(Some(Verdict {
-            error,
-            status,
-            allowed: self.tuning.invariants.clone(),
-            queries: task.queries.clone(),
-        }))
+    pub fn vacuity(&self, task: &Task<'_>, budget: &Budget) -> Result<Option<Vacuous>, Bug> {
+        match self.on_trivial(task) {
+            Some((decider, error)) if task.invariant().is_some() => vacuous(decider, &error, budget),
+            _ => Ok(None),
+        }
     }
 }

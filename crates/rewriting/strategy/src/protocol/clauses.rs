@@ -77,7 +77,7 @@ impl DirectEngine for Starts<'_> {
             return Ok(Start::Impossible);
         }
 
-        let verdict = budget.bounded(MAX_WORK, |budget| {
+        let status = budget.bounded(MAX_WORK, |budget| {
             let invariants = InvariantChoice { clauses: false, ..Default::default() };
             let tuning =
                 Tuning { invariants, max_states: 1_000, budget: budget.clone(), ..Tuning::default() };
@@ -85,7 +85,7 @@ impl DirectEngine for Starts<'_> {
         });
         budget.check()?;
 
-        Ok(match verdict.map(|verdict| verdict.status) {
+        Ok(match status {
             Ok(Status::Proved(Proved { certificate: Some(certificate), .. })) => {
                 decided.certificates.insert(cube.clone(), certificate);
                 Start::Impossible

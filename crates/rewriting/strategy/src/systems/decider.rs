@@ -48,7 +48,7 @@ impl<T> OnDemand<T> {
 type Explored = (Net, Vec<Marking>);
 
 /// A system without variables, with the caches of the direct engine.
-pub struct Decider<'a> {
+pub(crate) struct Decider<'a> {
     pub(crate) system: &'a System,
     engine: OnceCell<Direct<'a>>,
     explored: RefCell<FxHashMap<RewritingTree, OnDemand<Explored>>>,
@@ -57,7 +57,7 @@ pub struct Decider<'a> {
 
 impl<'a> Decider<'a> {
     /// Creates a decider with empty caches.
-    pub fn new(system: &'a System) -> Self {
+    pub(crate) fn new(system: &'a System) -> Self {
         Decider { system, engine: OnceCell::new(), explored: RefCell::default(), unseen: OnDemand::new() }
     }
 

@@ -23,7 +23,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::{Chip, Scene, View, architecture};
 use crate::language::evidence::Evidence;
-use crate::language::explain::explained;
+use crate::language::explain::{explained, proof_on_nets};
 use crate::language::model::RewritingModel;
 use crate::language::sizes;
 
@@ -177,14 +177,12 @@ pub(super) fn draw_proof(
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
     let result = required_result(about)?;
     let name = &result.property.name;
-    let (Some(Evidence { on_nets: Some(verdict), .. }), Verdict::Proved) =
-        (Evidence::of(result), result.verdict())
-    else {
+    let (Some((error, proved)), Verdict::Proved) = (proof_on_nets(model, result), result.verdict()) else {
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
     let system = model.shown_system();
-    let explained = explained(model, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
+    let explained = explained(model, &error, proved, budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = &explained.sets;
     let net = scene.map_or(&explained.net, |scene| scene.net);
     let members = |number: usize| {

@@ -7,7 +7,6 @@ use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::SafetyKind;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::error::print::print_formula;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -16,6 +15,7 @@ use paramcheck_text::source::SourceFile;
 
 use super::{invariants, models};
 use crate::suite::support;
+use crate::suite::support::nets::NetModel;
 use crate::suite::support::random;
 
 const LINE: &str = "component Node { states a, b; init *; a -out-> b; b -in-> a; }

@@ -10,13 +10,15 @@ use paramcheck_interface::Bug;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::{Reach, Status, Verdict};
+use paramcheck_rewriting_strategy::{Reach, Status};
 use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace, replay};
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, unfold, unfold_within};
+
+use super::nets::Verdict;
 
 /// The bounds of an exploration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,7 +178,7 @@ pub(crate) fn compare(
     let claim = match &verdict.status {
         Status::Proved(_) => Status::Proved(()),
         Status::Violated(violated) => Status::Violated(violated.tree.size()),
-        Status::Unknown(unknown) => Status::Unknown(unknown.explored.up_to_size),
+        Status::Unknown(_) => Status::Unknown(verdict.explored_size),
     };
     let seen = check_claim(&error.name, claim, observed.seen(position))?;
     if let Status::Violated(violated) = &verdict.status

@@ -11,7 +11,7 @@
 
 use std::fmt::Write as _;
 
-use paramcheck_rewriting_strategy::NetModel;
+use super::nets::NetModel;
 
 pub(crate) mod arrays;
 pub(crate) mod combination;

@@ -3,10 +3,11 @@
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::corpus;
 use paramcheck_text::source::SourceFile;
+
+use super::nets::NetModel;
 
 /// The system of `text`, which must be valid.
 pub(crate) fn system(text: &str) -> NetModel {

@@ -1,9 +1,12 @@
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_automata::kind::InvariantKind;
+use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
+use paramcheck_rewriting_translation::product::load;
+use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::*;
-use crate::NetModel;
-use crate::{Proved, Tuning, Unresolved, decide};
+use crate::Unresolved;
 
 /// A proof with this number of linear invariants, which have no formula.
 fn proved(linear: usize) -> Status {
@@ -11,9 +14,12 @@ fn proved(linear: usize) -> Status {
 }
 
 fn violated() -> Status {
-    let text = "component A { states a, b; init a; a -go-> b; } S() <- new x . <go(x)> (A(x)); error moved = #b >= 1;";
-    let system = NetModel::load(text).unwrap();
-    decide(&system, &system.error_named("moved").unwrap(), &Tuning::default()).unwrap().status
+    let text = "component A { states a, b; init a; a -go-> b; } S() <- new x . <go(x)> (A(x));";
+    let system = load(text).system.unwrap();
+    let tree = smallest_tree(&system).unwrap();
+    let net = unfold(&system, &tree);
+    let trace = Trace { steps: Vec::new(), markings: vec![net.initial()] };
+    Status::Violated(ReachedError { tree, net, trace, is_shortest: true })
 }
 
 fn unknown(reason: Reason) -> Status {

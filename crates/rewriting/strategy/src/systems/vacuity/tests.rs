@@ -1,14 +1,15 @@
 use std::time::Duration;
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_translation::product::load;
 
 use super::mentioned::{mentioned_in, suffices};
 use super::{UpTo, Vacuous, vacuous};
-use crate::NetModel;
-use crate::{Decider, Status, Tuning, decide};
+use crate::Decider;
 
 /// Users of a lock, which starts in `STATE`.
-fn users(state: &str, errors: &str) -> NetModel {
+fn users(state: &str, errors: &str) -> System {
     let text = format!(
         "component Lock {{ states free, taken; init {state}; final *; free -take-> taken; taken -give-> free; }}
          component User {{ states idle, crit, lost; init idle; final *;
@@ -18,19 +19,16 @@ fn users(state: &str, errors: &str) -> NetModel {
                    | new u . <enter(u) take(l) + leave(u) give(l)> (User(u));
          {errors}"
     );
-    NetModel::load(&text).expect("a model")
+    load(&text).system.expect("a model")
 }
 
-fn found(system: &NetModel, error: &str) -> Option<Vacuous> {
+fn found(system: &System, error: &str) -> Option<Vacuous> {
     let error = system.error_named(error).expect("an error");
-    match decide(system, &error, &Tuning::default()).expect("no bug").status {
-        Status::Proved(proved) => proved.vacuous,
-        other => panic!("{error:?}: {other:?}"),
-    }
+    vacuous(&Decider::new(system), &error, &Budget::unlimited()).expect("no bug")
 }
 
 /// The names of the reported states, which are easier to read than indices.
-fn names(system: &NetModel, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
+fn names(system: &System, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
     vacuous.states.iter().map(|&((owner, state), up_to)| (system.state_name(owner, state), up_to)).collect()
 }
 
@@ -74,7 +72,7 @@ fn only_unreachable_parts_are_reported() {
 #[test]
 fn what_happens_in_large_instances_only_is_not_called_impossible() {
     let length = 20;
-    let system = NetModel::load(&signal(length)).expect("a model");
+    let system = load(&signal(length)).system.expect("a model");
     let error = system.error_named("late").expect("an error");
     let found =
         vacuous(&Decider::new(&system), &error, &Budget::unlimited()).expect("no bug").expect("a remark");
@@ -149,7 +147,7 @@ fn patterns_of_one_state_are_about_that_state() {
             "component N {{ states a, b, c; init a; final *; a -go-> b; b -go-> a; }}
              Sys() <- new x, y . <go(x) go(y)> forbid <{forbidden}> (N(x), N(y));"
         );
-        NetModel::load(&text).expect("a model")
+        load(&text).system.expect("a model")
     };
     assert_eq!(found(&ring("c(x)"), "forbidden"), None);
     let system = ring("c(x) b(y)");

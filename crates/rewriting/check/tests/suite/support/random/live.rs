@@ -5,9 +5,9 @@ use paramcheck_rewriting_rules::component::Transition;
 use paramcheck_rewriting_rules::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_rewriting_rules::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Kind, Random, known_shape, random_grammar, write_system};
+use crate::suite::support::nets::NetModel;
 
 /// The system of `seed`, with its text. A sixth of them has one instance.
 pub(crate) fn system(seed: u64) -> (String, NetModel) {

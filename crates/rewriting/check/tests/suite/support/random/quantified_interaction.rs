@@ -4,12 +4,11 @@
 //! The generator extends the basic one with more topologies (recursive roots, clusters), with guards and
 //! broadcasts, and with `all` and `some`, either added to interactions or on their own.
 
-use paramcheck_rewriting_strategy::NetModel;
-
 use super::{
     Atom, Body, Kind, PORTS, Predicate, Random, call, instance, kinds, known_shape, random_grammar,
     write_system,
 };
+use crate::suite::support::nets::NetModel;
 
 /// The random system of `seed`, with its text.
 pub(crate) fn system(seed: u64) -> (String, NetModel) {

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::NetModel;
 
 use super::{Random, quantified_interaction};
+use crate::suite::support::nets::NetModel;
 
 /// The random system of `seed`, with its text. All its errors are structural.
 pub(crate) fn system(seed: u64) -> (String, NetModel) {

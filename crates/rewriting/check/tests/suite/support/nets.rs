@@ -5,39 +5,47 @@ use std::ops::Deref;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Bug, Inclusion, Kind, Property, PropertyId};
+use paramcheck_interface::{Bug, Inclusion, Kind, Property, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::build::condition;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
-use paramcheck_rewriting_rules::error::ErrorFormula;
-use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
-use paramcheck_rewriting_translation::product::Product;
-use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_rewriting_strategy::instances::encoded::{Finder, Run, Violated};
+use paramcheck_rewriting_strategy::problem::{Problem, Storage};
+use paramcheck_rewriting_strategy::schedule::solve;
+use paramcheck_rewriting_strategy::subject::Subject;
+use paramcheck_rewriting_strategy::task::{Decision, Task};
+use paramcheck_rewriting_strategy::{ReachedError, Status, Trace, Tuning, Unresolved, Vacuous};
+use paramcheck_rewriting_translation::product::{Product, TrivialProduct};
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
-use crate::instances::encoded::{Finder, Run, Violated};
-use crate::problem::{Problem, Storage};
-use crate::schedule::solve;
-use crate::subject::Subject;
-use crate::task::Decision;
-use crate::verdict::Status;
-use crate::{Tuning, Verdict};
+/// The result for one error condition.
+#[derive(Clone, Debug)]
+pub(crate) struct Verdict {
+    pub(crate) error: NamedError,
+    pub(crate) status: Status,
+    pub(crate) vacuous: Option<Vacuous>,
+    /// The size up to which no instance has a counterexample.
+    pub(crate) explored_size: usize,
+    pub(crate) has_tried_clauses: bool,
+    #[cfg_attr(not(feature = "mona"), allow(dead_code))]
+    pub(crate) has_run_mona: bool,
+}
 
 /// A protocol with its trivial product. It dereferences to the system of the product.
 #[derive(Clone, Debug)]
-pub struct NetModel {
+pub(crate) struct NetModel {
     /// The lowered model.
-    pub protocol: Protocol,
+    pub(crate) protocol: Protocol,
     /// The product.
-    pub product: TrivialProduct,
+    pub(crate) product: TrivialProduct,
 }
 
 impl NetModel {
     /// Parses and lowers a text. Returns `None` if it has errors, or no trivial product.
-    pub fn load(text: &str) -> Option<NetModel> {
+    pub(crate) fn load(text: &str) -> Option<NetModel> {
         let protocol = load(text).protocol?;
         Some(NetModel { product: TrivialProduct::new(&protocol)?, protocol })
     }
@@ -55,7 +63,7 @@ impl Deref for NetModel {
 ///
 /// # Errors
 /// The evidence for a verdict fails its recheck.
-pub fn decide(system: &NetModel, error: &NamedError, tuning: &Tuning) -> Result<Verdict, Bug> {
+pub(crate) fn decide(system: &NetModel, error: &NamedError, tuning: &Tuning) -> Result<Verdict, Bug> {
     Ok(decide_all(system, std::slice::from_ref(error), tuning)?.remove(0))
 }
 
@@ -63,7 +71,11 @@ pub fn decide(system: &NetModel, error: &NamedError, tuning: &Tuning) -> Result<
 ///
 /// # Errors
 /// See [`decide`].
-pub fn decide_all(system: &NetModel, errors: &[NamedError], tuning: &Tuning) -> Result<Vec<Verdict>, Bug> {
+pub(crate) fn decide_all(
+    system: &NetModel,
+    errors: &[NamedError],
+    tuning: &Tuning,
+) -> Result<Vec<Verdict>, Bug> {
     let mut properties = Vec::new();
     let mut goals = Vec::new();
     for error in errors.iter().chain(system.errors.iter().filter(|error| !errors.contains(error))) {
@@ -89,22 +101,39 @@ pub fn decide_all(system: &NetModel, errors: &[NamedError], tuning: &Tuning) -> 
 
     let mut verdicts = Vec::new();
     for task in tasks.map_err(|_| Bug::new("a system without variables has a fault"))? {
-        if let Some(Ok(Decision::Violated(violated))) = &task.decision {
-            let reached =
-                firings(subject, system, violated).ok_or_else(|| Bug::new("the net lacks a run"))?;
-            verdicts.push(Verdict {
-                error: errors[task.id.index()].clone(),
-                status: Status::Violated(reached),
-                allowed: tuning.invariants.clone(),
-                queries: task.queries,
-            });
-            continue;
-        }
-
-        let verdict = problem.verdict_on_nets(&task, &tuning.budget)?;
-        verdicts.push(verdict.ok_or_else(|| Bug::new("the verdict is not about nets"))?);
+        verdicts.push(Verdict {
+            error: errors[task.id.index()].clone(),
+            status: status(&problem, system, &task)?,
+            vacuous: problem.vacuity(&task, &tuning.budget)?,
+            explored_size: task.explored.up_to_size,
+            has_tried_clauses: problem.translated().is_some(),
+            has_run_mona: !task.queries.is_empty(),
+        });
     }
     Ok(verdicts)
+}
+
+/// Returns the state of a task in terms of `system`.
+fn status(problem: &Problem<'_>, system: &System, task: &Task<'_>) -> Result<Status, Bug> {
+    match &task.decision {
+        Some(Err(bug)) => Err(bug.clone()),
+        Some(Ok(Decision::Proved(_))) => {
+            let proved = task.invariant().ok_or_else(|| Bug::new("the proof is not an invariant"))?;
+            Ok(Status::Proved(proved.clone()))
+        }
+        Some(Ok(Decision::Violated(violated))) => {
+            let reached = firings(problem.subject, system, violated);
+            Ok(Status::Violated(reached.ok_or_else(|| Bug::new("the net lacks a run"))?))
+        }
+        None => {
+            let not_proved = || Unresolved::because(Unknown::new(Reason::Inconclusive, "not proved"));
+            let mut unresolved = task.unresolved().cloned().unwrap_or_else(not_proved);
+            if let Err(stop) = problem.tuning.budget.check() {
+                unresolved.why = stop.into();
+            }
+            Ok(Status::Unknown(unresolved))
+        }
+    }
 }
 
 /// Returns the condition of the protocol for an error condition of its trivial product.
