@@ -55,10 +55,22 @@ pub fn lower_formula(
 /// # Errors
 /// The type or the state is unknown.
 pub fn counted_states(system: &System, term: &CountTerm) -> Result<Places, Vec<Diagnostic>> {
+    let mut places = Places::new();
+    for (id, component) in system.types.enumerate() {
+        if term.component.as_ref().is_none_or(|name| name.text == component.name) {
+            places.extend(component.state_named(&term.state.text).map(|state| (id, state)));
+        }
+    }
+    if !places.is_empty() {
+        return Ok(places);
+    }
+
+    // The symbol tables copy all types, so they are built only to word the error.
     let mut report = Report::default();
-    let places =
+    let found =
         find_places(&Components::of_system(system), term.component.as_ref(), &term.state, &mut report);
-    places.ok_or_else(|| report.into_diagnostics())
+    assert!(found.is_none(), "the symbol tables have the same names");
+    Err(report.into_diagnostics())
 }
 
 /// Lowers the pattern groups of a model, and then `critical`.
