@@ -8,7 +8,10 @@ use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::print::print;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::history::LONGER;
 use super::passive::variables;
+use super::sequences::FUNCTIONS;
+use crate::model::names::Global;
 use crate::model::{Initial, Protocol};
 
 /// Returns `model` without the declarations that depend on an unbounded type of its `protocol`. Returns `None` if there
@@ -27,6 +30,10 @@ pub(super) fn without_unbounded(model: &Model, protocol: &Protocol) -> Option<Mo
     }
 
     let unbounded = unbounded_names(model, protocol);
+    if unbounded.iter().any(|name| has_other_meaning(protocol, name)) {
+        return None;
+    }
+
     let is_unbounded = |item: &Item| declared_names(item).iter().any(|name| unbounded.contains(*name));
     let mut items = model.items.clone();
     items.retain(|item| !is_unbounded(item));
@@ -62,6 +69,16 @@ fn unbounded_names(model: &Model, protocol: &Protocol) -> FxHashSet<String> {
     let types = protocol.passive.types.iter().map(|passive| &*protocol.architecture.types[passive.ty].name);
     let names = reachable(types.chain(["seq"]), |name| users.get(name).into_iter().flatten().copied());
     names.into_iter().map(str::to_owned).collect()
+}
+
+/// Whether `name` would denote something else without its declaration. Otherwise, any remaining use is an error.
+fn has_other_meaning(protocol: &Protocol, name: &str) -> bool {
+    let names = &protocol.names;
+    FUNCTIONS.contains(&name)
+        || name == LONGER
+        || names.errors.contains_key(name)
+        || names.links.contains_key(name)
+        || matches!(names.globals.get(name), Some((Global::Symbol(_) | Global::Constant(_), _)))
 }
 
 fn declared_names(item: &Item) -> Vec<&str> {
