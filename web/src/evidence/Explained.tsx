@@ -27,7 +27,7 @@ export function Explained({ explanation, source }: { explanation: Explanation; s
               <InvariantView invariant={invariant} number={index + 1} />
             ))}
             <Remarks remarks={remarks} />
-            <div class={pictures.length > 1 ? "pair" : "stack"}>
+            <div class="stack">
               <Figures pictures={pictures} />
             </div>
           </>
