@@ -61,8 +61,17 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     protocol.names.termination = items!(model, Final).map(|item| item.condition.clone()).collect();
     let declarations = protocol.clone();
     let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
-    let mut lowerer =
-        Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
+    let mut state_ids = FxHashMap::default();
+    for (owner, ty) in declarations.architecture.types.enumerate() {
+        state_ids.extend(ty.states.enumerate().map(|(id, state)| ((owner, state.name.as_str()), id)));
+    }
+    let mut lowerer = Lowerer {
+        scope: Scope::new(&declarations),
+        ports,
+        state_ids,
+        protocol,
+        actions: FxHashMap::default(),
+    };
 
     let mut follow_ups = Vec::new();
     let mut types = declarations.architecture.types.indices();
@@ -197,6 +206,7 @@ fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
 struct Lowerer<'a> {
     scope: Scope<'a>,
     ports: FxHashMap<&'a str, PortId>,
+    state_ids: FxHashMap<(TypeId, &'a str), StateId>,
     /// The protocol that is being completed.
     protocol: &'a mut Protocol,
     /// The position of each action's name.
@@ -452,7 +462,7 @@ impl<'a> Lowerer<'a> {
     fn state(&self, owner: TypeId, name: &Ident) -> Lowering<StateId> {
         self.states_of(owner, name.span)?;
         let ty = &self.scope.protocol.architecture.types[owner];
-        ty.state_named(&name.text).ok_or_else(|| {
+        self.state_ids.get(&(owner, name.text.as_str())).copied().ok_or_else(|| {
             let help = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
             let help = help.or_else(|| {
                 let mut names = ty.states.iter().map(|state| &state.name);
