@@ -117,10 +117,11 @@ fn statements_and_operators_of_other_languages_get_a_fix() {
 
 #[test]
 fn contextual_keywords_are_valid_names() {
+    let sum = vec!["#a"; 150].join(" + ");
     for word in ["type", "var", "const", "def", "action", "invariant"] {
         let text = std::format!(
             "component C {{ {word} -> {word}; {word}, a -> a; }} {word}() <- C(x); \
-             error e = wsks {{ {word} sub ordered }} & #{word} >= 2;"
+             error e = wsks {{ {word} sub ordered }} & #{word} + {sum} >= 2;"
         );
         assert_eq!(parse(&text).diagnostics, [], "{word}");
     }

@@ -26,6 +26,11 @@ pub(super) const MAX_DEPTH: usize = 100;
 /// The maximum number of tokens in the first argument of `next+(x, y)`, which keeps parsing linear.
 const MAX_LOOKAHEAD: usize = 100;
 
+/// The greatest number of counts in a sum that associates to the left.
+const MAX_CHAINED_COUNTS: usize = 80;
+
+const PLUS: Operator = Operator::Arithmetic(Arithmetic::Add);
+
 /// The precedence levels, from loose to tight.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
@@ -100,6 +105,9 @@ fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expres
                 let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
                 (rest, Kind::In(Box::new([left, set])))
             }
+            Infix::Binary(PLUS) if matches!(left.kind, Kind::Count(_)) => {
+                sum(left, input, depth).map(|(rest, total)| (rest, total.kind))?
+            }
             Infix::Binary(operator) => {
                 let (rest, right) = climb(rest, right_level(level), depth + 1)?;
                 if level == Level::Arrow {
@@ -143,6 +151,41 @@ fn junction(
         input = rest;
     }
     Ok((input, all))
+}
+
+/// Parses the further terms of a sum. The input is at the first `+`.
+///
+/// A condition may count thousands of states. Their grouping does not matter, so they form a balanced tree.
+fn sum(first: Expression, mut input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
+    let mut terms = vec![first];
+    while let Some((_, Infix::Binary(PLUS), rest)) = infix(input) {
+        let (rest, term) = climb(rest, Level::Product, depth + 1)?;
+        terms.push(term);
+        input = rest;
+    }
+    if terms.len() > MAX_CHAINED_COUNTS && terms.iter().all(|term| matches!(term.kind, Kind::Count(_))) {
+        return Ok((input, balanced_sum(terms)));
+    }
+
+    let mut total = terms.remove(0);
+    for term in terms {
+        within_limit(input, depth + height(&total))?;
+        total = added(total, term);
+    }
+    Ok((input, total))
+}
+
+fn balanced_sum(mut terms: Vec<Expression>) -> Expression {
+    if terms.len() == 1 {
+        return terms.remove(0);
+    }
+    let second_half = terms.split_off(terms.len() / 2);
+    added(balanced_sum(terms), balanced_sum(second_half))
+}
+
+fn added(left: Expression, right: Expression) -> Expression {
+    let span = left.span.to(right.span);
+    Expression { kind: Kind::Binary(PLUS, Box::new([left, right])), span }
 }
 
 /// Recognizes the next infix operator. Returns its level, and the input after it.

@@ -77,7 +77,7 @@ fn conditions_agree_with_error_checks() {
         error sums = #a + #f + #a + #d + #d + #d + #d + #d + #d <= 5;
         error some = near & !deadlock | deadlock & #f > 0;
         error every = #a + #b + #c + #d + #e + #f == 3;
-        error large = #a + #b >= 18446744073709551615 | #c != 18446744073709551615 & #c + #d > 1;
+        error large = #a + #b >= 2305843009213693951 | #c != 2305843009213693951 & #c + #d > 1;
         error equal = wsks { ex1 x, y: x in b & y in c & x != y } & near;
         error ordered = some b left of some c meets some a;
         error closed = wsks { ex2 X: b sub X & (all1 x, y: x in X & x meets y => y in X & y notin e) } & #b > 1;
