@@ -44,22 +44,23 @@ const WORDS: &str = "A ABF ABG AF AG ASSIGN AX BU COMPASSION COMPID COMPUTE COMP
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn keywords_are_names() {
-    // Skip the keywords of our own modeling language.
+    // Skip the keywords and built-in names of our own modeling language.
     let own =
         ["component", "states", "init", "final", "new", "forbid", "link", "error", "critical", "system"];
     let mut words: Vec<&str> = promela::KEYWORDS.iter().chain(smv::KEYWORDS).copied().collect();
     words.extend(WORDS.split_whitespace());
-    words.retain(|word| !own.contains(word));
+    words.retain(|word| !own.contains(word) && !["any", "bool", "false", "self", "true"].contains(word));
     words.sort_unstable();
     words.dedup();
     for states in words.chunks(20) {
         let errors: String = states
             .iter()
-            .filter(|word| !["true", "false"].contains(word)) // No property may have these names.
             .take(count(1, 5) as usize)
             .map(|word| format!("error {word} = #{word} == 2;\n"))
             .collect();
-        check_all(&instances("keywords", &chain(states[0], states, &errors))[0]);
+        // A type cannot have the name of a state.
+        let component = words.iter().find(|word| *word > states.last().unwrap()).unwrap_or(&words[0]);
+        check_all(&instances("keywords", &chain(component, states, &errors))[0]);
     }
 }
 
