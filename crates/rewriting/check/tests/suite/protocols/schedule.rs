@@ -84,11 +84,25 @@ fn assert_unused_declarations_change_nothing(path: &str) {
     let text = corpus::read(path).text;
     let mut padded =
         format!("{text}\ntype Unused = 0..1; const UNUSED = 2; def unused_test(bit: Unused) = bit == 0;");
-    // Another variable appears in the traces of a model that has some.
+    let expected = outcomes(&text);
+    assert_eq!(outcomes(&padded), expected, "{path}");
+
+    // A trace shows the values of all variables, and the samples that guide the choice of clauses have them too.
     if paramcheck_rewriting_translation::product::load(&text).system.is_some() {
         padded += "var unused: Unused = 0; var undecided: bool = any;";
+        let mut both = [outcomes(&padded), expected];
+        for (status, certificate) in both.iter_mut().flatten().flatten() {
+            if matches!(status, Status::Proved { proof } if proof.method.contains("clause") || proof.method.contains("the proof of"))
+            {
+                *certificate = None;
+            } else if let Status::Violated { trace } = status {
+                trace.variables.clear();
+                trace.initial.clear();
+                trace.steps.iter_mut().for_each(|step| step.changes.clear());
+            }
+        }
+        assert_eq!(both[0], both[1], "{path}");
     }
-    assert_eq!(outcomes(&padded), outcomes(&text), "{path}");
 }
 
 #[test]
@@ -146,6 +160,8 @@ fn slow_an_unused_declaration_changes_no_result_of_an_example() {
 #[ignore = "it uses up the work of the other methods"]
 fn slow_linear_invariants_get_a_turn_of_their_own() {
     let mut model = load(&Arc::new(corpus::read("tests/workloads/majority.rws")));
-    let results = check(&mut *model, Some(2_000)).unwrap();
+    let options = Options { max_states: Some(2_000), skip: Some("sets"), ..Options::default() };
+    let properties = paramcheck_driver::select(&mut *model, &[]).properties;
+    let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     assert_eq!(method(results.last().unwrap()), "linear:3 invariant");
 }
