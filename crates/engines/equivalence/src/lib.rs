@@ -4,9 +4,8 @@
 //! [`compositional`] takes the triples of a concrete system in any language, and builds a small equivalent system from
 //! its minimized parts.
 //!
-//! Every partition, product, formula, trace and simulation is checked by the crate `reference` before it is used. Runs and
-//! network invariants go to the caller, which replays and certifies them. `docs/internals/equivalences.md` describes
-//! the methods.
+//! Every partition, product, formula, trace and simulation is checked by the crate `reference` before it is used. Runs
+//! go to the caller, which replays them. `docs/internals/equivalences.md` describes the methods.
 
 pub mod compare;
 pub mod compositional;
