@@ -26,9 +26,6 @@ pub(crate) struct SortedElement {
 /// A set of elements, as a bit set.
 pub(crate) type ElementSet = u32;
 
-/// The number of indices from which an array is *wide*, like a set of messages.
-pub(crate) const WIDE_ARITY: usize = 3;
-
 /// The bit of a reference's mask for the elements that a cube does not have.
 pub(crate) const OTHER: Mask = 1 << 63;
 

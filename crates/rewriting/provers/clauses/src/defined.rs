@@ -11,10 +11,8 @@ use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, Meaning, SortId, Th
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use crate::cube::Cube;
+use crate::tuning::atoms::MAX_SIZE;
 use crate::witnesses::names;
-
-/// The maximum number of subformulas of an atom.
-const MAX_SIZE: usize = 40;
 
 pub(crate) fn conjuncts(formula: &Formula) -> &[Formula] {
     if let Formula::And(parts) = formula { parts } else { std::slice::from_ref(formula) }

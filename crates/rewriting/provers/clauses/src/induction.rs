@@ -41,13 +41,7 @@ use crate::refute::{Arithmetic, Premise};
 use crate::samples::algebra::Setting;
 use crate::sat::Lit;
 use crate::search::{Ending, Search};
-
-/// The work for encoding the steps of one instance.
-const ENCODING_WORK: u64 = 5_000_000;
-/// The generation of the elements that most refutations stay within.
-const GENERATION: usize = 2;
-/// The least price of a law. All other premises are cheaper.
-const LAW_PRICE: usize = 5;
+use crate::tuning::generations::LAW_PRICE;
 
 /// The result of each property so far.
 type Endings = [Option<Ending>];

@@ -12,7 +12,7 @@
 //! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
 //! describes the method.
 //!
-//! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
+//! Each module uses only those before it: `tuning`, `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
 //! `defined`, `journal`, `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
 
 mod cover;
@@ -31,6 +31,7 @@ pub mod smt;
 mod strategy;
 #[cfg(test)]
 mod tests;
+mod tuning;
 mod witnesses;
 
 pub use journal::{ATTEMPTS, Progress, Record};

@@ -32,13 +32,12 @@ pub(crate) use structure::{Sketch, Structure};
 use crate::effort::Effort;
 use crate::preimage::Scope;
 use crate::sat::Lit;
+use crate::tuning::generations::LAW_DELAY;
 
 /// The maximum number of constants.
 const MAX_CONSTANTS: usize = 150;
 /// The maximum number of conflicts of one call of the solver.
 const MAX_CONFLICTS: usize = 20_000;
-/// The number of generations that the witness of a law is younger than its arguments. Few proofs need one.
-const LAW_DELAY: usize = 2;
 
 /// A formula that a refutation may assume.
 #[derive(Clone)]

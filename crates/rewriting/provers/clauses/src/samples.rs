@@ -30,12 +30,7 @@ use paramcheck_rewriting_unfolding::structure::Signature;
 use crate::cube::{Cube, Elements, Pattern, bits};
 use crate::effort::Effort;
 use crate::induction::largest_array;
-
-/// The maximum number of instances of one size that are opened together.
-const MAX_TREES: usize = 16;
-
-/// The maximum number of instances.
-const MAX_INSTANCES: usize = 80;
+use crate::tuning::first_instances::{MAX_INSTANCES, MAX_TREES};
 
 /// The maximum number of cells of one array in an instance.
 const MAX_CELLS: usize = 5_000;

@@ -30,17 +30,10 @@ use crate::cube::{Cube, Elements, Literal, Pattern};
 use crate::effort::Effort;
 use crate::preimage::{Expander, Region, Scope};
 use crate::samples::{Among, Hit, Samples};
+use crate::tuning::caution::CAUTIOUS_AFTER;
+use crate::tuning::resampling::{MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
 use crate::{DirectEngine, Obstacle, Property};
-
-/// The number of steps of all walks above which growing clauses cause no further walks.
-const MAX_STEPS: usize = 50_000;
-
-/// The maximum number of steps that each instance gets after a wrong guess.
-const MAX_EXTRA_STEPS: usize = 150;
-
-/// The number of wrong guesses after which the samples count as unreliable.
-const CAUTIOUS_AFTER: usize = 10;
 
 /// The work for one duty. It bounds the time until the search can pause.
 const DUTY_WORK: u64 = 100_000_000;

@@ -14,18 +14,13 @@ use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use super::views::{Derived, Polarity};
 use crate::cover::Cover;
-use crate::cube::{Cube, Literal, Pattern, Place, WIDE_ARITY};
+use crate::cube::{Cube, Literal, Pattern, Place};
 use crate::defined::{conjuncts, define, definition, free_names, sort_in};
 use crate::samples::Among;
 use crate::search::Search;
+use crate::tuning::atoms::{MAX_ANCHORS, MAX_ATOMS, MAX_COUNTS};
+use crate::tuning::wide_arrays::WIDE_ARITY;
 use crate::witnesses;
-
-/// The maximum number of variants of counts.
-const MAX_COUNTS: usize = 12;
-/// The maximum number of atoms from one source.
-const MAX_ATOMS: usize = 40;
-/// The maximum number of free names of an atom.
-const MAX_ANCHORS: usize = 3;
 
 /// Names with their sorts.
 type Scope = [(Name, SortId)];

@@ -13,9 +13,7 @@ use crate::preimage::Scope;
 use crate::samples::algebra::{Algebra, Setting};
 use crate::samples::{Assignment, Sampled};
 use crate::sat::{Lit, Sat};
-
-/// The number of values of each opaque or ordered type.
-const VALUES: usize = 5;
+use crate::tuning::screening::VALUES;
 
 /// The states before and after a step of one instance.
 pub(super) struct Finite {

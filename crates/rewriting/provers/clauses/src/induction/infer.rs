@@ -14,20 +14,16 @@ pub(crate) use rounds::Inferrer;
 use super::finite::Finite;
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
-use super::{Claim, Claims, Duty, Endings, Failure, GENERATION, Source, Task, atoms, lemmas_of};
+use super::{Claim, Claims, Duty, Endings, Failure, Source, Task, atoms, lemmas_of};
 use crate::cube::{Cube, Pattern};
 use crate::defined;
 use crate::refute::{Directed, Refuter};
 use crate::samples::{Hit, Standing};
 use crate::search::Search;
-
-/// The ratio of the other work to that of the walks. It doubles whenever they refute no guess.
-const PATIENCE: u64 = 2;
-/// The work after which a new claim is tested in no further instance. With counts, a failed refutation costs more.
-const SCREENING_WORK: u64 = 200_000;
-const COUNT_SCREENING_WORK: u64 = 1_000_000;
-/// The number of setbacks at which a guess is given up.
-const MAX_SETBACKS: usize = 2;
+use crate::tuning::generations::GENERATION;
+use crate::tuning::inference_walks::PATIENCE;
+use crate::tuning::screening::{BRIEF_WORK, CONFLICTS, COUNT_SCREENING_WORK, LONG_WORK, SCREENING_WORK};
+use crate::tuning::setbacks::MAX_SETBACKS;
 
 /// The limits of the refuter.
 struct Limits {
@@ -35,11 +31,8 @@ struct Limits {
     work: u64,
 }
 
-/// The conflicts of the solver in one instance: for a new claim, before a guess from a structure, and before a long
-/// refutation.
-const CONFLICTS: [usize; 3] = [100, 400, 2_000];
-const BRIEF: Limits = Limits { generation: GENERATION, work: 2_000_000 };
-const LONG: Limits = Limits { generation: 2 * GENERATION, work: 20_000_000 };
+const BRIEF: Limits = Limits { generation: GENERATION, work: BRIEF_WORK };
+const LONG: Limits = Limits { generation: 2 * GENERATION, work: LONG_WORK };
 
 /// The result of the refuter.
 enum Refuted {

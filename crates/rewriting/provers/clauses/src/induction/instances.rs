@@ -14,36 +14,10 @@ use paramcheck_rewriting_unfolding::enumerate::trees_within;
 use rustc_hash::FxBuildHasher;
 
 use crate::search::Search;
+use crate::tuning::profiles::{
+    MAX_CHOSEN, MAX_DIVISIONS, MAX_SIZE, MAX_TREES, MAX_TYPES, MIN_NUMBERS, PROFILES, QUORUM_PROFILES,
+};
 
-/// The number of trees of one size among which instances are chosen.
-const MAX_TREES: usize = 250;
-/// The same with more than three types. It suffices for all ways to divide an instance among seven types.
-const MAX_DIVISIONS: usize = 3_003;
-/// The number of types that get an instance in which they outnumber the others.
-const MAX_TYPES: usize = 8;
-/// The maximum size of an instance without counts in which no type is small.
-const MAX_SIZE: usize = 9;
-/// The minimum number of natural numbers in an instance without counts. With fewer, many false clauses seem to hold.
-const MIN_NUMBERS: usize = 4;
-/// The maximum size of a counted type if steps choose sets of components, whose number is exponential.
-const MAX_CHOSEN: usize = 4;
-/// The sizes of the counted types, the ordered types and the others, for a model with counts.
-const PROFILES: [[usize; 3]; 10] = [
-    [1, 2, 2],
-    [2, 2, 2],
-    [1, 4, 3],
-    [1, 6, 2],
-    [3, 2, 2],
-    [2, 4, 2],
-    [3, 3, 3],
-    [4, 2, 2],
-    [5, 2, 2],
-    [7, 2, 2],
-];
-
-/// The sizes of the types of quorums and of their members, the ordered types and the others.
-const QUORUM_PROFILES: [[usize; 3]; 7] =
-    [[1, 2, 2], [2, 2, 2], [1, 4, 2], [1, 5, 3], [3, 2, 2], [2, 4, 2], [3, 3, 2]];
 /// The number of valuations of the parameters that are tried for some sizes.
 const MAX_VALUATIONS: usize = 256;
 

@@ -9,16 +9,14 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, 
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_translation::theory::HintedFormula;
 
-use super::LAW_PRICE;
 use super::instances::ordered_sorts;
 use crate::refute::Premise;
 use crate::search::Search;
+use crate::tuning::generations::LAW_PRICE;
+use crate::tuning::least_elements::MAX_TRIED;
 
 /// The work of stating a law, for each of its subformulas.
 const NODE_COST: usize = 100;
-
-/// The maximum number of instances that are tried for one error.
-const MAX_TRIED: usize = 40;
 
 /// The names of two members, before a formula about them is normalized.
 const PAIR: [Name; 2] = [Name::Witness(0), Name::Witness(1)];

@@ -13,11 +13,7 @@ use crate::preimage::Scope;
 use crate::refute::Structure;
 use crate::samples::Among;
 use crate::search::Search;
-
-/// The number of components of a structure that are examined.
-const MAX_EXAMINED: usize = 9;
-/// The maximum number of components of a shape clause.
-const MAX_WIDTH: usize = 4;
+use crate::tuning::structures::{MAX_EXAMINED_COMPONENTS, MAX_WIDTH};
 
 /// Returns the relations that shape clauses may use.
 pub(crate) fn shape_relations(search: &Search<'_>) -> Vec<FieldId> {
@@ -39,8 +35,11 @@ pub(super) fn impossible_shape(
     rejected: &[Pattern],
 ) -> Result<Option<Cube>, Stop> {
     let Search { theory, samples, effort, .. } = search;
-    let oldest =
-        structure.oldest().filter(|named| theory.is_component(named.sort)).take(MAX_EXAMINED).collect_vec();
+    let oldest = structure
+        .oldest()
+        .filter(|named| theory.is_component(named.sort))
+        .take(MAX_EXAMINED_COMPONENTS)
+        .collect_vec();
     let occurs = |cube: &Cube| samples.intersect(theory, cube, Among::Shapes, effort);
     for chosen in (0..=MAX_WIDTH).flat_map(|width| oldest.iter().combinations(width)) {
         let mut cube = Cube::default();

@@ -16,25 +16,22 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::cover::Cover;
-use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, WIDE_ARITY, set_of};
+use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, set_of};
 use crate::defined::{alternates, definition, is_defined};
 use crate::effort::Effort;
 use crate::preimage::Scope;
 use crate::refute::Structure;
 use crate::samples::{Among, SampleId};
 use crate::search::Search;
+use crate::tuning::atoms::PENALTY;
+use crate::tuning::structures::MAX_EXAMINED_ELEMENTS;
+use crate::tuning::wide_arrays::{MAX_CELLS, WIDE_ARITY};
 
 /// The value of each feature.
 type View = Box<[u8]>;
 
-/// The number of literals that the use of derived fields counts as. They make refutations long.
-const PENALTY: usize = 2;
 /// The value of a feature that does not matter in an unwanted state. No literal is about it.
 const ARBITRARY: u8 = u8::MAX;
-/// The number of elements of a structure that are examined.
-const MAX_EXAMINED: usize = 9;
-/// The number of true cells of wide arrays that are examined.
-const MAX_CELLS: usize = 8;
 
 /// The views of an unwanted state, each with the costs that a cube for it may have.
 type Candidates = IndexMap<(Signature, View), Range<usize>, FxBuildHasher>;
@@ -242,7 +239,7 @@ impl Unwanted<'_> {
                 search.samples.instances[instance].elements(&search.theory, sample, &search.effort)
             }
             Unwanted::Structure(structure) => {
-                structure.oldest().take(MAX_EXAMINED).sorted_by_key(|element| element.sort).collect()
+                structure.oldest().take(MAX_EXAMINED_ELEMENTS).sorted_by_key(|element| element.sort).collect()
             }
         }
     }

@@ -16,12 +16,7 @@ use crate::Depth;
 use crate::print::Printer;
 use crate::refute::Sketch;
 use crate::search::{Ending, Search};
-
-/// The work on failed obligations after which the others get no long attempt. An inductive set has none.
-const MAX_WASTED_FOR_LONG: u64 = 150_000_000;
-/// The same for the moderate attempts, and for these at [`Depth::Broad`].
-const MAX_WASTED: u64 = 450_000_000;
-const MAX_WASTED_IF_BROAD: u64 = 10_000_000;
+use crate::tuning::as_written::{MAX_WASTED, MAX_WASTED_FOR_LONG, MAX_WASTED_IF_BROAD};
 
 /// The state of the proofs as written.
 pub(crate) struct Written {

@@ -16,16 +16,11 @@ use paramcheck_rewriting_logic::theory::SortId;
 use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS};
 
 use super::structure::{Constant, Key, Structure, Value};
-use super::{Age, LAW_DELAY, MAX_CONFLICTS, Premise, Refuter};
+use super::{Age, MAX_CONFLICTS, Premise, Refuter};
 use crate::preimage::Scope;
 use crate::sat::Lit;
-
-/// The generation at which a chain of elements counts as endless.
-const MAX_GENERATION: usize = 12;
-/// The number of confined witnesses beyond which further premises come before further witnesses.
-const MANY_WITNESSES: usize = 12;
-/// The number of conflicts for the attempt to remove one confinement from a core.
-const CORE_CONFLICTS: usize = 1_000;
+use crate::tuning::directed::{CORE_CONFLICTS, MANY_WITNESSES, MAX_GENERATION};
+use crate::tuning::generations::LAW_DELAY;
 
 /// An expression that denotes an element.
 #[derive(Clone, Copy)]

@@ -9,11 +9,12 @@ use paramcheck_rewriting_logic::formula::{Atom, Values};
 use paramcheck_rewriting_logic::theory::{Field, Range, SortId, Theory};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::structure::{Constant, Key, Structure, Value, WIDE};
+use super::structure::{Constant, Key, Structure, Value};
 use crate::cube::bits;
 use crate::effort::Effort;
 use crate::preimage::Scope;
 use crate::sat::{Lit, Sat};
+use crate::tuning::wide_arrays::WIDE;
 
 type Pairs = IndexMap<[Constant; 2], Lit, FxBuildHasher>;
 

@@ -13,14 +13,13 @@ use crate::effort::Effort;
 use crate::preimage::Scope;
 use itertools::Itertools;
 
+use crate::tuning::wide_arrays::WIDE;
+
 /// The number of a constant.
 pub(crate) type Constant = u8;
 
 /// The filler for the arguments that a field does not have.
 const UNUSED: Constant = Constant::MAX;
-
-/// The arity from which quantifiers follow the known values of a field, rather than try all its arguments.
-pub(super) const WIDE: usize = 5;
 
 /// A possibly primed field at some constants.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

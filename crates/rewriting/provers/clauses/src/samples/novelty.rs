@@ -7,12 +7,10 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::cube::bits;
+use crate::tuning::novelty::RECENT;
 
 /// The maximum number of words of the table. Beyond it, pairs share rows, and some novel samples are missed.
 const MAX_WORDS: usize = 1 << 19;
-
-/// The number of samples that are kept for each feature.
-const RECENT: usize = 4;
 
 /// The triples of features that have been seen. A feature is a slot with one of its values.
 #[derive(Clone)]

@@ -18,12 +18,7 @@ use super::{Interrupt, Role, Search};
 use crate::Obstacle;
 use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, set_of, target};
 use crate::samples::{Among, Hit};
-
-/// The maximum number of nested splits.
-pub(super) const MAX_SPLITS: usize = 7;
-
-/// The maximum number of components of a cube that is split.
-const MAX_WIDTH: usize = 6;
+use crate::tuning::deadlock_splits::MAX_WIDTH;
 
 impl Search<'_> {
     /// Adds the cubes in which a step is enabled, unless the attempt has them.

@@ -14,23 +14,17 @@ use crate::cover::{ClauseId, Cover, Escape};
 use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
 use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
+use crate::tuning::deadlock_splits;
+use crate::tuning::ghosts::{GHOST_WALKS, MAX_HITS};
+use crate::tuning::named_values::MAX_NAMED;
 use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
 
 /// The maximum number of nested splits on witness variables. The checker searches as deep.
 const MAX_SPLITS: usize = 2;
 
-/// The number of variables of an error state whose values a split may name.
-const MAX_NAMED: usize = 6;
-
-/// The number of samples in a duty in which its step is tried.
-const MAX_HITS: usize = 12;
-
 /// The work between two budget checks of the direct engine.
 const TREE_CHECK_COST: u64 = 1_000;
-
-/// The number of walks from a new ghost.
-const GHOST_WALKS: usize = 3;
 
 /// The part of a duty that is being covered.
 #[derive(Clone, Copy)]
@@ -73,7 +67,7 @@ impl Search<'_> {
         } else if is_deadlock {
             self.add_enabled_cubes()?;
             region.universals.clear();
-            (context.anchors, context.depth) = (usize::MAX, super::deadlock::MAX_SPLITS);
+            (context.anchors, context.depth) = (usize::MAX, deadlock_splits::MAX_SPLITS);
         }
         let used = self
             .close(context, region)?

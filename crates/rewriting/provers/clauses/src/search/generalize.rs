@@ -12,12 +12,8 @@ use crate::Obstacle;
 use crate::cover::Escape;
 use crate::cube::{Cube, ElementSet, Elements, Literal, Pattern, bits, is_static, set_of, target};
 use crate::samples::{Among, Hit};
-
-/// The number of places in the open instances among which the relations of an escape are chosen.
-const MAX_EMBEDDINGS: usize = 100;
-
-/// The minimum number of literals at which a cautious guess keeps its owner's literals.
-const LONG_GUESS: usize = 6;
+use crate::tuning::caution::LONG_GUESS;
+use crate::tuning::distant_components::MAX_EMBEDDINGS;
 
 /// An escape with all relations among its components. Its components come first, and all its values are held.
 pub(super) struct Leaf {

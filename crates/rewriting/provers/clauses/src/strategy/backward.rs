@@ -13,11 +13,12 @@ use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_translation::theory::Translation;
 
-use crate::cube::{Cube, WIDE_ARITY};
+use crate::cube::Cube;
 use crate::defined::alternates;
 use crate::journal::{self, Journal};
 use crate::samples::Focus;
 use crate::search::{Attempt, Caution, Ending, Search};
+use crate::tuning::wide_arrays::WIDE_ARITY;
 use crate::{Depth, Obstacle, witnesses};
 
 /// The work and the guesses of the first attempt.

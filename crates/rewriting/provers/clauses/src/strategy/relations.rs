@@ -10,12 +10,7 @@ use crate::Depth;
 use crate::cube::{Element, Literal};
 use crate::induction::shape_relations;
 use crate::search::Search;
-
-/// The number of instances up to which an architecture counts as having few shapes, like a ring.
-const FEW_INSTANCES: usize = 5;
-
-/// The work after which no further size is tried for a first sample.
-const FIRST_SAMPLE_WORK: u64 = 30_000_000;
+use crate::tuning::first_instances::{FEW_INSTANCES, FIRST_SAMPLE_WORK};
 
 /// Sets the relations of `search`, and opens instances that tell them apart. Returns whether there is a sample.
 pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Stop> {

@@ -13,24 +13,12 @@ use paramcheck_rewriting_logic::theory::{ErrorStates, Meaning};
 use super::{Prover, Refuted};
 use crate::induction::topology::impossible_shape;
 use crate::induction::views::Unwanted;
-use crate::induction::{Duty, GENERATION, Task, least};
+use crate::induction::{Duty, Task, least};
 use crate::refute::{Directed, Refuter};
-
-/// The work of one attempt: for the directed refuter, and then for the one that goes by generations.
-const DIRECTED_WORK: u64 = 200_000;
-const ATTEMPT_WORK: u64 = 1_500_000;
-
-/// The maximum number of laws for the obligation of a step. Most of these fail for other reasons.
-const MAX_STEP_LAWS: usize = 4;
-
-/// The number of laws whose failures suggest guesses, and the maximum numbers of guesses and shape clauses for each.
-const GUESSING_LAWS: usize = 4;
-const MAX_GUESSES: usize = 6;
-const MAX_SHAPES: usize = 6;
-
-/// The ratio of all work to that of failed attempts, below which an obligation gets none: with hints, and without.
-const HINTED_SHARE: u64 = 2;
-const SHARE: u64 = 5;
+use crate::tuning::generations::GENERATION;
+use crate::tuning::least_elements::{
+    ATTEMPT_WORK, DIRECTED_WORK, GUESSING_LAWS, HINTED_SHARE, MAX_GUESSES, MAX_SHAPES, MAX_STEP_LAWS, SHARE,
+};
 
 /// The results of the attempts so far.
 #[derive(Default)]

@@ -8,7 +8,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
-use super::{Encoded, PATIENCE, Prover};
+use super::{Encoded, Prover};
 use crate::cube::Pattern;
 use crate::defined::is_defined;
 use crate::induction::topology::shape_relations;
@@ -17,14 +17,13 @@ use crate::induction::{Claims, Diagnosis, Endings, atoms, instances};
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
+use crate::tuning::atoms::ROUND_WORK;
+use crate::tuning::inference_walks::PATIENCE;
+use crate::tuning::profiles::MAX_EARLY_COMMANDS;
 use crate::witnesses;
 
 /// The work for one instance, or for one obligation. A round ends if an obligation needs more.
 const TASK_WORK: u64 = 100_000_000;
-/// The work of one round in the first pass. If that ends a round, there is another pass with twice as much.
-const ROUND_WORK: u64 = 150_000_000;
-/// The number of commands above which an instance is opened only after the first round.
-const MAX_EARLY_COMMANDS: usize = 2_000;
 /// The work for the instances that inference has not opened by the time of a diagnosis.
 const DIAGNOSIS_WORK: u64 = 20_000_000;
 /// The number of open properties that get a diagnosis.

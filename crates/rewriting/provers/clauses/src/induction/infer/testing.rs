@@ -4,18 +4,16 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::threshold::Time;
 
-use super::{CONFLICTS, Encoded, Failure, PATIENCE, Prover};
+use super::{Encoded, Failure, Prover};
 use crate::cube::Elements;
 use crate::induction::finite::Finite;
-use crate::induction::{ENCODING_WORK, Source, instances};
+use crate::induction::{Source, instances};
 use crate::samples::algebra::Setting;
 use crate::samples::{Among, Focus, Hit, Standing};
 use crate::search::{Ending, Search};
+use crate::tuning::inference_walks::{PATIENCE, STEPS, WALKS};
+use crate::tuning::screening::{CONFLICTS, ENCODING_WORK};
 
-/// The number of steps of each kind of walk in each instance, at a time.
-const STEPS: usize = 600;
-/// The number of walks from a state that refutes a guess.
-const WALKS: usize = 3;
 /// The number of samples of an instance in which the reference semantics tests a property.
 const MAX_SUSPECTS: usize = 20;
 /// The work of testing an obligation in one instance, beyond which it is tested in no larger one. That work is

@@ -12,19 +12,13 @@ use paramcheck_rewriting_logic::theory::FieldId;
 use crate::cube::{Cube, Pattern};
 use crate::induction::finite::Finite;
 use crate::induction::topology::{impossible_shape, shape_relations};
-use crate::induction::{Claims, Duty, ENCODING_WORK, GENERATION, Task, least};
+use crate::induction::{Claims, Duty, Task, least};
 use crate::refute::{Directed, Refuter, Sketch, Structure};
 use crate::search::Search;
+use crate::tuning::as_written::{BRIEF_WORK, CONFLICTS, LONG_WORK, MODERATE_WORK};
+use crate::tuning::generations::GENERATION;
+use crate::tuning::screening::ENCODING_WORK;
 use crate::witnesses;
-
-/// The work of a brief attempt, and of one with a least element.
-const BRIEF_WORK: u64 = 1_000_000;
-/// The work of a moderate attempt.
-const MODERATE_WORK: u64 = 20_000_000;
-/// The work of a long attempt. Each obligation gets its own, so the number of invariants and steps is not limited.
-const LONG_WORK: u64 = 300_000_000;
-/// The conflicts of the solver in one instance.
-const CONFLICTS: usize = 2_000;
 
 /// The last of the attempts that an obligation gets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

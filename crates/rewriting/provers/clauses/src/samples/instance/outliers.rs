@@ -12,9 +12,7 @@ use super::{SampleId, Sampled, pick, shuffle};
 use crate::cube::{Cube, Elements, bits};
 use crate::effort::Effort;
 use crate::samples::matching::{Among, Row, narrow};
-
-/// The percentage of the outliers that are drawn near a cube.
-const DIRECTED_PERCENT: u64 = 70;
+use crate::tuning::outliers::DIRECTED_PERCENT;
 
 impl Sampled {
     /// Draws a reachable outlier, if there is any reachable sample. Most outliers are near one of `cubes`.

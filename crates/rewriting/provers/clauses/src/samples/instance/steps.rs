@@ -11,11 +11,8 @@ use paramcheck_rewriting_successors::system::Drawn;
 use super::{MAX_SUCCESSORS, STEP_COST, SampleId, Sampled};
 use crate::cube::ElementSet;
 use crate::effort::Effort;
+use crate::tuning::draws::{DRAWS_PER_ACTION, MAX_LISTED};
 
-/// The number of successors of a state above which the walks in its instance no longer list them.
-const MAX_LISTED: usize = 64;
-/// The number of steps of one action among which such a walk chooses.
-const DRAWS_PER_ACTION: usize = 3;
 /// The work of trying one command or one value, and of building one successor.
 const TRY_COST: usize = 10;
 

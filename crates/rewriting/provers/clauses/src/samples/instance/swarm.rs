@@ -13,11 +13,7 @@ use paramcheck_rewriting_translation::theory::Translation;
 use super::{Parent, Sample, SampleId, Sampled, pick};
 use crate::cube::{Cube, ElementSet, Elements, bits};
 use crate::effort::Effort;
-
-/// The maximum number of steps of one walk, per component.
-const LENGTH: usize = 6;
-/// The number of walks for each initial state that is drawn.
-const WALKS_PER_START: usize = 4;
+use crate::tuning::swarm::{LENGTH, WALKS_PER_START};
 
 /// The relative frequencies of the components and the actions in a part of a walk.
 struct Bias {

@@ -12,23 +12,10 @@ use paramcheck_rewriting_translation::theory::Translation;
 use super::{Parent, STEP_COST, Sample, SampleId, Sampled, pick, shuffle};
 use crate::cube::{Cube, Elements};
 use crate::effort::Effort;
-
-/// The maximum number of steps of one walk.
-const WALK: usize = 30;
-/// The number of known states in a row that end a walk.
-const MAX_REPEATS: usize = 3;
-/// The number of random successors among which a step chooses.
-const CANDIDATES: usize = 3;
-/// An action is *dominant* if it has more than this multiple of the mean number of results, and more than this
-/// percentage of the samples.
-const DOMINANT_FACTOR: usize = 3;
-const DOMINANT_PERCENT: usize = 10;
-/// The maximum number of dominant actions in a row, with [`Focus::Outliers`].
-const MAX_DOMINANT: usize = 3;
-/// The number of walks around one sample.
-const LOCAL_WALKS: usize = 15;
-/// The percentage of the walks with [`Focus::Outliers`] that begin at an outlier.
-const OUTLIER_PERCENT: u64 = 60;
+use crate::tuning::caution::LOCAL_WALKS;
+use crate::tuning::dominant_actions::{DOMINANT_FACTOR, DOMINANT_PERCENT, MAX_DOMINANT};
+use crate::tuning::outliers::OUTLIER_PERCENT;
+use crate::tuning::walks::{CANDIDATES, MAX_REPEATS, WALK};
 
 /// The states that walks look for.
 #[derive(Clone, Copy)]

@@ -1,0 +1,270 @@
+//! The tuning constants of the clause engine, with one module for each heuristic.
+//!
+//! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
+//! the code that they describe. Work is in the units of [`Effort`](crate::effort::Effort).
+
+/// The instances that the backward search samples.
+pub(crate) mod first_instances {
+    /// The maximum number of instances of one size that are opened together.
+    pub(crate) const MAX_TREES: usize = 16;
+    /// The maximum number of instances.
+    pub(crate) const MAX_INSTANCES: usize = 80;
+    /// The number of instances up to which an architecture counts as having few shapes, like a ring.
+    pub(crate) const FEW_INSTANCES: usize = 5;
+    /// The work after which no further size is tried for a first sample.
+    pub(crate) const FIRST_SAMPLE_WORK: u64 = 30_000_000;
+}
+
+/// Random walks that prefer new states and rare actions.
+pub(crate) mod walks {
+    /// The maximum number of steps of one walk.
+    pub(crate) const WALK: usize = 30;
+    /// The number of known states in a row that end a walk.
+    pub(crate) const MAX_REPEATS: usize = 3;
+    /// The number of random successors among which a step chooses.
+    pub(crate) const CANDIDATES: usize = 3;
+}
+
+/// Walks that begin at a sample with a new triple of values.
+pub(crate) mod novelty {
+    /// The number of samples that are kept for each feature.
+    pub(crate) const RECENT: usize = 4;
+}
+
+/// Walks that draw a few steps of each action, instead of listing all.
+pub(crate) mod draws {
+    /// The number of successors of a state above which the walks in its instance no longer list them.
+    pub(crate) const MAX_LISTED: usize = 64;
+    /// The number of steps of one action among which such a walk chooses.
+    pub(crate) const DRAWS_PER_ACTION: usize = 3;
+}
+
+/// Walks that begin at a sample with a rare combination of values.
+pub(crate) mod outliers {
+    /// The percentage of the walks with `Focus::Outliers` that begin at an outlier.
+    pub(crate) const OUTLIER_PERCENT: u64 = 60;
+    /// The percentage of the outliers that are drawn near a cube.
+    pub(crate) const DIRECTED_PERCENT: u64 = 70;
+}
+
+/// Walks that avoid the actions that have produced most samples.
+pub(crate) mod dominant_actions {
+    /// An action is *dominant* if it has more than this multiple of the mean number of results, and more than this
+    /// percentage of the samples.
+    pub(crate) const DOMINANT_FACTOR: usize = 3;
+    pub(crate) const DOMINANT_PERCENT: usize = 10;
+    /// The maximum number of dominant actions in a row, with `Focus::Outliers`.
+    pub(crate) const MAX_DOMINANT: usize = 3;
+}
+
+/// Walks that favor some components and actions.
+pub(crate) mod swarm {
+    /// The maximum number of steps of one walk, per component.
+    pub(crate) const LENGTH: usize = 6;
+    /// The number of walks for each initial state that is drawn.
+    pub(crate) const WALKS_PER_START: usize = 4;
+}
+
+/// Further walks of the backward search, when its guesses go wrong.
+pub(crate) mod resampling {
+    /// The number of steps of all walks above which growing clauses cause no further walks.
+    pub(crate) const MAX_STEPS: usize = 50_000;
+    /// The maximum number of steps that each instance gets after a wrong guess.
+    pub(crate) const MAX_EXTRA_STEPS: usize = 150;
+}
+
+/// Weaker generalization after many wrong guesses.
+pub(crate) mod caution {
+    /// The number of wrong guesses after which the samples count as unreliable.
+    pub(crate) const CAUTIOUS_AFTER: usize = 10;
+    /// The minimum number of literals at which a cautious guess keeps its owner's literals.
+    pub(crate) const LONG_GUESS: usize = 6;
+    /// The number of walks around one sample.
+    pub(crate) const LOCAL_WALKS: usize = 15;
+}
+
+/// Guesses about components with as few links between them as possible.
+pub(crate) mod distant_components {
+    /// The number of places in the open instances among which the relations of an escape are chosen.
+    pub(crate) const MAX_EMBEDDINGS: usize = 100;
+}
+
+/// Samples that result from ignoring a guard, if no real step refutes a guess.
+pub(crate) mod ghosts {
+    /// The number of samples in a duty in which its step is tried.
+    pub(crate) const MAX_HITS: usize = 12;
+    /// The number of walks from a new ghost.
+    pub(crate) const GHOST_WALKS: usize = 3;
+}
+
+/// Case distinctions that name a component that can move.
+pub(crate) mod deadlock_splits {
+    /// The maximum number of nested splits.
+    pub(crate) const MAX_SPLITS: usize = 7;
+    /// The maximum number of components of a cube that is split.
+    pub(crate) const MAX_WIDTH: usize = 6;
+}
+
+/// Case distinctions on the values in an error state.
+pub(crate) mod named_values {
+    /// The number of variables of an error state whose values a split may name.
+    pub(crate) const MAX_NAMED: usize = 6;
+}
+
+/// Refutations that use old elements and cheap premises first.
+pub(crate) mod generations {
+    /// The generation of the elements that most refutations stay within.
+    pub(crate) const GENERATION: usize = 2;
+    /// The least price of a law. All other premises are cheaper.
+    pub(crate) const LAW_PRICE: usize = 5;
+    /// The number of generations that the witness of a law is younger than its arguments. Few proofs need one.
+    pub(crate) const LAW_DELAY: usize = 2;
+}
+
+/// Refutations that name a new element only if an unsatisfiable core asks for it.
+pub(crate) mod directed {
+    /// The generation at which a chain of elements counts as endless.
+    pub(crate) const MAX_GENERATION: usize = 12;
+    /// The number of confined witnesses beyond which further premises come before further witnesses.
+    pub(crate) const MANY_WITNESSES: usize = 12;
+    /// The number of conflicts for the attempt to remove one confinement from a core.
+    pub(crate) const CORE_CONFLICTS: usize = 1_000;
+}
+
+/// Ever longer attempts at the obligations of the invariants as they are written.
+pub(crate) mod as_written {
+    /// The work of a brief attempt, and of one with a least element.
+    pub(crate) const BRIEF_WORK: u64 = 1_000_000;
+    /// The work of a moderate attempt.
+    pub(crate) const MODERATE_WORK: u64 = 20_000_000;
+    /// The work of a long attempt. Each obligation gets its own, so the number of invariants and steps is not limited.
+    pub(crate) const LONG_WORK: u64 = 300_000_000;
+    /// The conflicts of the solver in one instance.
+    pub(crate) const CONFLICTS: usize = 2_000;
+    /// The work on failed obligations after which the others get no long attempt. An inductive set has none.
+    pub(crate) const MAX_WASTED_FOR_LONG: u64 = 150_000_000;
+    /// The same for the moderate attempts, and for these at `Depth::Broad`.
+    pub(crate) const MAX_WASTED: u64 = 450_000_000;
+    pub(crate) const MAX_WASTED_IF_BROAD: u64 = 10_000_000;
+}
+
+/// The unbalanced instances that inference samples.
+pub(crate) mod profiles {
+    /// The number of trees of one size among which instances are chosen.
+    pub(crate) const MAX_TREES: usize = 250;
+    /// The same with more than three types. It suffices for all ways to divide an instance among seven types.
+    pub(crate) const MAX_DIVISIONS: usize = 3_003;
+    /// The number of types that get an instance in which they outnumber the others.
+    pub(crate) const MAX_TYPES: usize = 8;
+    /// The maximum size of an instance without counts in which no type is small.
+    pub(crate) const MAX_SIZE: usize = 9;
+    /// The minimum number of natural numbers in an instance without counts. With fewer, many false clauses seem to hold.
+    pub(crate) const MIN_NUMBERS: usize = 4;
+    /// The maximum size of a counted type if steps choose sets of components, whose number is exponential.
+    pub(crate) const MAX_CHOSEN: usize = 4;
+    /// The sizes of the counted types, the ordered types and the others, for a model with counts.
+    pub(crate) const PROFILES: [[usize; 3]; 10] = [
+        [1, 2, 2],
+        [2, 2, 2],
+        [1, 4, 3],
+        [1, 6, 2],
+        [3, 2, 2],
+        [2, 4, 2],
+        [3, 3, 3],
+        [4, 2, 2],
+        [5, 2, 2],
+        [7, 2, 2],
+    ];
+    /// The sizes of the types of quorums and of their members, the ordered types and the others.
+    pub(crate) const QUORUM_PROFILES: [[usize; 3]; 7] =
+        [[1, 2, 2], [2, 2, 2], [1, 4, 2], [1, 5, 3], [3, 2, 2], [2, 4, 2], [3, 3, 2]];
+    /// The number of commands above which an instance is opened only after the first round.
+    pub(crate) const MAX_EARLY_COMMANDS: usize = 2_000;
+}
+
+/// The walks between the obligations of inference.
+pub(crate) mod inference_walks {
+    /// The ratio of the other work to that of the walks. It doubles whenever they refute no guess.
+    pub(crate) const PATIENCE: u64 = 2;
+    /// The number of steps of each kind of walk in each instance, at a time.
+    pub(crate) const STEPS: usize = 600;
+    /// The number of walks from a state that refutes a guess.
+    pub(crate) const WALKS: usize = 3;
+}
+
+/// Tests of a claim in small instances, before and between its refutations.
+pub(crate) mod screening {
+    /// The work for encoding the steps of one instance.
+    pub(crate) const ENCODING_WORK: u64 = 5_000_000;
+    /// The number of values of each opaque or ordered type.
+    pub(crate) const VALUES: usize = 5;
+    /// The work after which a new claim is tested in no further instance. With counts, a failed refutation costs more.
+    pub(crate) const SCREENING_WORK: u64 = 200_000;
+    pub(crate) const COUNT_SCREENING_WORK: u64 = 1_000_000;
+    /// The conflicts of the solver in one instance: for a new claim, before a guess from a structure, and before a long
+    /// refutation.
+    pub(crate) const CONFLICTS: [usize; 3] = [100, 400, 2_000];
+    /// The work of a brief refutation, and of a long one.
+    pub(crate) const BRIEF_WORK: u64 = 2_000_000;
+    pub(crate) const LONG_WORK: u64 = 20_000_000;
+}
+
+/// Giving up a guess that keeps relying on claims without a proof.
+pub(crate) mod setbacks {
+    /// The number of setbacks at which a guess is given up.
+    pub(crate) const MAX_SETBACKS: usize = 2;
+}
+
+/// Rounds of guesses with more and more defined atoms.
+pub(crate) mod atoms {
+    /// The work of one round in the first pass. If that ends a round, there is another pass with twice as much.
+    pub(crate) const ROUND_WORK: u64 = 150_000_000;
+    /// The maximum number of variants of counts.
+    pub(crate) const MAX_COUNTS: usize = 12;
+    /// The maximum number of atoms from one source.
+    pub(crate) const MAX_ATOMS: usize = 40;
+    /// The maximum number of free names of an atom.
+    pub(crate) const MAX_ANCHORS: usize = 3;
+    /// The maximum number of subformulas of an atom.
+    pub(crate) const MAX_SIZE: usize = 40;
+    /// The number of literals that the use of derived fields counts as. They make refutations long.
+    pub(crate) const PENALTY: usize = 2;
+}
+
+/// Guesses and refutations that follow the true cells of an array with many indices.
+pub(crate) mod wide_arrays {
+    /// The number of indices from which an array is *wide*, like a set of messages.
+    pub(crate) const WIDE_ARITY: usize = 3;
+    /// The number of true cells of wide arrays that are examined.
+    pub(crate) const MAX_CELLS: usize = 8;
+    /// The arity from which quantifiers follow the known values of a field, rather than try all its arguments.
+    pub(crate) const WIDE: usize = 5;
+}
+
+/// Guesses and shape clauses from the last model of a failed refutation.
+pub(crate) mod structures {
+    /// The number of elements of a structure that are examined.
+    pub(crate) const MAX_EXAMINED_ELEMENTS: usize = 9;
+    /// The number of components of a structure that are examined.
+    pub(crate) const MAX_EXAMINED_COMPONENTS: usize = 9;
+    /// The maximum number of components of a shape clause.
+    pub(crate) const MAX_WIDTH: usize = 4;
+}
+
+/// Attempts with one instance of the least-element law at a time.
+pub(crate) mod least_elements {
+    /// The maximum number of instances that are tried for one error.
+    pub(crate) const MAX_TRIED: usize = 40;
+    /// The work of one attempt: for the directed refuter, and then for the one that goes by generations.
+    pub(crate) const DIRECTED_WORK: u64 = 200_000;
+    pub(crate) const ATTEMPT_WORK: u64 = 1_500_000;
+    /// The maximum number of laws for the obligation of a step. Most of these fail for other reasons.
+    pub(crate) const MAX_STEP_LAWS: usize = 4;
+    /// The number of laws whose failures suggest guesses, and the maximum numbers of guesses and shape clauses for each.
+    pub(crate) const GUESSING_LAWS: usize = 4;
+    pub(crate) const MAX_GUESSES: usize = 6;
+    pub(crate) const MAX_SHAPES: usize = 6;
+    /// The ratio of all work to that of failed attempts, below which an obligation gets none: with hints, and without.
+    pub(crate) const HINTED_SHARE: u64 = 2;
+    pub(crate) const SHARE: u64 = 5;
+}
