@@ -3,16 +3,19 @@
 //! [`load()`] turns source text into a model, [`select()`] finds its properties, and [`check()`] decides
 //! them. The command line, the editor and the web page all get their verdicts this way. [`replay()`] checks a
 //! trace against the reference semantics, [`Walk`] steps through runs, and [`interpreter`] controls a walk
-//! with typed commands. [`text`] formats the results.
+//! with typed commands. [`text`] formats the results. The counterexamples of engines go through
+//! [`confirm()`], and their small proofs through [`recheck`].
 //!
 //! This crate depends on no particular language and performs no I/O.
 
 mod check;
 pub mod codes;
+mod confirm;
 mod declaration;
 pub mod editor;
 pub mod interpreter;
 mod load;
+pub mod recheck;
 mod replay;
 pub mod schedule;
 mod select;
@@ -22,6 +25,7 @@ mod walk;
 pub use check::{
     ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_with_defaults, share,
 };
+pub use confirm::{Confirmed, Ending, Guided, Outline, RuntimeError, confirm};
 pub use declaration::Declaration;
 pub use load::{language_of, load, matches_extension, parse_parameter, require, validate, validate_settings};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};

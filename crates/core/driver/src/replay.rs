@@ -3,14 +3,17 @@
 //! A trace may be ambiguous: different steps can have the same label and the same visible effect. Replay
 //! follows all matching steps, and returns one run that ends as the trace does.
 
+pub(crate) mod search;
+
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
-    End, Failure, Halt, Mismatch, Model, Property, Run, Selection, Semantics, Start, Step, Trace, Truth,
+    End, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Selection, Semantics, Start, Step, Trace,
+    Truth,
 };
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
 use paramcheck_text::source::SourceFile;
-use rustc_hash::FxHashSet;
+use search::{Guide, Shape, Successor};
 
 use crate::select::find;
 use crate::walk::with_simulator;
@@ -37,14 +40,6 @@ pub fn record<S: Semantics>(
     Ok(Trace { property: property.cloned(), initial, steps, end: run.end.clone(), ..semantics.header() })
 }
 
-/// A state that is consistent with the steps replayed so far.
-#[derive(Clone, PartialEq, Eq, Hash)]
-struct Branch<State> {
-    state: State,
-    /// The first state of the lasso's cycle; `None` before the cycle is reached.
-    cycle_start: Option<State>,
-}
-
 /// Reconstructs the run that a trace records.
 ///
 /// # Errors
@@ -54,29 +49,68 @@ pub fn replay<S: Semantics>(
     trace: &Trace,
     budget: &Budget,
 ) -> Result<Run<S::State, S::Step>, Mismatch> {
-    semantics.set_max_steps(trace.max_steps).map_err(|halt| mismatch(0, halt))?;
-    let initial = initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?;
-    let mut branches = vec![Branch { state: initial.clone(), cycle_start: None }];
-    // For each step of the trace and each resulting branch: the parent branch and the step taken from it.
-    let mut origins = Vec::with_capacity(trace.steps.len());
-    for (position, expected) in trace.steps.iter().enumerate() {
-        if trace.end == (End::Loop { from: position }) {
-            branches.iter_mut().for_each(|branch| branch.cycle_start = Some(branch.state.clone()));
+    Recorded { trace, violated: None, budget }.find(semantics)
+}
+
+/// The runs that a trace describes.
+pub(crate) struct Recorded<'a> {
+    pub(crate) trace: &'a Trace,
+    /// A property that the run must violate.
+    pub(crate) violated: Option<PropertyId>,
+    pub(crate) budget: &'a Budget,
+}
+
+impl Recorded<'_> {
+    /// Returns one of the runs.
+    pub(crate) fn find<S: Semantics>(&self, semantics: &mut S) -> Result<Run<S::State, S::Step>, Mismatch> {
+        let trace = self.trace;
+        semantics.set_max_steps(trace.max_steps).map_err(|halt| mismatch(0, halt))?;
+        let shape = Shape {
+            initial: &initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?,
+            length: trace.steps.len(),
+            prefix: if let End::Loop { from } = trace.end { Some(from) } else { None },
+            may_repeat: false,
+            is_judged: self.violated.is_some(),
+        };
+        search::find(semantics, self, &shape, self.budget)
+    }
+}
+
+impl<S: Semantics> Guide<S> for Recorded<'_> {
+    type Found = Run<S::State, S::Step>;
+
+    fn steps(&self, semantics: &mut S, state: &S::State, position: usize) -> Result<Vec<Successor<S>>, Halt> {
+        let expected = &self.trace.steps[position];
+        let mut successors = Vec::new();
+        let mut problem = "is not enabled";
+        for step in unless_faulty(semantics.matching(state, expected))?.unwrap_or_default() {
+            self.budget.check()?;
+            if semantics.event(state, &step) != expected.event {
+                continue;
+            }
+            problem = "does not have the recorded effect";
+            let Some(target) = unless_faulty(semantics.apply(state, &step))? else { continue };
+            if semantics.changes(state, &target) == expected.changes {
+                successors.push(Successor { step, target });
+            }
         }
-        origins.push(
-            advance(semantics, &mut branches, expected, budget).map_err(|halt| mismatch(position, halt))?,
-        );
+
+        if successors.is_empty() {
+            return Err(Halt::Rejected(format!("`{}` {problem}", expected.event.label)));
+        }
+        Ok(successors)
     }
-    let mut at =
-        final_branch(semantics, &branches, &trace.end).map_err(|halt| mismatch(trace.steps.len(), halt))?;
-    let mut steps = Vec::with_capacity(origins.len());
-    for mut origin in origins.into_iter().rev() {
-        let (before, step) = origin.swap_remove(at);
-        steps.push(step);
-        at = before;
+
+    fn accept(&self, semantics: &mut S, run: Self::Found, last: &S::State) -> Result<Self::Found, Halt> {
+        let run = Run { end: self.trace.end.clone(), ..run };
+        check_end(semantics, last, &run.end)?;
+        if let Some(property) = self.violated
+            && semantics.judge(property, &run, self.budget)? != Truth::Violated
+        {
+            return Err(Halt::Rejected("the run does not violate the property".to_owned()));
+        }
+        Ok(run)
     }
-    steps.reverse();
-    Ok(Run { initial, steps, end: trace.end.clone() })
 }
 
 pub(crate) fn mismatch(replayed: usize, halt: Halt) -> Mismatch {
@@ -114,73 +148,25 @@ fn initial_state<S: Semantics>(semantics: &mut S, trace: &Trace) -> Result<S::St
     }
 }
 
-/// Replaces `branches` by their successors under the step `expected`. Returns, for each successor, the index
-/// of its parent and the step taken.
-fn advance<S: Semantics>(
-    semantics: &mut S,
-    branches: &mut Vec<Branch<S::State>>,
-    expected: &Step,
-    budget: &Budget,
-) -> Result<Vec<(usize, S::Step)>, Halt> {
-    let mut origins = Vec::new();
-    let mut seen = FxHashSet::default();
-    let mut problem = "is not enabled";
-    for (before, branch) in std::mem::take(branches).into_iter().enumerate() {
-        for step in unless_faulty(semantics.matching(&branch.state, expected))?.unwrap_or_default() {
-            budget.check()?;
-            if semantics.event(&branch.state, &step) != expected.event {
-                continue;
-            }
-            problem = "does not have the recorded effect";
-            let Some(state) = unless_faulty(semantics.apply(&branch.state, &step))? else { continue };
-            if semantics.changes(&branch.state, &state) == expected.changes {
-                let next = Branch { state, cycle_start: branch.cycle_start.clone() };
-                if seen.insert(next.clone()) {
-                    branches.push(next);
-                    origins.push((before, step));
-                }
-            }
-        }
-    }
-    // If the budget ran out, the semantics may have described a step incompletely, so a mismatch would be
-    // spurious.
-    budget.check()?;
-    match origins.is_empty() {
-        true => Err(Halt::Rejected(format!("`{}` {problem}", expected.event.label))),
-        false => Ok(origins),
-    }
-}
-
 /// Maps a runtime error to `None`, because the error ends only one branch and not the whole replay.
-fn unless_faulty<T>(result: Result<T, Halt>) -> Result<Option<T>, Halt> {
+pub(crate) fn unless_faulty<T>(result: Result<T, Halt>) -> Result<Option<T>, Halt> {
     match result {
         Err(Halt::Fault(_)) => Ok(None),
         other => other.map(Some),
     }
 }
 
-/// Returns the index of the first branch whose state is consistent with `end`.
-fn final_branch<S: Semantics>(
-    semantics: &mut S,
-    branches: &[Branch<S::State>],
-    end: &End,
-) -> Result<usize, Halt> {
-    for (position, Branch { state, cycle_start }) in branches.iter().enumerate() {
-        let fits = match end {
-            End::Open => true,
-            End::Loop { .. } => cycle_start.as_ref() == Some(state),
-            End::Fault { message } => semantics.has_fault(state, message)?,
-            End::Deadlock | End::Terminated => end_in(semantics, state)? == *end,
-        };
-        if fits {
-            return Ok(position);
-        }
-    }
+/// Checks that a finite run can end in `state` as claimed.
+fn check_end<S: Semantics>(semantics: &mut S, state: &S::State, end: &End) -> Result<(), Halt> {
     let problem = match end {
-        End::Loop { .. } => "the cycle does not return to the state in which it began",
-        End::Fault { .. } => "the runtime error does not occur in the last state",
-        End::Terminated => "the system has not terminated in the last state",
-        End::Deadlock | End::Open => "the last state is not a deadlock",
+        End::Fault { message } if !semantics.has_fault(state, message)? => {
+            "the runtime error does not occur in the last state"
+        }
+        End::Terminated if end_in(semantics, state)? != *end => {
+            "the system has not terminated in the last state"
+        }
+        End::Deadlock if end_in(semantics, state)? != *end => "the last state is not a deadlock",
+        _ => return Ok(()),
     };
     Err(Halt::Rejected(problem.to_owned()))
 }

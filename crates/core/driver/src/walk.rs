@@ -9,7 +9,7 @@ use paramcheck_interface::{
     Simulator, Start, Step, Trace, Truth, Value, Variable,
 };
 
-use crate::replay::{end_in, mismatch, record, replay};
+use crate::replay::{Recorded, end_in, mismatch, record, replay};
 
 /// The number of steps between two stored states.
 const CHECKPOINT_INTERVAL: usize = 1_024;
@@ -63,6 +63,8 @@ pub struct Walk<S: Semantics> {
     checkpoints: Vec<S::State>,
     /// The end of the run, if a loaded trace or a failed step has determined it.
     end: End,
+    /// Whether the run comes from a trace, which may not determine it.
+    is_loaded: bool,
     position: usize,
     current: Start<S::State>,
     last: Option<Step>,
@@ -85,6 +87,7 @@ impl<S: Semantics> Walk<S> {
             steps: Vec::new(),
             checkpoints: state_of(&current).into_iter().cloned().collect(),
             end: End::Open,
+            is_loaded: false,
             position: 0,
             current,
             last: None,
@@ -235,6 +238,7 @@ impl<S: Semantics> Simulator for Walk<S> {
         let from = state_of(&self.current)?.clone();
         let taken = self.position - self.choices.len();
         let next = self.semantics.apply(&from, &step);
+        self.is_loaded = false;
         self.steps.truncate(taken);
         self.checkpoints.truncate(taken / CHECKPOINT_INTERVAL + 1);
         self.end = match &next {
@@ -274,6 +278,7 @@ impl<S: Semantics> Simulator for Walk<S> {
         let Run { initial, steps, end } = replay(&mut self.semantics, trace, budget)?;
         (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
         (self.checkpoints, self.current, self.position) = (vec![initial.clone()], Start::State(initial), 0);
+        self.is_loaded = true;
         self.go_to(self.steps.len()).map_err(|halt| mismatch(0, halt))
     }
 
@@ -288,7 +293,18 @@ impl<S: Semantics> Simulator for Walk<S> {
 
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt> {
         let run = self.run()?;
-        self.semantics.judge(property, &run, budget)
+        let truth = self.semantics.judge(property, &run, budget)?;
+        if !self.is_loaded || !matches!(truth, Truth::NotViolated(_)) {
+            return Ok(truth);
+        }
+
+        // Another run with the same trace may be the counterexample.
+        let trace = &record(&mut self.semantics, &run, None, budget)?;
+        match (Recorded { trace, violated: Some(property), budget }).find(&mut self.semantics) {
+            Ok(_) => Ok(Truth::Violated),
+            Err(Mismatch::Invalid { .. }) => Ok(truth),
+            Err(Mismatch::Stopped(stop)) => Err(stop.into()),
+        }
     }
 
     fn has_witnesses(

@@ -9,18 +9,21 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Goal, LabelId};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
-use paramcheck_ccs_model::semantics::check::{Execution, RunEnd, holds};
+use paramcheck_ccs_model::semantics::check::{Atoms, Execution, RunEnd, holds};
 use paramcheck_ccs_model::semantics::explore::{after, take_turn, with_interpreter};
 use paramcheck_ccs_model::semantics::network;
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_dispatch::concrete::truth;
+use paramcheck_driver::Guided;
+use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::schedule::Method;
 use paramcheck_interface::{
     Change, Enabled, End, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
     Start, Step, Trace, Truth, Value, Variable,
 };
 use paramcheck_reference::Schedule;
+use paramcheck_temporal::system::Fairness;
 
 use super::judge;
 use super::model::{ProcessModel, Requirement};
@@ -70,6 +73,14 @@ pub(super) struct Move {
     turn: Option<u32>,
 }
 
+/// An engine's description of a step.
+#[derive(Clone, Debug)]
+pub(super) struct Clue {
+    pub(super) label: LabelId,
+    /// The participants, in ascending order.
+    pub(super) agents: Vec<u32>,
+}
+
 impl Move {
     pub(super) fn agents(&self) -> impl Iterator<Item = u32> {
         self.step.changes.iter().map(|(agent, _)| *agent)
@@ -83,6 +94,22 @@ impl<'a, 'b> Rules<'a, 'b> {
             interpreter: RefCell::new(interpreter),
             atlas: OnceCell::new(),
             positions: OnceCell::new(),
+        }
+    }
+
+    /// Returns the initial state.
+    pub(super) fn start(&mut self) -> State {
+        let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
+        State { behaviors: self.interpreter.get_mut().initial(), turn, last: None }
+    }
+
+    /// Returns the goal of a property of runs.
+    fn goal(&self, property: PropertyId) -> &'a Goal {
+        match &self.model.requirements[property] {
+            Requirement::Check(check) => &check.goal,
+            Requirement::Comparison(_) | Requirement::Satisfaction(_) => {
+                unreachable!("it has its own systems")
+            }
         }
     }
 
@@ -136,8 +163,7 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
-        let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
-        Ok(Start::State(State { behaviors: self.interpreter.get_mut().initial(), turn, last: None }))
+        Ok(Start::State(self.start()))
     }
 
     fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {
@@ -197,6 +223,65 @@ impl Semantics for Rules<'_, '_> {
                 budget,
             ))),
         }
+    }
+}
+
+impl Guided for Rules<'_, '_> {
+    type Clue = Clue;
+
+    fn follow(&mut self, state: &State, clue: &Clue) -> Result<Vec<Move>, Halt> {
+        let mut moves = self.moves(state)?;
+        moves.retain(|enabled| {
+            enabled.step.label == clue.label && enabled.agents().eq(clue.agents.iter().copied())
+        });
+        Ok(moves)
+    }
+}
+
+impl Observable for Rules<'_, '_> {
+    fn initial_states(&mut self, _: usize, _: &Budget) -> Result<Vec<State>, Halt> {
+        Ok(vec![self.start()])
+    }
+
+    fn all_steps(&mut self, state: &State, _: usize) -> Result<Vec<Move>, Halt> {
+        self.moves(state)
+    }
+
+    fn fairness(&self) -> Vec<Fairness> {
+        vec![self.model.schedule.fairness(); self.model.agents.len()]
+    }
+
+    fn units(&self, step: &Move) -> Vec<usize> {
+        step.agents().map(|agent| agent as usize).collect()
+    }
+
+    fn claim(&self, property: PropertyId) -> Claim {
+        let goal = self.goal(property);
+        let (Goal::Always(formula) | Goal::Eventually(formula) | Goal::Ltl(formula)) = goal else {
+            return Claim::NoDeadlock;
+        };
+        let Atoms { formula, alphabet, .. } = Atoms::new(formula);
+        let formula = match goal {
+            Goal::Always(_) => formula.globally(),
+            Goal::Eventually(_) => formula.finally(),
+            Goal::Ltl(_) | Goal::NoDeadlock => formula,
+        };
+        Claim::Ltl(formula, alphabet)
+    }
+
+    fn letters(&mut self, property: PropertyId, state: &State, steps: &[&Move]) -> Result<Letters, Halt> {
+        let (Goal::Always(formula) | Goal::Eventually(formula) | Goal::Ltl(formula)) = self.goal(property)
+        else {
+            unreachable!("deadlock has no atoms")
+        };
+        let atoms = Atoms::new(formula);
+        let can = |labels: &[LabelId]| {
+            steps.iter().any(|enabled| labels.binary_search(&enabled.step.label).is_ok())
+        };
+        Ok(Letters {
+            state: atoms.state_letter(self.is_terminated(state), can),
+            steps: steps.iter().map(|enabled| atoms.step_letter(enabled.step.label)).collect(),
+        })
     }
 }
 

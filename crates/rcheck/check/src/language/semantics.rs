@@ -6,18 +6,25 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_base::limits::Budget;
-use paramcheck_driver::record;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_dispatch::temporal_fairness;
+use paramcheck_driver::recheck::{Claim, Letters, Observable};
+use paramcheck_driver::{Guided, RuntimeError, record};
 use paramcheck_interface::{
     Bug, Enabled, End, Event, Extent, Failure, Form, Halt, Participant, Property, PropertyId, Run, Semantics,
     Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_rcheck_model::constraint::Constraint;
 use paramcheck_rcheck_model::model::{BROADCAST, InstanceId, System, Type};
-use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
-use paramcheck_rcheck_model::semantics::step::{
-    Executed, Fault, State, Step, steps, {self},
+use paramcheck_rcheck_model::semantics::evaluate::NoValue;
+use paramcheck_rcheck_model::semantics::initial::{
+    NoStart, Quota, initial_states, initial_values, is_initial,
 };
+use paramcheck_rcheck_model::semantics::property;
+use paramcheck_rcheck_model::semantics::step::{
+    Executed, Fault, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within, {self},
+};
+use paramcheck_temporal::system::{Fairness, Kind};
 
 use super::model::RcheckModel;
 use super::{INFO, disabled, parser_options, pictures};
@@ -66,6 +73,14 @@ impl<'a> Rules<'a> {
             },
         };
         Ok(&self.expanded.insert(expanded).1)
+    }
+
+    /// The reason why a state's steps are not known.
+    fn halt(&self, halt: step::Halt) -> Halt {
+        match halt {
+            step::Halt::Fault(fault) => Halt::Fault(describe(self.system, &fault)),
+            step::Halt::TooMany => Stop::Work.into(),
+        }
     }
 
     fn value(&self, ty: Type, value: i64) -> Value {
@@ -252,6 +267,96 @@ impl Semantics for Rules<'_> {
         };
         disabled::explain(system, state, filter).map_err(|fault| Halt::Fault(describe(system, &fault)))
     }
+}
+
+/// An engine's description of a step.
+#[derive(Clone, Debug)]
+pub(super) struct Clue {
+    /// The commands, beginning with the producer's.
+    pub(super) executed: Vec<Executed>,
+    pub(super) target: State,
+}
+
+impl Guided for Rules<'_> {
+    type Clue = Clue;
+
+    fn follow(&mut self, state: &State, clue: &Clue) -> Result<Vec<Step>, Halt> {
+        let step = step_by(self.system, state, &clue.executed).map_err(|halt| self.halt(halt))?;
+        Ok(step.into_iter().filter(|step| step.target == clue.target).collect())
+    }
+
+    fn is_initial(&mut self, state: &State) -> bool {
+        is_initial(self.system, state)
+    }
+
+    fn runtime_error(&mut self, state: &State) -> Result<Option<RuntimeError>, Halt> {
+        match steps(self.system, state) {
+            Ok(_) => Ok(None),
+            Err(step::Halt::Fault(fault)) => {
+                Ok(Some(RuntimeError { message: describe(self.system, &fault), span: Some(fault.span) }))
+            }
+            Err(halt) => Err(self.halt(halt)),
+        }
+    }
+}
+
+impl Observable for Rules<'_> {
+    fn initial_states(&mut self, max: usize, budget: &Budget) -> Result<Vec<State>, Halt> {
+        match initial_states(self.system, budget) {
+            Ok(states) if states.len() <= max => Ok(states.iter().collect()),
+            Ok(_) | Err(NoStart::TooManyInitial) => Err(Stop::Work.into()),
+            Err(NoStart::Stopped(stop)) => Err(stop.into()),
+            Err(NoStart::NoValue(_, reason)) => Err(no_value(reason)),
+        }
+    }
+
+    fn all_steps(&mut self, state: &State, _: usize) -> Result<Vec<Step>, Halt> {
+        steps_within(self.system, state, MAX_FEW_VALUES).map_err(|halt| self.halt(halt))
+    }
+
+    fn fairness(&self) -> Vec<Fairness> {
+        vec![temporal_fairness(self.model.settings.fairness.unwrap_or_default()); self.system.instances.len()]
+    }
+
+    fn units(&self, step: &Step) -> Vec<usize> {
+        step.message.commands().map(|(instance, _)| instance.index()).sorted().collect()
+    }
+
+    fn claim(&self, property: PropertyId) -> Claim {
+        match self.model.goals[property] {
+            Goal::Fault => Claim::NoFault,
+            Goal::Deadlock => Claim::NoDeadlock,
+            Goal::Spec(position, _) => {
+                let atoms = property::Property::new(self.system, &self.system.specs[position]);
+                let alphabet = atoms.alphabet(Kind::State);
+                Claim::Ltl(atoms.formula, alphabet)
+            }
+        }
+    }
+
+    fn letters(&mut self, property: PropertyId, state: &State, steps: &[&Step]) -> Result<Letters, Halt> {
+        let Goal::Spec(position, _) = self.model.goals[property] else {
+            unreachable!("only a SPEC has atoms")
+        };
+        if steps.is_empty() {
+            // No run passes through a state with a runtime error.
+            self.steps(state)?;
+        }
+
+        let atoms = property::Property::new(self.system, &self.system.specs[position]);
+        Ok(Letters {
+            state: atoms.state_letter(state, !steps.is_empty()).map_err(no_value)?,
+            steps: steps
+                .iter()
+                .map(|step| atoms.step_letter(state, &step.message))
+                .try_collect()
+                .map_err(no_value)?,
+        })
+    }
+}
+
+fn no_value(reason: NoValue) -> Halt {
+    Halt::Fault(reason.message().to_owned())
 }
 
 /// The data of a message, as in `x = 1, y = 2`.

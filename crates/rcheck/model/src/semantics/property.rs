@@ -25,14 +25,16 @@ enum Meaning<'a> {
 }
 
 /// A property as an LTL formula, with the meaning of each atom.
-pub(super) struct Property<'a> {
+pub struct Property<'a> {
     system: &'a System,
     meanings: Vec<Meaning<'a>>,
-    pub(super) formula: Ltl,
+    /// The formula over the numbers of the atoms.
+    pub formula: Ltl,
 }
 
 impl<'a> Property<'a> {
-    pub(super) fn new(system: &'a System, spec: &'a Spec) -> Self {
+    /// Numbers the atoms of `spec`.
+    pub fn new(system: &'a System, spec: &'a Spec) -> Self {
         let mut property = Property { system, meanings: Vec::new(), formula: Ltl::True };
         property.formula = spec.formula.substitute(|atom| match atom {
             Proposition::State(term) => property.condition(term),
@@ -79,7 +81,7 @@ impl<'a> Property<'a> {
 
     /// Returns the alphabet in which `PROGRESS` has the kind `progress`. Both states and steps give it a
     /// value.
-    pub(super) fn alphabet(&self, progress: Kind) -> Alphabet {
+    pub fn alphabet(&self, progress: Kind) -> Alphabet {
         let kind = |meaning: &Meaning<'_>| match meaning {
             Meaning::Condition(_) | Meaning::Label(_, Moment::Enabled) => Kind::State,
             Meaning::Observed(_) | Meaning::Label(_, Moment::Before) => Kind::Step,
@@ -89,7 +91,11 @@ impl<'a> Property<'a> {
         Alphabet::new(&self.meanings.iter().map(kind).collect::<Vec<_>>())
     }
 
-    pub(super) fn state_letter(&self, state: &State, has_step: bool) -> Result<Letter, NoValue> {
+    /// Returns the atoms that hold in a state.
+    ///
+    /// # Errors
+    /// An atom cannot be evaluated.
+    pub fn state_letter(&self, state: &State, has_step: bool) -> Result<Letter, NoValue> {
         self.letter(|meaning| match meaning {
             Meaning::Condition(term) => {
                 Ok(evaluate(term, &mut |atom| state.value(atom).ok_or(NoValue::Missing))? != 0)
@@ -102,7 +108,11 @@ impl<'a> Property<'a> {
         })
     }
 
-    pub(super) fn step_letter(&self, state: &State, message: &Message) -> Result<Letter, NoValue> {
+    /// Returns the atoms that hold if `message` is sent in a state.
+    ///
+    /// # Errors
+    /// An atom cannot be evaluated.
+    pub fn step_letter(&self, state: &State, message: &Message) -> Result<Letter, NoValue> {
         self.letter(|meaning| match meaning {
             Meaning::Condition(_) => Ok(false),
             Meaning::Label(command, _) => Ok(message.executes(command)),

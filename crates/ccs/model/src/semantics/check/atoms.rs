@@ -35,8 +35,10 @@ pub fn holds(
 /// An LTL formula whose distinct atoms are numbered.
 pub struct Atoms<'f> {
     atoms: Numbering<&'f Atom>,
-    pub(super) alphabet: Alphabet,
-    pub(super) formula: temporal::Formula<Bit>,
+    /// The kinds of the atoms.
+    pub alphabet: Alphabet,
+    /// The formula over the numbers of the atoms.
+    pub formula: temporal::Formula<Bit>,
 }
 
 impl<'f> Atoms<'f> {
