@@ -15,9 +15,9 @@ use std::fs;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use paramcheck_backends::backend::ALL;
 use paramcheck_bench::families::scheduler;
 use paramcheck_bench::measure;
-use paramcheck_emulation::backend::ALL;
 use serde_json::Value;
 
 /// Runs a command on `text` and returns its JSON output; `None` if the command is rejected.

@@ -15,7 +15,7 @@ use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_check::verdict::{ProcessChecker, ProcessChecks};
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_interface::Options;
 use paramcheck_reference::Schedule;
 

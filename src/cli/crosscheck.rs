@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier, engine_names};
+use paramcheck_checker::verifiers::{EXPLICIT, Verifier, engine_names};
 use paramcheck_driver::{ALL_ENGINES, text};
 use paramcheck_interface::{
     Bug, CheckResult, Crosscheck, Failure, Kind, Model, Options, Reason, SizeCount, Status, Unknown, Verdict,

@@ -4,18 +4,19 @@ use std::collections::{HashMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-use paramcheck_base::limits::{Budget, Outcome, Stop};
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_emulation::backend::{
+use paramcheck_backends::backend;
+use paramcheck_backends::backend::{
     About, Backend, BackendResult, Command, Counterexample, Next, Output, Unknown, spin,
 };
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::{Demand, Moment, Query};
-use paramcheck_emulation::replay::replay;
-use paramcheck_emulation::{Structure, backend};
+use paramcheck_base::limits::{Budget, Outcome, Stop};
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Options, host};
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::program::Program;
+use paramcheck_program::query::{Demand, Moment, Query};
+use paramcheck_program::replay::replay;
 use paramcheck_reference::Schedule;
 
 use super::tools::{Limits, Session};

@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fs;
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::{Condition, Demand, Query};
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::program::Program;
+use paramcheck_program::query::{Condition, Demand, Query};
+use paramcheck_program::triple::TripleId;
 use paramcheck_reference::{LabelId, Schedule};
 
 use crate::root;

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use std::{env, fs};
 
 use itertools::Itertools;
-use paramcheck_emulation::backend::Output;
+use paramcheck_backends::backend::Output;
 
 use super::scale::is_long;
 use crate::root;

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use paramcheck_emulation::backend::Output;
+use paramcheck_backends::backend::Output;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::records;

@@ -17,8 +17,8 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::codes::meaning::GUESSED_PRECEDENCE;
 use paramcheck_ccs_model::{Language as Notation, workbench};
-use paramcheck_dispatch::export;
-use paramcheck_dispatch::verifiers::ENGINES;
+use paramcheck_checker::export;
+use paramcheck_checker::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -46,7 +46,7 @@ pub static CCS: Processes = Processes {
         extensions: &["ccs", "cwb"],
         formats: emit::FORMATS.split_at(emit::FORMATS.len() - 1).0,
         pictures: pictures::PICTURES,
-        templates: &[paramcheck_dispatch::template!(
+        templates: &[paramcheck_checker::template!(
             "process",
             "process.ccs",
             "CCS processes that synchronize"
@@ -68,7 +68,7 @@ pub static CHOREOGRAPHY: Processes = Processes {
         extensions: &["chor"],
         formats: emit::FORMATS,
         pictures: pictures::PICTURES,
-        templates: &[paramcheck_dispatch::template!(
+        templates: &[paramcheck_checker::template!(
             "choreography",
             "choreography.chor",
             "A choreography of several peers"

@@ -10,7 +10,7 @@
 //! use paramcheck_reference::Schedule;
 //! use paramcheck_ccs_model::{Language, load};
 //! use paramcheck_base::limits::Budget;
-//! use paramcheck_dispatch::Status;
+//! use paramcheck_checker::Status;
 //! use paramcheck_ccs_check::verdict::{ProcessChecker, ProcessChecks};
 //!
 //! let text = "A = a.b.A; system A | A; check order = always !(did b & can b); check ends = deadlock;";

@@ -9,7 +9,7 @@
 //!   bisimilar to the process ([`ProcessChecks::is_faithful`]), and the states are an inductive invariant of
 //!   the triples that contains no bad state. If bisimilarity cannot be shown, the reference semantics decides
 //!   alone, and its proofs need no recheck. A proof of `eventually` or `ltl` counts as rechecked only if the
-//!   reference checker has repeated it; otherwise it is [`StatesRechecked`](paramcheck_dispatch::Proof::StatesRechecked).
+//!   reference checker has repeated it; otherwise it is [`StatesRechecked`](paramcheck_checker::Proof::StatesRechecked).
 //! - *Proved* by another verifier: its unchecked claim, which is reported as such.
 
 pub use checker::ProcessChecker;
@@ -17,7 +17,7 @@ pub use comparison::{of_formula, of_processes};
 pub use language::ProcessChecks;
 pub use offered::ActionLabels;
 use paramcheck_ccs_model::semantics::check::Execution;
-use paramcheck_dispatch::{Finding, not_encoded};
+use paramcheck_checker::{Finding, not_encoded};
 use paramcheck_interface::{Fairness, Reason, Settings, Unknown};
 use paramcheck_reference::{Incomplete, Schedule};
 

@@ -6,7 +6,7 @@
 use paramcheck_ccs_model::model::{
     RelabelingId, RestrictionId, Synchronization, SynchronizationId, System, Term, TermId,
 };
-use paramcheck_emulation::triple::{Action, NotEncoded, OfferId};
+use paramcheck_program::triple::{Action, NotEncoded, OfferId};
 
 use super::joint::{Draft, Operators, of_agent};
 use super::position::{PositionId, Positions};

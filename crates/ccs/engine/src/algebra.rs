@@ -7,7 +7,7 @@
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_ccs_model::model::{Label, LabelId, Synchronization, System, tau};
-use paramcheck_emulation::triple::Action;
+use paramcheck_program::triple::Action;
 
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,7 @@
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{LabelId, RelabelingId, RestrictionId, SynchronizationId, System, tau};
-use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId};
+use paramcheck_program::triple::{Action, CounterId, NotEncoded, OfferId};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{Kind, Operator, PositionId, Positions, ScopeId};

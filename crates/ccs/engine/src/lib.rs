@@ -11,7 +11,7 @@
 //! # Example
 //!
 //! ```
-//! use paramcheck_emulation::table::table;
+//! use paramcheck_program::table::table;
 //! use paramcheck_ccs_engine::encode;
 //! use paramcheck_ccs_model::{Language, load};
 //! use paramcheck_base::limits::Budget;
@@ -22,13 +22,13 @@
 //! // `a`, `b` and `'a` alone, and `a` with `'a`.
 //! assert_eq!(structure.triples.iter().filter(|triple| triple.label().is_some()).count(), 4);
 //! assert!(table(&structure, &Budget::unlimited()).is_ok_and(|text| text.contains("tau")));
-//! # Ok::<(), paramcheck_emulation::triple::NotEncoded>(())
+//! # Ok::<(), paramcheck_program::triple::NotEncoded>(())
 //! ```
 
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{System, terminated};
 use paramcheck_ccs_model::show;
-use paramcheck_emulation::triple::{NotEncoded, Structure};
+use paramcheck_program::triple::{NotEncoded, Structure};
 
 use crate::work::Work;
 

@@ -3,7 +3,7 @@
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{System, TermId};
 use paramcheck_ccs_model::show::{self, Level};
-use paramcheck_emulation::triple::{
+use paramcheck_program::triple::{
     Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple, counter_name,
 };
 use rustc_hash::FxHashMap;

@@ -8,7 +8,7 @@ use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_ccs_model::model::{
     LabelId, RelabelingId, RestrictionId, SynchronizationId, System, Term, TermId, tau,
 };
-use paramcheck_emulation::triple::{CounterId, NotEncoded, OfferId};
+use paramcheck_program::triple::{CounterId, NotEncoded, OfferId};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::work::Work;

@@ -1,7 +1,7 @@
 //! The checks of a process as properties of its triples.
 
 use paramcheck_ccs_model::model::{Atom, Check, Formula, Goal};
-use paramcheck_emulation::query::{Condition, Demand, Query};
+use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_temporal::formula::{Atom as AtomId, Formula as Ltl};
 use paramcheck_temporal::system::Kind;
 

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::dot::dot;
+use paramcheck_program::Structure;
+use paramcheck_program::dot::dot;
 
 mod backends;
 mod packed;

@@ -1,7 +1,7 @@
 //! The limits of an encoding: time, triples and the size of their conditions.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::triple::{MAX_CONDITIONS, MAX_TRIPLES, NotEncoded};
+use paramcheck_program::triple::{MAX_CONDITIONS, MAX_TRIPLES, NotEncoded};
 
 /// The work done so far.
 pub(crate) struct Work<'a> {

@@ -1,7 +1,7 @@
 //! The scheduler: methods take turns in the order of a table, each with a limit on its work.
 //!
 //! The limits count work and not time, so the same input always gives the same result. The tables are next to their
-//! methods: in `check::strategy` for one finite system, in `paramcheck_dispatch::counting` for `explore`, and in
+//! methods: in `check::strategy` for one finite system, in `paramcheck_checker::counting` for `explore`, and in
 //! `paramcheck_rewriting_strategy::methods` for all sizes.
 
 use std::ops::ControlFlow;

@@ -1,6 +1,7 @@
 //! Explicit-state searches, each written once for all languages.
 //!
-//! A language implements two traits on packed states ([`pack`]): [`TransitionSystem`](system::TransitionSystem),
+//! The [`interpreter`] of guarded commands implements two traits
+//! on packed states ([`pack`]): [`TransitionSystem`](system::TransitionSystem),
 //! which gives successors, and [`Labeled`](labeled::Labeled), which adds atoms and units of fairness. Each search
 //! takes [`Limits`](result::Limits), and returns counts or a [`SearchResult`](result::SearchResult) with a run.
 //!
@@ -28,6 +29,7 @@ mod components;
 pub mod distinct;
 pub mod fair;
 mod graph;
+pub mod interpreter;
 pub mod labeled;
 mod lasso;
 pub mod lift;

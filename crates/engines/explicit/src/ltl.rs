@@ -19,7 +19,7 @@ use crate::safety::bad_prefix_of_pairs;
 use crate::system::State;
 use crate::units::{Assumption, IN_WORD};
 
-/// Decides whether all fair runs of `system` satisfy `formula`. [`Limits::depth`] must be `None`.
+/// Decides whether all fair runs of `system` satisfy `formula`. [`Limits::depth`] bounds only the search for a bad prefix.
 pub fn ltl(system: &impl Labeled, formula: &Formula<Atom>, limits: &Limits<'_>) -> Report {
     // The product remembers every atom about the last step. Those of other properties would only multiply its states.
     let mut kinds = vec![AtomKind::State; system.atoms().len()];
@@ -76,7 +76,7 @@ fn check(
             return Report { result: SearchResult::Violated(run), ..report };
         }
     }
-    fair_cycle(&product, limits)
+    fair_cycle(&product, &Limits { depth: None, ..*limits })
 }
 
 /// Whether the formula is false on a finite run of the product, in three-valued logic.

@@ -49,6 +49,12 @@ impl<'a> Limits<'a> {
             budget,
         }
     }
+
+    /// Returns the limits for one of several searches. `name` distinguishes it on a cluster; see [`Job::part`].
+    #[must_use]
+    pub fn part(&self, name: impl std::hash::Hash) -> Self {
+        Limits { job: self.job.map(|job| job.part(name)), ..*self }
+    }
 }
 
 /// The order in which cycles and closed sets are searched.

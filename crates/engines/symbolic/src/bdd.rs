@@ -13,7 +13,7 @@ use itertools::Itertools;
 use num_bigint::BigUint;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::expression::VariableId;
+use paramcheck_program::expression::VariableId;
 use rustc_hash::FxHashMap;
 use space::Space;
 

@@ -9,8 +9,8 @@ mod diagram;
 mod runs;
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::Demand;
+use paramcheck_program::program::Program;
+use paramcheck_program::query::Demand;
 
 use crate::bdd::Diagram;
 use crate::ic3::Cube;

@@ -2,7 +2,7 @@
 //!
 //! Each counter and each variable is a *field* of bits. Each triple is a guard and the new values of the bits that it
 //! writes; the other bits keep theirs. Start and join triples have priority, and a state in which none is enabled is
-//! *settled*. [`paramcheck_emulation::evolution`] defines the meaning, and [`check`](crate::check) compares the two.
+//! *settled*. [`paramcheck_program::evolution`] defines the meaning, and [`check`](crate::check) compares the two.
 
 use std::ops::Range;
 
@@ -10,13 +10,13 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::expression::{DefinitionId, Expression, Operator, Reference};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::{Condition, Term};
-use paramcheck_emulation::replay::Counterexample;
-use paramcheck_emulation::triple::{CounterId, LocationId, OfferId, Triple, TripleId};
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::expression::{DefinitionId, Expression, Operator, Reference};
+use paramcheck_program::program::Program;
+use paramcheck_program::query::{Condition, Term};
+use paramcheck_program::replay::Counterexample;
+use paramcheck_program::triple::{CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_reference::{LabelId, Schedule};
 use rustc_hash::{FxHashMap, FxHashSet};
 

@@ -1,6 +1,6 @@
 //! Symbolic model checking of concrete systems. Nothing in this crate knows a modeling language.
 //!
-//! The input is a [`Program`](paramcheck_emulation::program::Program), which becomes one Boolean [`Circuit`]. Two engines
+//! The input is a [`Program`](paramcheck_program::program::Program), which becomes one Boolean [`Circuit`]. Two engines
 //! read it: [`bdd`] computes all reachable states by saturation, and [`ic3`] looks for an inductive invariant. [`random`]
 //! runs the program itself. The output is a [`Run`] for the caller to replay, or an invariant for [`check`], which shares
 //! no code with the searches. `docs/internals/symbolic.md` describes the methods.
@@ -21,7 +21,7 @@ mod tests;
 
 pub use circuit::Circuit;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::replay::Counterexample;
+use paramcheck_program::replay::Counterexample;
 pub use sequential::Sequential;
 pub use solve::solve;
 

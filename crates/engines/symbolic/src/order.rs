@@ -4,8 +4,8 @@
 use itertools::Itertools;
 use paramcheck_base::graph::components;
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Expression, Reference, VariableId};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::{Expression, Reference, VariableId};
 use rustc_hash::FxHashMap;
 
 use crate::Circuit;

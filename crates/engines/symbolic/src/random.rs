@@ -2,9 +2,9 @@
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
-use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::{Counterexample, Walk};
+use paramcheck_program::evolution::Evolution;
+use paramcheck_program::program::Program;
+use paramcheck_program::replay::{Counterexample, Walk};
 
 use crate::{Meter, Run};
 

@@ -5,7 +5,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_program::triple::TripleId;
 
 use crate::graph::{Gate, Graph, Literal};
 use crate::{Circuit, Run};

@@ -5,10 +5,10 @@ use std::ops::RangeInclusive;
 use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Expression, Variable};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::{Condition, Demand, Query};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::{Expression, Variable};
+use paramcheck_program::program::Program;
+use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_reference::Schedule;
 
 use crate::Circuit;

@@ -18,8 +18,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers::{ENGINES, engine_names};
-use paramcheck_dispatch::{counting, export, option};
+use paramcheck_checker::verifiers::{ENGINES, engine_names};
+use paramcheck_checker::{counting, export, option};
 use paramcheck_driver::Walk;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
@@ -62,7 +62,7 @@ static INFO: Info = Info {
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],
-    templates: &[paramcheck_dispatch::template!(
+    templates: &[paramcheck_checker::template!(
         "agents",
         "agents.labs",
         "Workers that take tasks and share their progress"

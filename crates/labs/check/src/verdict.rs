@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use engine::Claim;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_dispatch::{Finding, Proof, Status};
+use paramcheck_checker::{Finding, Proof, Status};
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs_model::model::{Expr, Modality, Property, System, Within};

@@ -1,8 +1,8 @@
-//! Translates a system of agents and one property into a [`Program`](paramcheck_emulation::program::Program)
+//! Translates a system of agents and one property into a [`Program`](paramcheck_program::program::Program)
 //! for other verifiers.
 //!
 //! The input is a system, the rules of a run, a goal (a property, or the absence of runtime errors) and an
-//! optional step bound. The output is a [`Structure`] and a [`Query`](paramcheck_emulation::query::Query),
+//! optional step bound. The output is a [`Structure`] and a [`Query`](paramcheck_program::query::Query),
 //! the form that all writers and back ends accept, with a mapping back to runs of the system
 //! ([`AgentProgram::run`]).
 //!
@@ -22,11 +22,11 @@
 //! the resulting states with the reference semantics.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{variable, within};
 use paramcheck_labs_model::model::{KindId, System};
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_program::Structure;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{variable, within};
 
 use super::machine::Tuple;
 use super::triples::{self, Texts};

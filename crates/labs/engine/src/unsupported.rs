@@ -1,8 +1,8 @@
 //! The reasons why a system or a property cannot be explored, or cannot be written as a program.
 
 use paramcheck_base::limits::Stop;
-use paramcheck_emulation::expression::define::TooLarge;
 use paramcheck_labs_model::number::Fault;
+use paramcheck_program::expression::define::TooLarge;
 
 /// The maximum number of triples of a program, which has one for each combination of choices.
 pub(crate) const MAX_CHOICES: usize = 20_000;

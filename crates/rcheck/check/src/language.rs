@@ -13,8 +13,8 @@ mod semantics;
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
-use paramcheck_dispatch::verifiers::ENGINES;
+use paramcheck_checker::export;
+use paramcheck_checker::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Settings};
 use paramcheck_rcheck_model::parser;
@@ -39,7 +39,7 @@ static INFO: Info = Info {
     extensions: &["rcp"],
     has_parameters: true,
     has_replication: true,
-    options: &[paramcheck_dispatch::option(
+    options: &[paramcheck_checker::option(
         "as-rcheck",
         &[],
         "Use the precedence and semantics of the published R-CHECK tool",
@@ -48,7 +48,7 @@ static INFO: Info = Info {
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],
-    templates: &[paramcheck_dispatch::template!(
+    templates: &[paramcheck_checker::template!(
         "team",
         "agents.rcp",
         "R-CHECK agents that communicate on channels"

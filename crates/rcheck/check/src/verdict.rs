@@ -6,7 +6,7 @@
 //! the overflow of an `int` that grows without bound: a proof that does not depend on it states that assumption.
 
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_dispatch::budget::roll_call;
+use paramcheck_checker::budget::roll_call;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_explicit::result::{Incomplete, Limits, Run as FoundRun, SearchResult};
@@ -20,7 +20,7 @@ use paramcheck_rcheck_model::semantics::explore::{Space, explore};
 use paramcheck_rcheck_model::semantics::step::Fault;
 use paramcheck_temporal::system::{End, Fairness};
 
-use paramcheck_dispatch::{Finding, Proof, Rechecked, Status};
+use paramcheck_checker::{Finding, Proof, Rechecked, Status};
 
 mod dialect;
 mod evidence;

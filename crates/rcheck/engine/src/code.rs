@@ -1,7 +1,7 @@
 //! Compiles terms of the model to expressions over places, and folds constants.
 
-pub(super) use paramcheck_emulation::expression::bounds::{ANY, Bounds};
-use paramcheck_emulation::expression::{Expr, Operator};
+pub(super) use paramcheck_program::expression::bounds::{ANY, Bounds};
+use paramcheck_program::expression::{Expr, Operator};
 use paramcheck_rcheck_model::model::{Arithmetic, Comparison, Term};
 
 /// A term over places `A`.

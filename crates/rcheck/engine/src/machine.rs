@@ -9,8 +9,8 @@ use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_emulation::expression::Operator;
 use paramcheck_explicit::pack::{FieldId, Layout, ValueSet};
+use paramcheck_program::expression::Operator;
 use paramcheck_rcheck_model::model::{
     Action, Agent, AgentId, Atom, Command, Expr, InstanceId, LocalId, MessageId, PropertyId, System, Type,
 };

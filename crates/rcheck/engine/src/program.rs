@@ -1,4 +1,4 @@
-//! Translates a system and one goal into a sequential [`Program`](paramcheck_emulation::program::Program),
+//! Translates a system and one goal into a sequential [`Program`](paramcheck_program::program::Program),
 //! which all writers and back ends accept.
 //!
 //! The input is an engine, which supplies the compiled commands, and a [`Goal`]. The output is a
@@ -14,16 +14,16 @@
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, is, not, variable, within};
-use paramcheck_emulation::expression::{Expression, Reference, Variable, VariableId};
-use paramcheck_emulation::query::{Condition, Demand, Query};
-use paramcheck_emulation::replay::Replayed;
-use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::State as _;
+use paramcheck_program::evolution::State;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{FALSE, TRUE, and, is, not, variable, within};
+use paramcheck_program::expression::{Expression, Reference, Variable, VariableId};
+use paramcheck_program::query::{Condition, Demand, Query};
+use paramcheck_program::replay::Replayed;
+use paramcheck_program::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
 use paramcheck_rcheck_model::model::{InstanceId, Spec};
 use paramcheck_temporal::system::{End, Fairness};
 

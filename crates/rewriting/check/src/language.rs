@@ -54,7 +54,7 @@ mod words;
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers;
+use paramcheck_checker::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
 use paramcheck_rewriting_rules::lower::Constants;
@@ -102,18 +102,18 @@ static INFO: Info = Info {
     pictures: pictures::PICTURES,
     graphs: &net::GRAPHS,
     templates: &[
-        paramcheck_dispatch::template!("ring", "ring.rws", "A token ring"),
-        paramcheck_dispatch::template!(
+        paramcheck_checker::template!("ring", "ring.rws", "A token ring"),
+        paramcheck_checker::template!(
             "chain",
             "chain.rws",
             "A chain along which a wave travels back and forth"
         ),
-        paramcheck_dispatch::template!("star", "star.rws", "One server and any number of clients"),
-        paramcheck_dispatch::template!("clique", "clique.rws", "Processes that share variables"),
-        paramcheck_dispatch::template!("tree", "tree.rws", "A binary tree whose root sends requests down"),
-        paramcheck_dispatch::template!("ring-of-stars", "ring-of-stars.rws", "A ring of hubs with members"),
-        paramcheck_dispatch::template!("pipeline", "pipeline.rws", "Stages with buffers between them"),
-        paramcheck_dispatch::template!(
+        paramcheck_checker::template!("star", "star.rws", "One server and any number of clients"),
+        paramcheck_checker::template!("clique", "clique.rws", "Processes that share variables"),
+        paramcheck_checker::template!("tree", "tree.rws", "A binary tree whose root sends requests down"),
+        paramcheck_checker::template!("ring-of-stars", "ring-of-stars.rws", "A ring of hubs with members"),
+        paramcheck_checker::template!("pipeline", "pipeline.rws", "Stages with buffers between them"),
+        paramcheck_checker::template!(
             "hierarchy",
             "hierarchy.rws",
             "Managers and workers, of any depth and width"

@@ -5,13 +5,13 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, not_encoded};
-use paramcheck_emulation::program::Program;
+use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, not_encoded};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Failure;
 use paramcheck_interface::{Bug, Reason, Unknown};
+use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::error::NamedError;

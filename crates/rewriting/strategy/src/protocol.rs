@@ -178,7 +178,7 @@ fn search_within_bounds(
         Some(condition) => system.goal(condition),
         None => Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
     });
-    let terminated = Goal::of_dead(|state| system.holds(&system.is_terminated, state)).counted();
+    let terminated = Goal::of_dead(|state| system.holds(&system.program.is_terminated, state)).counted();
     let goals = [terminated].into_iter().chain(goals).collect_vec();
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
     // If the budget is exhausted here, the unreduced search reports it.
@@ -190,7 +190,7 @@ fn search_within_bounds(
             &goals,
             &Limits { job: limits.job.map(|job| job.part("symmetry")), ..*limits },
         ),
-        None => breadth_first(system, &goals, limits),
+        None => breadth_first(&system.interpreter, &goals, limits),
     };
     let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
     let mut goals = reached.goals[1..].iter();
@@ -294,7 +294,7 @@ pub fn lift(
         let mut steps =
             interpreter.steps_toward(&state, &interpreter.known(&state), &system.unpack(next))?.into_iter();
         let is_alike = |step: &Step| {
-            Some(step.origin) == command.origin && step.components(interpreter.instance) == command.arguments
+            step.origin == command.origin && step.components(interpreter.instance) == command.arguments
         };
         let Some(step) = steps.find(|step| is_alike(step) && step.target.as_ref().is_ok_and(is_next)) else {
             return Ok(Err(Bug::new(format!(

@@ -17,7 +17,7 @@ use paramcheck_rewriting_unfolding::net::Net;
 use crate::protocol::clauses::StatedLemmas;
 
 /// A verdict with its evidence, by default that of a safety property for all sizes.
-pub type Status<P = Proved, V = ReachedError, U = Unresolved> = paramcheck_dispatch::Status<P, V, U>;
+pub type Status<P = Proved, V = ReachedError, U = Unresolved> = paramcheck_checker::Status<P, V, U>;
 
 /// The evidence for *proved*.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 use itertools::iproduct;
 use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs_check::verdict as labs;

@@ -1,9 +1,9 @@
 //! Bounded model checking: ESBMC finds each error at exactly the depth at which the reference search finds
 //! it.
 
+use paramcheck_backends::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::query::{Demand, Query};
-use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
+use paramcheck_program::query::{Demand, Query};
 use paramcheck_reference::Schedule;
 
 use crate::program::{Plain, Subject};

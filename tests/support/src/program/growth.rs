@@ -1,15 +1,15 @@
 //! The size of a generated program is linear in the size of its structure.
 
 use itertools::iproduct;
+use paramcheck_backends::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
+use paramcheck_backends::writers::chc::{Encoding, Options as ClauseOptions, chc};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
-use paramcheck_emulation::writers::chc::{Encoding, Options as ClauseOptions, chc};
 use paramcheck_reference::Schedule;
 
 use crate::program::Subject;
 
 /// The size of a structure: its number of references plus the length of its labels.
-fn size(structure: &paramcheck_emulation::Structure) -> usize {
+fn size(structure: &paramcheck_program::Structure) -> usize {
     let triples = structure.triples.iter().map(|triple| {
         1 + triple.entry.len() + triple.exit.len() + triple.assignments.len() + triple.agents.len()
     });

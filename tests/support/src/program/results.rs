@@ -1,9 +1,9 @@
 //! ESBMC and Z3 prove the properties that hold, and their counterexamples replay.
 
+use paramcheck_backends::backend::{Backend, BackendResult};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::backend::{Backend, BackendResult};
-use paramcheck_emulation::query::Query;
-use paramcheck_emulation::replay::replay;
+use paramcheck_program::query::Query;
+use paramcheck_program::replay::replay;
 use paramcheck_reference::Schedule;
 
 use crate::dialogue::said_within;

@@ -3,9 +3,9 @@
 use std::fs;
 use std::process::Command;
 
+use paramcheck_backends::writers::c::{Liveness, Options, Shape, Target, c};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::query::Demand;
-use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, c};
+use paramcheck_program::query::Demand;
 use paramcheck_reference::Schedule;
 
 use super::nothing;

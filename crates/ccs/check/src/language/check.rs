@@ -6,9 +6,9 @@ use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::check::Execution;
 use paramcheck_ccs_model::show;
-use paramcheck_dispatch::Finding;
-use paramcheck_dispatch::concrete::{relevant_scope, to_result};
-use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_checker::Finding;
+use paramcheck_checker::concrete::{relevant_scope, to_result};
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Checker, Decided, Detail, Extent, Failure, Options, PropertyId, Scope, Settings};
@@ -40,7 +40,7 @@ pub(super) fn checker<'a>(
         method: Method::named(name),
         model,
         options: *options,
-        verifier: paramcheck_dispatch::concrete::verifier(name, options)?,
+        verifier: paramcheck_checker::concrete::verifier(name, options)?,
     }))
 }
 

@@ -6,9 +6,9 @@ use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, show};
-use paramcheck_dispatch::export;
-use paramcheck_emulation::program::Program;
+use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output, Schedule};
+use paramcheck_program::program::Program;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 

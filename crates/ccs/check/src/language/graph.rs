@@ -5,7 +5,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Comparison, System};
 use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_ccs_model::show;
-use paramcheck_dispatch::{comparison, export};
+use paramcheck_checker::{comparison, export};
 use paramcheck_equivalence::compare::classes;
 use paramcheck_interface::{About, Failure, Needs, Options, Output};
 use paramcheck_picture::automata::{self, Automaton, LegendEntry, State, Transition};

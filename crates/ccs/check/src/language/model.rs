@@ -11,7 +11,7 @@ use paramcheck_ccs_model::model::{Check, Comparison, Goal, Satisfaction, System}
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_ccs_model::{Language, workbench};
-use paramcheck_dispatch::{counting, export, verifiers};
+use paramcheck_checker::{counting, export, verifiers};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{

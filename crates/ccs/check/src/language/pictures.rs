@@ -19,12 +19,12 @@ use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::semantics::inner::Inner;
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::show;
-use paramcheck_emulation::triple::counter_name;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_picture::automata::{
     Automaton, INTERNAL, JOIN, State, Transition, parallel_name, {self},
 };
 use paramcheck_picture::{MAX_STATES, undrawable};
+use paramcheck_program::triple::counter_name;
 use paramcheck_reference::Incomplete;
 
 /// The pictures of processes.

@@ -14,7 +14,7 @@ use paramcheck_ccs_model::semantics::explore::{after, take_turn, with_interprete
 use paramcheck_ccs_model::semantics::network;
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::show;
-use paramcheck_dispatch::concrete::truth;
+use paramcheck_checker::concrete::truth;
 use paramcheck_driver::Guided;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::schedule::Method;

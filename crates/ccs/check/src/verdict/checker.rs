@@ -7,11 +7,11 @@ use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::Goal;
 use paramcheck_ccs_model::semantics::check::Execution;
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
-use paramcheck_dispatch::{Finding, Rechecked, Status};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::triple::NotEncoded;
+use paramcheck_checker::{Finding, Rechecked, Status};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_interface::Options;
+use paramcheck_program::Structure;
+use paramcheck_program::triple::NotEncoded;
 use paramcheck_reference::{Incomplete, Schedule};
 
 use super::offered::{Unseen, never_offered};

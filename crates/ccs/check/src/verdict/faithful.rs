@@ -23,13 +23,11 @@ use paramcheck_ccs_model::model::{LabelId, tau};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
 use paramcheck_ccs_model::semantics::lts::Transition;
 use paramcheck_ccs_model::semantics::network::Interpreter;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::triple::{
-    Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId,
-};
 use paramcheck_equivalence::compare::are_bisimilar;
 use paramcheck_equivalence::{self as equivalence};
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::Evolution;
+use paramcheck_program::triple::{Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_reference::Incomplete;
 use paramcheck_reference::lts::Lts;
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -18,19 +18,19 @@ use std::convert::Infallible;
 use std::hash::{Hash, Hasher};
 use std::ops::ControlFlow;
 
+use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_ccs_model::model::LabelId;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::{Evolution, Scratch, State};
-use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::query::{Condition, Moment};
-use paramcheck_emulation::triple::TripleId;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::system::{
     Packed, TransitionSystem, {self},
 };
 use paramcheck_explicit::with_width;
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::{Evolution, Scratch, State};
+use paramcheck_program::query::{Condition, Moment};
+use paramcheck_program::triple::TripleId;
 use rustc_hash::FxHashSet;
 
 /// The reason why a set of states is not a proof.

@@ -7,12 +7,12 @@ use paramcheck_ccs_model::model::{Check, Goal, System};
 use paramcheck_ccs_model::semantics::check::{Execution, Mismatch, RunStep, retrace};
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::semantics::network::Interpreter;
-use paramcheck_dispatch::Finding;
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_checker::Finding;
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_interface::Bug;
+use paramcheck_program::Structure;
+use paramcheck_program::program::Program;
+use paramcheck_program::triple::TripleId;
 use paramcheck_reference::{Incomplete, Schedule};
 
 use super::faithful::is_faithful;

@@ -7,10 +7,10 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId};
-use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::system::{Packed, State};
 use paramcheck_reference::lts::Lts;

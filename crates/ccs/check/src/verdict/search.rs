@@ -3,16 +3,16 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::limits::{Phase, Stop};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::query::Condition;
-use paramcheck_emulation::triple::TripleId;
 use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::result::{
     Limits, {self},
 };
 use paramcheck_explicit::system::Goal;
+use paramcheck_program::Structure;
+use paramcheck_program::query::Condition;
+use paramcheck_program::triple::TripleId;
 use paramcheck_reference::{Incomplete, Schedule};
 
 use super::Explored;

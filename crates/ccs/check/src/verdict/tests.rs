@@ -1,19 +1,19 @@
 //! Tests of verdicts on processes: faults injected into triples and state sets are detected, and large models
 //! are decided.
 
+use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::Language::Ccs;
 use paramcheck_ccs_model::model::System;
-use paramcheck_dispatch::{Proof, Status};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::triple::{Action, TripleId};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::cluster::Cluster;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Options;
+use paramcheck_program::Structure;
+use paramcheck_program::triple::{Action, TripleId};
 
 use super::inductive::{Fault, Recheck, Steps};
 use super::*;

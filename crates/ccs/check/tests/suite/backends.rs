@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use paramcheck_backends::backend::{Backend, BackendResult, nusmv, spin, z3};
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
@@ -11,10 +12,9 @@ use paramcheck_ccs_model::model::{Check, Goal, System};
 use paramcheck_ccs_model::semantics::check::{Outcome, RunStep, decide, retrace};
 use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Backend, BackendResult, nusmv, spin, z3};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::replay;
+use paramcheck_program::Structure;
+use paramcheck_program::program::Program;
+use paramcheck_program::replay::replay;
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
 use paramcheck_test_support::root;

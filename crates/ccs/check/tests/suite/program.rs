@@ -2,14 +2,14 @@
 
 use std::fs;
 
+use paramcheck_backends::backend::Backend;
+use paramcheck_backends::backend::cbmc::Cbmc;
+use paramcheck_backends::backend::esbmc::Esbmc;
+use paramcheck_backends::backend::z3::Z3;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::backend::Backend;
-use paramcheck_emulation::backend::cbmc::Cbmc;
-use paramcheck_emulation::backend::esbmc::Esbmc;
-use paramcheck_emulation::backend::z3::Z3;
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::program::growth::{
     assert_horn_clauses_are_linear, assert_programs_in_c_are_linear,

@@ -1,10 +1,10 @@
 //! The generic searches on the triples of a CCS process.
 
+use paramcheck_backends::packed::{Observed, PackedTriples};
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::TemporalProperties;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::packed::{Observed, PackedTriples};
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::Limits;
 use paramcheck_reference::Schedule;

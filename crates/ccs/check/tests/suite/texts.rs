@@ -1,13 +1,13 @@
 //! The text of the programs generated for Spin and NuSMV.
 
+use paramcheck_backends::writers::NotWritable;
+use paramcheck_backends::writers::promela::promela;
+use paramcheck_backends::writers::smv::smv;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::writers::NotWritable;
-use paramcheck_emulation::writers::promela::promela;
-use paramcheck_emulation::writers::smv::smv;
+use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
 
 const SCHEDULES: [Schedule; 4] =

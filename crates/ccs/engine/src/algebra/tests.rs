@@ -1,6 +1,6 @@
 use paramcheck_ccs_model::model::{LabelId, Synchronization, System, tau};
 use paramcheck_ccs_model::{Language, load, show};
-use paramcheck_emulation::triple::Action;
+use paramcheck_program::triple::Action;
 
 use super::{Algebra, Arity};
 

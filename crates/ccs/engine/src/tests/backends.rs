@@ -1,13 +1,13 @@
 //! Tests of the back ends on canned tool output. Only a complete report with the expected exit status counts.
 
+use paramcheck_backends::backend::{
+    ALL, BackendResult, Command, Counterexample, Next, Output, Unknown, named,
+};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{
-    ALL, BackendResult, Command, Counterexample, Next, Output, Unknown, named,
-};
-use paramcheck_emulation::program::Program;
+use paramcheck_program::Structure;
+use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
 
 use crate::encode;

@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
+use paramcheck_backends::packed::{Linked, PackedTriples};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::packed::{Linked, PackedTriples};
-use paramcheck_emulation::query::Condition;
 use paramcheck_explicit::system::{Expanded, TransitionSystem};
+use paramcheck_program::Structure;
+use paramcheck_program::query::Condition;
 use paramcheck_reference::Schedule;
 
 use super::structure;

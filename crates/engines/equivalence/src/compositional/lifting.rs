@@ -3,8 +3,8 @@
 //! Each subsystem keeps a state of its product. To follow a step of its minimized behavior, it takes inert steps until
 //! it has a matching one. Each of these is made of steps that its operands follow in the same way.
 
-use paramcheck_emulation::replay::Counterexample;
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_program::replay::Counterexample;
+use paramcheck_program::triple::TripleId;
 use paramcheck_reference::LabelId;
 use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_reference::lts::{TAU, Transition};

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::expression::Expression;
-use paramcheck_emulation::triple::{CounterId, Triple, TripleId};
+use paramcheck_program::evolution::State;
+use paramcheck_program::expression::Expression;
+use paramcheck_program::triple::{CounterId, Triple, TripleId};
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::Transition;
 use paramcheck_reference::{LabelId, Lts};

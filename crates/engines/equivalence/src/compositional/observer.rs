@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::query::{Condition, Demand, Moment};
+use paramcheck_program::evolution::State;
+use paramcheck_program::query::{Condition, Demand, Moment};
 use paramcheck_reference::LabelId;
 use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_reference::graph::Numbering;

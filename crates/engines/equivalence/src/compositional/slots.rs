@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::expression::{DefinitionId, Expression, Reference, VariableId};
-use paramcheck_emulation::triple::LocationId;
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::State;
+use paramcheck_program::expression::{DefinitionId, Expression, Reference, VariableId};
+use paramcheck_program::triple::LocationId;
 
 pub(super) struct Slots<'a> {
     pub(super) structure: &'a Structure,

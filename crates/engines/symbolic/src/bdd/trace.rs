@@ -5,7 +5,7 @@
 //! applied to all states so far.
 
 use paramcheck_base::limits::Stop;
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_program::triple::TripleId;
 
 use super::diagrams::{Direction, LEAF, Node, Relation};
 use super::space::Space;

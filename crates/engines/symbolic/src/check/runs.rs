@@ -4,9 +4,9 @@ use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
-use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::Walk;
+use paramcheck_program::evolution::Evolution;
+use paramcheck_program::program::Program;
+use paramcheck_program::replay::Walk;
 use rustc_hash::FxHashSet;
 
 use super::{Rejection, require};

@@ -1,9 +1,9 @@
 //! The engines for LAbS: exhaustive search, random runs, and other verifiers.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::concrete::{fault_position, to_result};
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Status};
+use paramcheck_checker::concrete::{fault_position, to_result};
+use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, Status};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
@@ -35,7 +35,7 @@ pub(super) fn new<'a>(
     if options.simulate.is_some() && Method::named(engine) != Some(Method::Explicit) {
         return Err(Failure::invalid(format!("{engine} does not support --simulate"), "omit --engine"));
     }
-    let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;
+    let verifier = paramcheck_checker::concrete::verifier(engine, options)?;
     Ok(Box::new(Engine { model, options: *options, verifier }))
 }
 

@@ -1,7 +1,7 @@
 //! The output formats of LAbS.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export::{
+use paramcheck_checker::export::{
     format, {self},
 };
 use paramcheck_interface::{About, Failure, Output};

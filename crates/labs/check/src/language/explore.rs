@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_dispatch::counting::Counted;
-use paramcheck_dispatch::{export, verifiers};
+use paramcheck_checker::counting::Counted;
+use paramcheck_checker::{export, verifiers};
 use paramcheck_driver::text::decimal;
 use paramcheck_interface::{Detail, Failure, Options, StateSpace};
 use paramcheck_labs_engine::program::Goal;

@@ -6,7 +6,7 @@
 use std::ops::ControlFlow;
 
 use paramcheck_base::limits::{Budget, Phase, Stop};
-use paramcheck_dispatch::Proof;
+use paramcheck_checker::Proof;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::semantics::explore::{NoSpace, initial_values};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Instant, Stop};
-use paramcheck_dispatch::budget::{roll_call, share};
+use paramcheck_checker::budget::{roll_call, share};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::{Incomplete, Limits};
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};

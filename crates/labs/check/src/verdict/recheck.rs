@@ -5,7 +5,7 @@
 //! language's rules with the search. [`proof`] rechecks proofs.
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::{Rechecked, Status};
+use paramcheck_checker::{Rechecked, Status};
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::judge::{Judgment, judge};

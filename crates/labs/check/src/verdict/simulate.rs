@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use paramcheck_base::limits::{Budget, Phase, Stop};
-use paramcheck_dispatch::{Rechecked, Status};
+use paramcheck_checker::{Rechecked, Status};
 use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::Engine;

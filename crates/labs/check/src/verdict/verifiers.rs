@@ -4,12 +4,9 @@
 //! A proof is accepted only if the verifier has also excluded runtime errors.
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::budget::share;
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Status};
-use paramcheck_emulation::expression::terms::FALSE;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::Condition;
+use paramcheck_checker::budget::share;
+use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, Status};
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::program::{AgentProgram, AgentRun, Goal, program};
@@ -19,6 +16,9 @@ use paramcheck_labs_model::semantics::evaluate::Halt;
 use paramcheck_labs_model::semantics::explore::{NoSpace, holds_in, initial_values};
 use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, Violation as Claimed, replay_all};
 use paramcheck_labs_model::semantics::step::{Fairness, Rules};
+use paramcheck_program::expression::terms::FALSE;
+use paramcheck_program::program::Program;
+use paramcheck_program::query::Condition;
 use paramcheck_reference::Schedule;
 use paramcheck_text::source::SourceFile;
 

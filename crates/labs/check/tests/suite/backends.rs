@@ -3,16 +3,16 @@
 
 use std::time::Duration;
 
+use paramcheck_backends::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Status;
-use paramcheck_emulation::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
-use paramcheck_emulation::program::Program;
+use paramcheck_checker::Status;
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
 use paramcheck_labs_check::verdict::{Goal, decide};
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_labs_model::{Parameters, load};
+use paramcheck_program::program::Program;
 use paramcheck_test_support::dialogue::{Function, said_within};
 use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Limits;

@@ -2,19 +2,19 @@
 //! reference semantics. The output for CADP is well formed.
 
 use insta::assert_snapshot;
+use paramcheck_backends::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
+use paramcheck_backends::writers::chc::{Encoding, Options as Clauses, chc};
+use paramcheck_backends::writers::promela::promela;
+use paramcheck_backends::writers::smv::smv;
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
-use paramcheck_emulation::writers::chc::{Encoding, Options as Clauses, chc};
-use paramcheck_emulation::writers::promela::promela;
-use paramcheck_emulation::writers::smv::smv;
 use paramcheck_labs_engine::program::{AgentProgram, Goal, cadp, program};
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::run::{Ending, Run, replay_all};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule as Turns};
 use paramcheck_labs_model::{Parameters, load};
+use paramcheck_program::evolution::State;
+use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::program::triple;
 use paramcheck_test_support::scale::is_sampled;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::{Finding, Proof, Status};
+use paramcheck_checker::{Finding, Proof, Status};
 use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_labs_check::verdict::simulate::simulate;
 use paramcheck_labs_check::verdict::{self as verdict, ClosedSet, Findings, Goal, NoStart, Violation};

@@ -1,7 +1,7 @@
 //! Tests that every verdict on random LAbS systems passes its recheck against the reference semantics.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::{Proof, Status};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::Options;
 use paramcheck_labs_check::verdict::{Findings, Goal, NoStart};
 use paramcheck_labs_model::model::{Modality, Property, System};

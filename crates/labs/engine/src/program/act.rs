@@ -1,10 +1,10 @@
 //! The actions of agents: one guarded assignment for each combination of choices in a triple.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, all, and, not, or};
-use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_labs_model::number::Width;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{FALSE, TRUE, all, and, not, or};
+use paramcheck_program::expression::{Expression, VariableId};
 
 use super::cells::Cells;
 use super::value::{Evaluator, Value};

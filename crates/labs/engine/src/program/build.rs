@@ -3,15 +3,15 @@
 use paramcheck_base::bits::ones;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{
-    self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
-};
-use paramcheck_emulation::expression::{Expression, Variable, VariableId};
-use paramcheck_emulation::query::Query;
-use paramcheck_emulation::triple::{Action, CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_labs_model::model::{AgentId, KindId};
 use paramcheck_labs_model::semantics::step::{Label, Schedule};
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{
+    self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
+};
+use paramcheck_program::expression::{Expression, Variable, VariableId};
+use paramcheck_program::query::Query;
+use paramcheck_program::triple::{Action, CounterId, LocationId, OfferId, Triple, TripleId};
 
 use super::cells::Cells;
 use super::counter::Counters;

@@ -10,10 +10,10 @@
 //! - Undefined is encoded as the minimum integer minus one.
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::writers::notation::Syntax;
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_program::notation::Syntax;
 
 mod lnt;
 mod mcl;

@@ -6,13 +6,13 @@
 use std::ops::Range;
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, all, any, at_most, choose, equal, known, not, number, variable, within,
-};
-use paramcheck_emulation::expression::{Array, Expression, Reference, Variable, VariableId};
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_labs_model::model::{AgentId, Initial, System};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::terms::{
+    FALSE, TRUE, all, any, at_most, choose, equal, known, not, number, variable, within,
+};
+use paramcheck_program::expression::{Array, Expression, Reference, Variable, VariableId};
 
 use super::value::{Value, by_cases, by_condition};
 use crate::code;

@@ -1,12 +1,10 @@
 //! The program counters of agents as counters of a structure, and the triples that join terminated operands.
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Expression, Reference};
-use paramcheck_emulation::triple::{
-    Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
-};
 use paramcheck_labs_model::model::{AgentId, KindId, System};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::{Expression, Reference};
+use paramcheck_program::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple};
 
 use crate::triples;
 

@@ -1,16 +1,16 @@
 //! A finished program, and the mapping from its states and triples to runs of the system.
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::expression::VariableId;
-use paramcheck_emulation::query::{Demand, Query};
-use paramcheck_emulation::replay::Replayed;
-use paramcheck_emulation::triple::TripleId;
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::semantics::run::Run;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::expression::VariableId;
+use paramcheck_program::query::{Demand, Query};
+use paramcheck_program::replay::Replayed;
+use paramcheck_program::triple::TripleId;
 
 use super::cells::Cells;
 use super::shared::Shared;

@@ -2,10 +2,10 @@
 //! triple without a program counter.
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, less, not, or, variable};
-use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_labs_model::semantics::step::{Label, Semantics};
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{FALSE, TRUE, and, choose, equal, less, not, or, variable};
+use paramcheck_program::expression::{Expression, VariableId};
 
 use super::act::of_store;
 use super::cells::Cells;

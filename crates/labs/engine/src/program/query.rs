@@ -1,13 +1,13 @@
 //! Encodes properties as queries, including step bounds and scopes.
 
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{
+use paramcheck_labs_model::model::{Expr, Modality, Property, Within};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{
     FALSE, TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
 };
-use paramcheck_emulation::expression::{Expression, Variable, VariableId};
-use paramcheck_emulation::query::{Condition, Demand};
-use paramcheck_labs_model::model::{Expr, Modality, Property, Within};
+use paramcheck_program::expression::{Expression, Variable, VariableId};
+use paramcheck_program::query::{Condition, Demand};
 
 use super::act::of_store;
 use super::cells::Cells;

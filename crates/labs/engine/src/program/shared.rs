@@ -1,15 +1,15 @@
 //! The variables other than cells (pending messages, ranks and the turn), with their updates and invariants.
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{
+use paramcheck_labs_model::model::{AgentId, System, TupleId};
+use paramcheck_labs_model::semantics::step::{Label, Rules, Schedule, Semantics};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{
     FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, minus, not, number, or, plus, truth,
     variable,
 };
-use paramcheck_emulation::expression::{Expression, Variable, VariableId};
-use paramcheck_labs_model::model::{AgentId, System, TupleId};
-use paramcheck_labs_model::semantics::step::{Label, Rules, Schedule, Semantics};
+use paramcheck_program::expression::{Expression, Variable, VariableId};
 
 use super::cells::identifier;
 use crate::Unsupported;

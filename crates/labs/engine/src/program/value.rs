@@ -3,14 +3,14 @@
 //! The semantics mirrors `super::super::code`: the result is a number, undefined, a runtime error or an empty
 //! choice. The case depends on the state, so each case is represented by a condition.
 
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{
+use paramcheck_labs_model::ast::Operator as Sign;
+use paramcheck_labs_model::number::Width;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::terms::{
     FALSE, TRUE, all, and, any, arithmetic, at_most, choose, equal, known, less, minus, not, number, or,
     plus, truth,
 };
-use paramcheck_emulation::expression::{Expression, Operator};
-use paramcheck_labs_model::ast::Operator as Sign;
-use paramcheck_labs_model::number::Width;
+use paramcheck_program::expression::{Expression, Operator};
 
 use super::cells::Cells;
 use crate::Unsupported;

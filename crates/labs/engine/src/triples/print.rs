@@ -9,12 +9,12 @@ use std::fmt::Write as _;
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::dot::{Drawing, Style};
-use paramcheck_emulation::table::{Row, Section, locations, plural, write};
-use paramcheck_emulation::triple::counter_name;
 use paramcheck_labs_model::model::{GuardId, KindId, System};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::vocabulary::Labs;
+use paramcheck_program::dot::{Drawing, Style};
+use paramcheck_program::table::{Row, Section, locations, plural, write};
+use paramcheck_program::triple::counter_name;
 use paramcheck_text::columns;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;

@@ -2,8 +2,8 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::concrete::{fault_position, relevant_scope, to_result};
-use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_checker::concrete::{fault_position, relevant_scope, to_result};
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Options;
 use paramcheck_interface::{CheckResult, Checker, Decided, Detail, Failure, PropertyId};
@@ -26,7 +26,7 @@ pub(super) fn checker<'a>(
     engine: &str,
     options: &Options<'a>,
 ) -> Result<Box<dyn Checker + 'a>, Failure> {
-    let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;
+    let verifier = paramcheck_checker::concrete::verifier(engine, options)?;
     Ok(Box::new(Engine { model, options: *options, verifier }))
 }
 

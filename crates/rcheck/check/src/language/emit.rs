@@ -1,9 +1,9 @@
 //! The output formats of R-CHECK.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
-use paramcheck_emulation::program::Program;
+use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_program::program::Program;
 use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::smv::smv;
 use paramcheck_rcheck_model::model::System;

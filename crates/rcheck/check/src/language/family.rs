@@ -19,7 +19,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress};
-use paramcheck_dispatch::concrete::relevant_scope;
+use paramcheck_checker::concrete::relevant_scope;
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Choice, Crosscheck, Defined, Explanation, Extent, Failure,

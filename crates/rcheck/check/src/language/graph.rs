@@ -5,7 +5,7 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
+use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Semantics};
 use paramcheck_rcheck_model::semantics::explore::{self, explore};
 use paramcheck_rcheck_model::semantics::step::{Halt, Step};

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_dispatch::verifiers::{
+use paramcheck_checker::verifiers::{
     Counts, {self},
 };
-use paramcheck_dispatch::{counting, export, temporal_fairness};
+use paramcheck_checker::{counting, export, temporal_fairness};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
-use paramcheck_emulation::program::Program;
 use paramcheck_interface::{
     About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Language, Loaded, Model, Options,
     Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
+use paramcheck_program::program::Program;
 use paramcheck_rcheck_engine::program::Sequential;
 use paramcheck_rcheck_model::lower::Lowered;
 use paramcheck_rcheck_model::model::{Spec, System};

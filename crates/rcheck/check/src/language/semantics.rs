@@ -7,7 +7,7 @@ use std::ops::Range;
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::temporal_fairness;
+use paramcheck_checker::temporal_fairness;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::{Guided, RuntimeError, record};
 use paramcheck_interface::{

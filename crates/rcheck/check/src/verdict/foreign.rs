@@ -5,13 +5,13 @@
 //! the reference semantics.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::budget::share;
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Status};
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::Replayed;
+use paramcheck_checker::budget::share;
+use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, Status};
 use paramcheck_explicit::random::random_run;
 use paramcheck_interface::{Assumption, Bug, Failure};
+use paramcheck_program::program::Program;
+use paramcheck_program::replay::Replayed;
 use paramcheck_rcheck_engine::Engine;
 use paramcheck_rcheck_engine::program::{Goal, Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_model::model::System;

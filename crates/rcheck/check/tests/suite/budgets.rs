@@ -3,7 +3,7 @@
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_explicit::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{Options, Settings};

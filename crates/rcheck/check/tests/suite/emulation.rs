@@ -1,9 +1,9 @@
 //! R-CHECK: compares sequential programs with the engine, and checks a system that needs symmetry reduction.
 
+use paramcheck_backends::backend;
+use paramcheck_backends::backend::Counterexample;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Status;
-use paramcheck_emulation::backend;
-use paramcheck_emulation::backend::Counterexample;
+use paramcheck_checker::Status;
 use paramcheck_interface::Options;
 use paramcheck_rcheck_check::verdict::{Foreign, Goal, Outcome, count, decide, started};
 use paramcheck_rcheck_model::model::System;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_interface::Options as Settings;
 use paramcheck_rcheck_check::verdict::{Goal, decide};
 use paramcheck_rcheck_engine::smv::{NotWritten, smv};

@@ -1,7 +1,7 @@
 //! Verdicts on R-CHECK systems: the reference semantics accepts their evidence, and runtime errors are results.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::{Proof, Status};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck_check::verdict::{Goal, Outcome, Run, decide, starved, truth};
 use paramcheck_rcheck_model::load;

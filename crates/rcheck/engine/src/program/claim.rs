@@ -10,13 +10,11 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, and, equal, is, not, number, or, truth, variable,
-};
-use paramcheck_emulation::expression::{Expression, Reference, VariableId};
 use paramcheck_explicit::automaton::cube::Cube;
 use paramcheck_explicit::automaton::normal::Arena;
 use paramcheck_explicit::automaton::{Automaton, Rejected};
+use paramcheck_program::expression::terms::{FALSE, TRUE, and, equal, is, not, number, or, truth, variable};
+use paramcheck_program::expression::{Expression, Reference, VariableId};
 use paramcheck_rcheck_model::model::{InstanceId, PropertyId, Spec};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::formula::Atom;

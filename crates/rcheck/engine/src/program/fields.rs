@@ -5,10 +5,10 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::expression::terms::{
+use paramcheck_program::expression::terms::{
     FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, truth, variable, within,
 };
-use paramcheck_emulation::expression::{Expression, Operator, Reference};
+use paramcheck_program::expression::{Expression, Operator, Reference};
 use paramcheck_rcheck_model::model::{Atom, InstanceId};
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 

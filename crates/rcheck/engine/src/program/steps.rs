@@ -5,10 +5,10 @@
 //! combination of the receivers' choices.
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::expression::terms::{
+use paramcheck_program::expression::terms::{
     FALSE, TRUE, and, choose, equal, is, not, number, or, truth, variable, within,
 };
-use paramcheck_emulation::expression::{Expression, Reference};
+use paramcheck_program::expression::{Expression, Reference};
 use paramcheck_rcheck_model::model::{BROADCAST, InstanceId, LocalId};
 
 use super::fields::{Value, all, any};

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers::engine_names;
+use paramcheck_checker::verifiers::engine_names;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
     About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family,
@@ -115,7 +115,7 @@ impl RewritingModel {
                 let message = "--invariants applies to proofs for all sizes, but instances are selected";
                 return Err(Failure::invalid(message, "omit either --invariants or the selection"));
             }
-            Some(selected) => match paramcheck_dispatch::concrete::verifier(engine, options)? {
+            Some(selected) => match paramcheck_checker::concrete::verifier(engine, options)? {
                 Some(verifier) => Box::new(Foreign { model: self, options: *options, verifier }),
                 None => Box::new(FixedSizes { model: self, selected, options: *options }),
             },

@@ -20,7 +20,7 @@ static INFO: Info = Info {
     title: "Cubicle",
     extensions: &[EXTENSION],
     has_parameters: false,
-    templates: &[paramcheck_dispatch::template!(
+    templates: &[paramcheck_checker::template!(
         "cubicle",
         "cubicle.cub",
         "A lock, in the language of Cubicle"

@@ -8,7 +8,7 @@ mod programs;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
+use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::error::NamedError;

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant, Phase};
-use paramcheck_dispatch::{counting, export};
-use paramcheck_emulation::Structure;
+use paramcheck_checker::{counting, export};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Detail, Failure, Options, Scope, StateSpace, Unknown};
+use paramcheck_program::Structure;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::subject::Invalid;
@@ -82,8 +82,8 @@ fn triples(model: &RewritingModel, net: &Net, budget: &Budget) -> Result<Structu
         return Err(model.failure(Invalid::InitialFault(None)));
     }
 
-    let commands = ground::commands(instance, budget).map_err(not_built)?;
-    Ok(Triples::new(instance, &commands, budget).map_err(not_built)?.structure)
+    let (commands, labels) = ground::commands(instance, budget).map_err(not_built)?;
+    Ok(Triples::new(instance, &commands, &labels, budget).map_err(not_built)?.structure)
 }
 
 /// The state space of an instance whose search could not start because of `limit`.

@@ -2,9 +2,9 @@
 
 use num_bigint::BigUint;
 use paramcheck_base::limits::{Budget, Progress};
-use paramcheck_dispatch::concrete::{relevant_scope, to_result};
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Proof};
+use paramcheck_checker::concrete::{relevant_scope, to_result};
+use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, Proof};
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Status;

@@ -6,7 +6,7 @@
 use std::sync::{Arc, OnceLock};
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::concrete::relevant_scope;
+use paramcheck_checker::concrete::relevant_scope;
 use paramcheck_interface::{
     CheckResult, Extent, Failure, Fairness as Level, Inclusion, Property, Scope, Selection, Settings, Status,
 };

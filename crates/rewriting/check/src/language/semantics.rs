@@ -8,7 +8,7 @@ use std::ops::Range;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
+use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
     Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
     PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,

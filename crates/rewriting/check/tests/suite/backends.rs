@@ -2,8 +2,8 @@
 
 use std::fs;
 
+use paramcheck_backends::backend::{Backend, nusmv, spin, z3};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_reference::Schedule;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck_backends::backend::{esbmc, z3};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::backend::{esbmc, z3};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_rules::error::NamedError;

@@ -5,7 +5,7 @@ mod sizes;
 use std::fs;
 use std::time::Duration;
 
-use paramcheck_emulation::backend::z3::Z3;
+use paramcheck_backends::backend::z3::Z3;
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_successors::export::instance::encode;
 use paramcheck_rewriting_successors::export::query::query_of_error;

@@ -5,7 +5,7 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::lower_ltl;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
 use paramcheck_rewriting_rules::live::Strength;
-use paramcheck_rewriting_successors::runs::Runs;
+use paramcheck_rewriting_successors::runs::runs;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_syntax::parser::parse_property;
 use paramcheck_rewriting_unfolding::enumerate::trees;
@@ -35,7 +35,7 @@ fn an_instance_of_a_rewriting_system_gets_every_search() {
     let (_, atoms) = numbered_atoms(&formula);
     let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();
     let is_served = |strength| {
-        exercise(&Runs::new(&instance, &ground, &atoms, &Assumption::PerComponent(strength), budget).unwrap())
+        exercise(&runs(&instance, &ground, &atoms, &Assumption::PerComponent(strength), budget).unwrap())
     };
     assert_eq!([Strength::Weak, Strength::Strong].map(is_served), [false, true]);
 }

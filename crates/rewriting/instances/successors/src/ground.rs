@@ -7,23 +7,24 @@
 //! Every expression has a value in every state. Runtime errors are separate conditions, which fold to `false` where
 //! the types exclude them.
 
-mod logic;
 mod terms;
 
 use itertools::Itertools;
-pub use logic::{all, any, not};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
-use paramcheck_emulation::expression::{Expression, VariableId};
+use paramcheck_program::command::{Choice, Command, Commands, Effect, Sort, Values, conditional};
+use paramcheck_program::expression::logic::{all, any, conjuncts, not};
+use paramcheck_program::expression::terms::{FALSE, TRUE, is, number, variable};
+use paramcheck_program::expression::{Expression, VariableId};
+use paramcheck_program::goal::StateCondition;
 use paramcheck_rewriting_protocol::instance::{
     Instance, NotBuilt, Participant, SlotId, component, reference,
 };
 use paramcheck_rewriting_protocol::model::{
-    Action, Body, Domain, Expr, ExprKind, Initial, PortTransitionId, Protocol, Relation, SortId, Statement,
-    Type,
+    Action, Body, Domain, Expr, ExprKind, Initial, PortTransitionId, Protocol, Relation, Statement, Type,
 };
 use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_protocol::temporal::Label;
 use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use terms::{Grounder, Term};
@@ -35,79 +36,20 @@ const MAX_LET_DEPTH: usize = 400;
 const MAX_PARTS: usize = 1 << 12;
 
 /// A step for one choice of component parameters.
-#[derive(Clone, Debug)]
-pub struct Command {
-    /// The action or the interaction; `None` for the command that creates the initial states.
-    pub origin: Option<Origin>,
-    /// The component parameters of an action, in order.
-    pub arguments: Vec<ComponentId>,
-    /// The components that take a transition on a port.
-    pub participants: Vec<Participant>,
-    /// The transition of each participant, if `each` divides its port.
-    pub transitions: Vec<Option<PortTransitionId>>,
-    /// The values to choose, in order.
-    pub choices: Vec<Choice>,
-    /// The conjuncts of the condition under which the step fires or has a fault.
-    pub guard: Vec<Expression>,
-    /// The condition under which the step has a fault instead of firing, given that the guard holds.
-    pub fault: Expression,
-    /// The assignments. All expressions read the state before the step, and the last assignment takes effect.
-    pub effects: Vec<Effect>,
+#[derive(Clone)]
+struct Labeled {
+    label: Label,
+    command: Command,
 }
 
-/// A value that a step chooses.
-#[derive(Clone, Debug)]
-pub struct Choice {
-    /// The possible values.
-    pub values: Values,
-    /// The condition under which the value matters. Otherwise, it suffices to try one. It may use earlier choices.
-    pub is_needed: Expression,
-}
-
-/// The values of a slot or a choice.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Values {
-    /// The integers between two inclusive bounds.
-    Range(i64, i64),
-    /// Some integers in ascending order. A reference to a type without components may have none.
-    Listed(Vec<i64>),
-    /// The values of an opaque or ordered type.
-    Sort {
-        /// The type.
-        sort: SortId,
-        /// Whether `none` is a value.
-        is_optional: bool,
-    },
-}
-
-impl Values {
-    /// Returns the values of a type in an instance.
-    pub fn of(instance: &Instance<'_>, ty: &Type) -> Values {
-        match ty.domain {
-            Domain::Range { low, high } => Values::Range(low, high),
-            Domain::Subset(ref member) => Values::Range(0, instance.subsets(member) - 1),
-            Domain::Sort(sort) => Values::Sort { sort, is_optional: ty.is_optional },
-            _ => Values::Listed(instance.values(ty).collect()),
-        }
+/// Returns the values of a type in an instance.
+fn values_of(instance: &Instance<'_>, ty: &Type) -> Values {
+    match ty.domain {
+        Domain::Range { low, high } => Values::Range(low, high),
+        Domain::Subset(ref member) => Values::Range(0, instance.subsets(member) - 1),
+        Domain::Sort(sort) => Values::Sort { sort: Idx::new(sort.index()), is_optional: ty.is_optional },
+        _ => Values::Listed(instance.values(ty).collect()),
     }
-}
-
-/// A part of a step's effect.
-#[derive(Clone, Debug)]
-pub enum Effect {
-    /// An assignment. The value is in the slot's type unless the step has a fault.
-    Set(SlotId, Expression),
-    /// A condition and the effects if it is true and if it is false.
-    If(Expression, Vec<Effect>, Vec<Effect>),
-}
-
-/// An error condition, which also holds where it has a fault.
-#[derive(Clone, Debug)]
-pub struct ErrorCondition {
-    /// The condition in the states in which no step is enabled and none has a fault.
-    pub if_dead: Expression,
-    /// The condition in all other states.
-    pub if_live: Expression,
 }
 
 /// Returns the variable of a slot.
@@ -122,11 +64,11 @@ pub(crate) fn compares_numbers(protocol: &Protocol, expression: &Expr) -> bool {
 }
 
 /// Returns the commands of all actions, then those of all interactions. Commands that are never enabled may be left
-/// out.
+/// out. Each has a label. There is no initial state until the caller supplies the [`initial`] command.
 ///
 /// # Errors
 /// The commands are too large, or the budget is exhausted.
-pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>, NotBuilt> {
+pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<(Commands, Vec<Label>), NotBuilt> {
     let mut grounder = Grounder::new(instance, budget);
     let mut commands = Vec::new();
     for (id, action) in instance.protocol.actions.enumerate() {
@@ -138,11 +80,21 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>
     }
     for (id, interaction) in instance.interactions.enumerate() {
         grounder.start(0)?;
-        let mut command = Command::new(Some(Origin::Interaction(id)), Vec::new());
-        let chosen = grounder.participants(&interaction.participants, &mut command)?;
-        grounder.finish(command, &chosen, &mut commands)?;
+        let mut step = Labeled::new(Origin::Interaction(id), Vec::new());
+        let chosen = grounder.participants(&interaction.participants, &mut step)?;
+        grounder.finish(step, &chosen, &mut commands)?;
     }
-    Ok(commands)
+
+    let (labels, commands) = commands.into_iter().map(|step| (step.label, step.command)).unzip();
+    let slots = instance.slots.indices().map(|slot| values_of(instance, instance.slot_type(slot))).collect();
+    let sorts =
+        instance.protocol.sorts.iter().map(|sort| if sort.is_ordered { Sort::Ordered } else { Sort::Opaque });
+    let system = Commands {
+        sorts: sorts.collect(),
+        is_terminated: is_terminated(instance, budget)?,
+        ..Commands::new(slots, Command::new(FALSE, Vec::new()), commands)
+    };
+    Ok((system, labels))
 }
 
 /// Returns the command whose outcomes are the initial states. It reads no slot, and assigns all of them. Its fault is
@@ -152,22 +104,22 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>
 /// The command is too large, or the budget is exhausted.
 pub fn initial(instance: &Instance<'_>, budget: &Budget) -> Result<Command, NotBuilt> {
     let mut grounder = Grounder::new(instance, budget);
-    let mut command = Command::new(None, Vec::new());
+    let mut command = Command::new(TRUE, Vec::new());
     for (id, slot) in instance.slots.enumerate() {
         let value = match &slot.initial {
             Initial::OneOf(values) if values.len() == 1 => number(values[0]),
             Initial::OneOf(values) => grounder.choose(Values::Listed(values.clone()), TRUE),
-            _ => grounder.choose(Values::of(instance, instance.slot_type(id)), TRUE),
+            _ => grounder.choose(values_of(instance, instance.slot_type(id)), TRUE),
         };
         grounder.slots[id] = value.clone();
-        command.effects.push(Effect::Set(id, value));
+        command.effects.push(Effect::Set(slot_variable(id), value));
     }
     let Term { value, fault } = grounder.junction(&instance.protocol.initial, false)?;
-    let guard = logic::conjuncts(any([fault.clone(), value]));
+    let guard = conjuncts(any([fault.clone(), value]));
     Ok(Command { guard, fault, choices: grounder.choices, ..command })
 }
 
-/// Grounds an error condition.
+/// Grounds an error condition, which also holds where it has a fault.
 ///
 /// # Errors
 /// The condition is too large, or the budget is exhausted.
@@ -175,13 +127,13 @@ pub fn error_condition(
     instance: &Instance<'_>,
     error: &Expr,
     budget: &Budget,
-) -> Result<ErrorCondition, NotBuilt> {
+) -> Result<StateCondition, NotBuilt> {
     let mut grounder = Grounder::new(instance, budget);
     let mut ground = |deadlock| {
         grounder.deadlock = deadlock;
         grounder.term(error).map(|Term { value, fault }| any([fault, value]))
     };
-    Ok(ErrorCondition { if_live: ground(FALSE)?, if_dead: ground(not(is_final(instance)))? })
+    Ok(StateCondition { if_live: ground(FALSE)?, if_dead: ground(not(is_final(instance)))? })
 }
 
 /// Returns the condition under which a state without steps does not count as a deadlock: every component is in a final
@@ -213,26 +165,18 @@ pub fn is_final(instance: &Instance<'_>) -> Expression {
     }))
 }
 
-impl Command {
-    fn new(origin: Option<Origin>, arguments: Vec<ComponentId>) -> Self {
-        Command {
-            origin,
-            arguments,
-            participants: Vec::new(),
-            transitions: Vec::new(),
-            choices: Vec::new(),
-            guard: Vec::new(),
-            fault: FALSE,
-            effects: Vec::new(),
-        }
+impl Labeled {
+    fn new(origin: Origin, arguments: Vec<ComponentId>) -> Self {
+        let label = Label { origin, arguments, participants: Vec::new(), transitions: Vec::new() };
+        Labeled { label, command: Command::new(TRUE, Vec::new()) }
     }
 
     fn require(&mut self, condition: Expression) {
-        self.guard.extend(logic::conjuncts(condition));
+        self.command.guard.extend(conjuncts(condition));
     }
 
     fn add_fault(&mut self, fault: Expression) {
-        self.fault = any([std::mem::replace(&mut self.fault, FALSE), fault]);
+        self.command.fault = any([std::mem::replace(&mut self.command.fault, FALSE), fault]);
     }
 }
 
@@ -243,7 +187,7 @@ impl Grounder<'_> {
         origin: Origin,
         action: &Action,
         arguments: Vec<ComponentId>,
-        commands: &mut Vec<Command>,
+        commands: &mut Vec<Labeled>,
     ) -> Result<(), NotBuilt> {
         self.start(arguments.len())?;
         let mut references = arguments.iter().copied();
@@ -251,37 +195,42 @@ impl Grounder<'_> {
             let own = parameter.ty.component().and_then(|_| references.next());
             let value = match own {
                 Some(own) => number(reference(own)),
-                None => self.choose(Values::of(self.instance, &parameter.ty), TRUE),
+                None => self.choose(values_of(self.instance, &parameter.ty), TRUE),
             };
             self.bind(parameter.id, value);
         }
-        let mut command = Command::new(Some(origin), arguments);
+        let mut step = Labeled::new(origin, arguments);
         let guard = self.term(&action.body.guard)?;
         if guard.fault != FALSE {
-            let guard = logic::conjuncts(guard.fault.clone());
-            commands.push(Command { guard, fault: TRUE, choices: self.choices.clone(), ..command.clone() });
+            let command = Command {
+                fault: TRUE,
+                choices: self.choices.clone(),
+                ..Command::new(guard.fault.clone(), Vec::new())
+            };
+            commands.push(Labeled { label: step.label.clone(), command });
         }
-        command.require(all([guard.value, not(guard.fault)]));
-        if command.guard.contains(&FALSE) {
+        step.require(all([guard.value, not(guard.fault)]));
+        if step.command.guard.contains(&FALSE) {
             return Ok(());
         }
         let (effects, fault) = self.block(&action.body.block, &TRUE)?;
-        command.effects.extend(effects);
-        command.add_fault(fault);
-        self.finish(command, &[], commands)
+        step.command.effects.extend(effects);
+        step.add_fault(fault);
+        self.finish(step, &[], commands)
     }
 
-    /// Adds `command`, once for each choice of the transitions that `each` distinguishes.
+    /// Adds `step`, once for each choice of the transitions that `each` distinguishes.
     fn finish(
         &mut self,
-        command: Command,
+        mut step: Labeled,
         chosen: &[Expression],
-        commands: &mut Vec<Command>,
+        commands: &mut Vec<Labeled>,
     ) -> Result<(), NotBuilt> {
         let instance = self.instance;
-        let choices = std::mem::take(&mut self.choices);
-        let participants = command.participants.clone();
-        let mut parts = vec![Command { choices, transitions: vec![None; participants.len()], ..command }];
+        step.command.choices = std::mem::take(&mut self.choices);
+        let participants = step.label.participants.clone();
+        step.label.transitions = vec![None; participants.len()];
+        let mut parts = vec![step];
         for (at, (Participant { component, port }, chosen)) in
             participants.into_iter().zip(chosen).enumerate()
         {
@@ -293,26 +242,26 @@ impl Grounder<'_> {
             if parts.len() * transitions.len() > MAX_PARTS {
                 return Err(NotBuilt::TooLarge("actions"));
             }
-            let divide = |(mut part, (position, (id, _))): (Command, (i64, (PortTransitionId, _)))| {
+            let divide = |(mut part, (position, (id, _))): (Labeled, (i64, (PortTransitionId, _)))| {
                 part.require(Expression::same(chosen.clone(), number(position)));
-                part.transitions[at] = Some(id);
+                part.label.transitions[at] = Some(id);
                 part
             };
             parts = parts.into_iter().cartesian_product(transitions).map(divide).collect();
         }
-        commands.extend(parts.into_iter().filter(|part| !part.guard.contains(&FALSE)));
+        commands.extend(parts.into_iter().filter(|part| !part.command.guard.contains(&FALSE)));
         Ok(())
     }
 
-    /// Adds the transitions of the participants to `command`. Returns the position of the one that each takes.
+    /// Adds the transitions of the participants to `step`. Returns the position of the one that each takes.
     fn participants(
         &mut self,
         participants: &[Participant],
-        command: &mut Command,
+        step: &mut Labeled,
     ) -> Result<Vec<Expression>, NotBuilt> {
         let mut positions = Vec::new();
         let instance = self.instance;
-        command.participants = participants.to_vec();
+        step.label.participants = participants.to_vec();
         for &Participant { component, port } in participants {
             let transitions =
                 instance.protocol.transitions_on(instance.type_of(component), port).collect_vec();
@@ -328,10 +277,10 @@ impl Grounder<'_> {
                 let guard = self.term(guard)?;
                 let (effects, fault) = self.block(block, &is_chosen)?;
                 ready.push(all([is_chosen.clone(), any([guard.fault.clone(), guard.value])]));
-                command.add_fault(all([is_chosen.clone(), any([guard.fault, fault])]));
-                command.effects.extend(conditional(is_chosen, effects, Vec::new()));
+                step.add_fault(all([is_chosen.clone(), any([guard.fault, fault])]));
+                step.command.effects.extend(conditional(is_chosen, effects, Vec::new()));
             }
-            command.require(any(ready));
+            step.require(any(ready));
             positions.push(chosen);
         }
         Ok(positions)
@@ -359,13 +308,13 @@ impl Grounder<'_> {
                         }
                         None => {
                             let path = self.copy(path)?;
-                            Term::total(self.choose(Values::of(instance, ty), path))
+                            Term::total(self.choose(values_of(instance, ty), path))
                         }
                     };
                     let (address, fault) = self.address(place)?;
                     faults.extend([fault, value.fault]);
                     let set = &mut |grounder: &mut Self, slot| {
-                        Ok(vec![Effect::Set(slot, grounder.copy(&value.value)?)])
+                        Ok(vec![Effect::Set(slot_variable(slot), grounder.copy(&value.value)?)])
                     };
                     effects.extend(self.select(place, &address, set, conditional)?.into_iter().flatten());
                 }
@@ -417,14 +366,4 @@ impl Grounder<'_> {
 
 fn is_deeper(expression: &Expression, depth: usize) -> bool {
     depth == 0 || expression.operands().iter().any(|operand| is_deeper(operand, depth - 1))
-}
-
-/// Builds a conditional effect, and folds a constant condition.
-fn conditional(condition: Expression, then: Vec<Effect>, otherwise: Vec<Effect>) -> Vec<Effect> {
-    match condition {
-        Expression::Constant(0) => otherwise,
-        Expression::Constant(_) => then,
-        _ if then.is_empty() && otherwise.is_empty() => then,
-        _ => vec![Effect::If(condition, then, otherwise)],
-    }
 }

@@ -1,7 +1,7 @@
 //! Instances of protocols, prepared for the searches of the crate `explicit`.
 //!
-//! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands over the
-//! expressions of the crate `emulation`, with one variable per slot. [`system`] runs these commands on packed states.
+//! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands of the
+//! crate `program`, with one variable per slot. [`system`] gives them to the interpreter of `explicit`.
 //! [`runs`] adds the atoms and the fairness of temporal properties.
 //! [`triples`] encodes them for other verifiers.
 //! An instance without variables has a faster encoding as a Petri net: see [`nets`] and [`export`].

@@ -1,43 +1,29 @@
-//! Encodes the commands of an instance as transition triples, for the writers and back ends of `emulation`.
+//! The transition triples of an instance, with its names and its safety properties.
 //!
-//! Variable `i` of the structure is slot `i`. A command has one triple for each combination of its choices, which is
-//! disabled where the command has a fault. The encoding is exact, also for opaque and ordered types (see
-//! `numbering`): its states correspond one to one to those of the instance. For export, `numerals` changes the variables.
+//! Variable `i` of the structure is slot `i`, and its states correspond one to one to those of the instance. For export,
+//! `numerals` changes the variables.
 
-mod numbering;
 mod numerals;
 
-use std::collections::BTreeMap;
-
 use itertools::Itertools;
-use numbering::Numbering;
 use numerals::Numerals;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, choose, is, number, variable};
-use paramcheck_emulation::expression::{Expression, Reference, Variable};
-use paramcheck_emulation::query::Condition;
-use paramcheck_emulation::triple::{Action, Triple, TripleId};
-use paramcheck_reference::LabelId;
+use paramcheck_program::Structure;
+use paramcheck_program::command::{Commands, Names, SlotName, Values};
+use paramcheck_program::encode::{Encoder, Meaning, NoEncoding, Shape, global_triple};
+use paramcheck_program::expression::logic::{any, not};
+use paramcheck_program::expression::terms::FALSE;
+use paramcheck_program::expression::{Expression, VariableId};
+use paramcheck_program::goal::StateCondition;
+use paramcheck_program::query::Condition;
+use paramcheck_program::triple::{Action, TripleId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, reference};
-use paramcheck_rewriting_protocol::model::{Initial, NONE, SortId};
+use paramcheck_rewriting_protocol::model::{Initial, NONE};
 use paramcheck_rewriting_protocol::semantics::{Origin, UNIT};
-use rustc_hash::FxHashMap;
+use paramcheck_rewriting_protocol::temporal::Label;
 
-use crate::ground::{
-    Command, Effect, ErrorCondition, Values, all, any, not, slot_variable, {self},
-};
-
-/// The maximum number of subexpressions and listed values in a structure.
-const MAX_SIZE: usize = 8_000_000;
-
-/// The number of subexpressions that a triple itself counts as.
-const TRIPLE_SIZE: usize = 16;
-
-/// The maximum number of conditional assignments to one slot in one step, and of slots of one sort. Each is one
-/// level of an expression.
-const MAX_DEPTH: usize = 256;
+use crate::ground::{self, slot_variable};
 
 /// The maximum number of combinations of initial values that the interpreter of triples enumerates.
 const MAX_COMBINATIONS: usize = 1 << 20;
@@ -59,46 +45,39 @@ impl Triples {
     ///
     /// # Errors
     /// The structure is too large, or the budget is exhausted.
-    pub fn new(instance: &Instance<'_>, commands: &[Command], budget: &Budget) -> Result<Triples, NotBuilt> {
-        let sorts = instance.protocol.sorts.indices().map(|sort| Numbering::new(instance, sort, commands));
-        let mut encoder = Encoder { instance, sorts: sorts.try_collect()?, budget, size: 0 };
-        let mut structure = Structure { notes: encoder.notes(), ..Structure::default() };
-        encoder.variables(&mut structure)?;
-        structure.labels.push("tau".to_owned());
-        let mut origins = IndexVec::new();
-        let mut faults = Vec::new();
-        let mut labels: FxHashMap<String, LabelId> = FxHashMap::default();
-        for (position, command) in commands.iter().enumerate() {
-            let choices: Vec<_> =
-                command.choices.iter().map(|choice| encoder.values(&choice.values)).try_collect()?;
-            for values in choices.into_iter().multi_cartesian_product() {
-                encoder.charge(TRIPLE_SIZE + values.len())?;
-                let chosen = values.iter().copied().map(number).collect_vec();
-                let guard = all(encoder.each(&command.guard, &chosen)?);
-                let fault = encoder.instantiate(&command.fault, &chosen)?;
-                faults.push(all([fault.clone(), guard.clone()]));
-                let guard = all([guard, not(fault)]);
-                if guard == FALSE {
-                    continue;
-                }
-                let label = labels.entry(encoder.label(command, &values));
-                let label = *label.or_insert_with_key(|label| structure.labels.push(label.clone()));
-                structure.triples.push(encoder.triple(
-                    Action::Step(label),
-                    guard,
-                    &command.effects,
-                    &chosen,
-                )?);
-                origins.push(position);
+    pub fn new(
+        instance: &Instance<'_>,
+        commands: &Commands,
+        labels: &[Label],
+        budget: &Budget,
+    ) -> Result<Triples, NotBuilt> {
+        let mut system = Commands { initial: ground::initial(instance, budget)?, ..commands.clone() };
+        for (id, slot) in instance.slots.enumerate() {
+            if let Initial::OneOf(constant) = &slot.initial
+                && instance.protocol.is_arithmetic(slot.variable)
+            {
+                system.slots[slot_variable(id)] = Values::Listed(constant.clone());
             }
         }
-        let renumbering = encoder.sorts.iter().flat_map(Numbering::effects).collect_vec();
-        if !renumbering.is_empty() {
-            numbering::add(&mut structure, encoder.triple(Action::Join, TRUE, &renumbering, &[])?, instance);
+
+        let names = InstanceNames { instance, labels };
+        let mut encoder = Encoder::new(&system, &names, Shape::Prefix, budget).map_err(not_built)?;
+        let mut faults = Vec::new();
+        for step in encoder.steps().map_err(not_built)? {
+            faults.push(step.fault);
+            encoder.add(step.draft);
         }
         let fault = any(faults.into_iter().unique());
-        structure.termination = Some(any([ground::is_terminated(instance, budget)?, fault.clone()]));
-        Ok(Triples { structure, commands: origins, fault, numerals: None })
+
+        let notes = notes(instance, &encoder);
+        let (structure, decoding) = encoder.finish(Vec::new()).map_err(not_built)?;
+        let termination = Some(any([system.is_terminated, fault.clone()]));
+        let commands = decoding.meanings.iter().map(|meaning| match meaning {
+            Meaning::Step(command, _) => *command,
+            _ => unreachable!("only steps were added"),
+        });
+        let structure = Structure { notes, termination, ..structure };
+        Ok(Triples { structure, commands: commands.collect(), fault, numerals: None })
     }
 
     /// Lets the variables hold natural numbers as themselves. They are then no longer the slots of `instance`.
@@ -115,9 +94,8 @@ impl Triples {
     /// Adds a step with this label that changes nothing, and is enabled where a condition on slots holds.
     pub fn add_loop(&mut self, label: String, condition: Expression) {
         let action = Action::Step(self.structure.labels.push(label));
-        let triple = Triple { agents: Vec::new(), ..Triple::new(0, Vec::new(), action, Vec::new()) };
         let guard = self.over_variables(condition);
-        self.structure.triples.push(triple.with_data(guard, Vec::new()));
+        self.structure.triples.push(global_triple(action).with_data(guard, Vec::new()));
     }
 
     /// Adds a step with this label that changes nothing, and is enabled where some step has a fault.
@@ -142,7 +120,7 @@ impl Triples {
     }
 
     /// Translates an error condition.
-    pub fn error(&self, ErrorCondition { if_dead, if_live }: ErrorCondition) -> Condition {
+    pub fn error(&self, StateCondition { if_dead, if_live }: StateCondition) -> Condition {
         let [if_dead, if_live] = [if_dead, if_live].map(|condition| self.over_variables(condition));
         if if_dead == if_live {
             return Condition::Holds(if_live);
@@ -168,170 +146,29 @@ impl Triples {
     }
 }
 
-/// The state of the encoding.
-struct Encoder<'a> {
-    instance: &'a Instance<'a>,
-    sorts: IndexVec<SortId, Numbering>,
-    budget: &'a Budget,
-    size: usize,
+/// The names of an instance's slots and steps.
+pub struct InstanceNames<'a> {
+    /// The instance.
+    pub instance: &'a Instance<'a>,
+    /// The label of each command.
+    pub labels: &'a [Label],
 }
 
-/// For each assigned slot, its assignments in order, each as a condition and a value.
-type Writes = BTreeMap<SlotId, Vec<(Expression, Expression)>>;
-
-impl Encoder<'_> {
-    /// Accounts for `size` new subexpressions or values.
-    fn charge(&mut self, size: usize) -> Result<(), NotBuilt> {
-        let before = self.size;
-        self.size = self.size.saturating_add(size);
-        if self.size > MAX_SIZE {
-            return Err(NotBuilt::TooLarge("choices for a sequential program"));
-        } else if before >> 12 != self.size >> 12 {
-            self.budget.check()?;
-        }
-        Ok(())
-    }
-
-    /// Returns the least and the greatest of some values. For no values, it returns `none`.
-    fn bounds(&self, values: &Values) -> (i64, i64) {
-        match values {
-            Values::Range(low, high) => (*low, *high),
-            Values::Listed(listed) => listed.iter().copied().minmax().into_option().unwrap_or((NONE, NONE)),
-            Values::Sort { sort, is_optional } => (-i64::from(*is_optional), self.sorts[*sort].count() - 1),
-        }
-    }
-
-    /// Lists values in ascending order. An empty list becomes `none`: no slot of such a type exists in a state, so a
-    /// step that assigns the value has a fault.
-    fn values(&mut self, values: &Values) -> Result<Vec<i64>, NotBuilt> {
-        let (least, greatest) = self.bounds(values);
-        self.charge(usize::try_from(greatest.abs_diff(least)).unwrap_or(usize::MAX))?;
-        Ok(match values {
-            Values::Listed(listed) if !listed.is_empty() => listed.iter().copied().sorted().collect(),
-            _ => (least..=greatest).collect(),
-        })
-    }
-
-    /// Adds a variable for each slot, and the `init` conditions.
-    fn variables(&mut self, structure: &mut Structure) -> Result<(), NotBuilt> {
+impl Names for InstanceNames<'_> {
+    fn slot(&self, slot: VariableId) -> SlotName {
         let instance = self.instance;
-        let start = ground::initial(self.instance, self.budget)?;
-        for (id, slot) in instance.slots.enumerate() {
-            let values = match &slot.initial {
-                Initial::OneOf(constant) if instance.protocol.is_arithmetic(slot.variable) => {
-                    Values::Listed(constant.clone())
-                }
-                _ => Values::of(instance, instance.slot_type(id)),
-            };
-            let initial = match (&slot.initial, &values) {
-                (Initial::OneOf(listed), _) => self.values(&Values::Listed(listed.clone()))?,
-                (_, Values::Sort { sort, .. }) => self.sorts[*sort].initial(instance, id),
-                _ => self.values(&values)?,
-            };
-            // NuSMV cannot assign a variable that has a single value.
-            let (least, greatest) = self.bounds(&values);
-            let greatest = greatest.max(least + 1);
-            if let Values::Listed(listed) = &values
-                && listed.len() as i64 <= greatest - least
-            {
-                self.charge(listed.len())?;
-                structure.invariants.push(any(listed.iter().map(|value| is(slot_variable(id), *value))));
-            }
-            let name = instance.slot_name(id).replace('[', ".").replace(", ", ".").replace(']', "");
-            let agent = slot.owner.map(|owner| owner.index() as u32);
-            let field = instance.protocol.variables[slot.variable].name.clone();
-            structure.variables.push(Variable { name, agent, field, least, greatest, initial });
+        let id = SlotId::new(slot.index());
+        SlotName {
+            name: instance.slot_name(id).replace('[', ".").replace(", ", ".").replace(']', ""),
+            agent: instance.slots[id].owner.map(|owner| owner.index() as u32),
+            field: instance.protocol.variables[instance.slots[id].variable].name.clone(),
         }
-        // The initial command makes one choice for each slot whose value is not constant.
-        let chosen = start.effects.iter().filter_map(|effect| match effect {
-            Effect::Set(slot, Expression::Atom(_)) => Some(variable(slot_variable(*slot))),
-            _ => None,
-        });
-        let is_empty = start.choices.iter().any(|choice| choice.values == Values::Listed(Vec::new()));
-        let allowed = all(start.guard.into_iter().chain([not(start.fault), number((!is_empty).into())]));
-        structure.assumption =
-            Some(self.instantiate(&allowed, &chosen.collect_vec())?).filter(|own| *own != TRUE);
-        Ok(())
-    }
-
-    /// Replaces the choices in an expression by `chosen`, and folds the constants.
-    fn instantiate(
-        &mut self,
-        expression: &Expression,
-        chosen: &[Expression],
-    ) -> Result<Expression, NotBuilt> {
-        self.charge(1)?;
-        let mut operand = |position: usize| self.instantiate(&expression.operands()[position], chosen);
-        Ok(match expression {
-            Expression::Not(_) => not(operand(0)?),
-            Expression::Binary(operator, _) => Expression::binary(*operator, operand(0)?, operand(1)?),
-            Expression::If(_) => choose(operand(0)?, operand(1)?, operand(2)?),
-            Expression::All(operands) => all(self.each(operands, chosen)?),
-            Expression::Any(operands) => any(self.each(operands, chosen)?),
-            Expression::Atom(Reference::Variable(id)) if id.index() >= self.instance.slots.len() => {
-                chosen[id.index() - self.instance.slots.len()].clone()
-            }
-            Expression::Atom(_) | Expression::Constant(_) => expression.clone(),
-            _ => unreachable!("grounding builds no other expressions"),
-        })
-    }
-
-    fn each(
-        &mut self,
-        expressions: &[Expression],
-        chosen: &[Expression],
-    ) -> Result<Vec<Expression>, NotBuilt> {
-        expressions.iter().map(|expression| self.instantiate(expression, chosen)).collect()
-    }
-
-    /// Builds a triple with one assignment for each slot that `effects` may change.
-    fn triple(
-        &mut self,
-        action: Action,
-        guard: Expression,
-        effects: &[Effect],
-        chosen: &[Expression],
-    ) -> Result<Triple, NotBuilt> {
-        let mut writes = Writes::new();
-        self.collect(effects, &TRUE, chosen, &mut writes)?;
-        if writes.values().any(|own| own.len() > MAX_DEPTH) {
-            return Err(NotBuilt::TooLarge("assignments to one variable in a step"));
-        }
-        let assignments = writes.into_iter().map(|(slot, own)| {
-            let id = slot_variable(slot);
-            (id, own.into_iter().fold(variable(id), |earlier, (path, value)| choose(path, value, earlier)))
-        });
-        let triple = Triple { agents: Vec::new(), ..Triple::new(0, Vec::new(), action, Vec::new()) };
-        Ok(triple.with_data(guard, assignments.collect()))
-    }
-
-    /// Adds the assignments of `effects`, which are executed if `path` holds.
-    fn collect(
-        &mut self,
-        effects: &[Effect],
-        path: &Expression,
-        chosen: &[Expression],
-        writes: &mut Writes,
-    ) -> Result<(), NotBuilt> {
-        for effect in effects.iter().filter(|_| *path != FALSE) {
-            self.charge(path.size())?;
-            match effect {
-                Effect::Set(slot, value) => {
-                    writes.entry(*slot).or_default().push((path.clone(), self.instantiate(value, chosen)?));
-                }
-                Effect::If(condition, then, otherwise) => {
-                    let condition = self.instantiate(condition, chosen)?;
-                    self.collect(then, &all([path.clone(), condition.clone()]), chosen, writes)?;
-                    self.collect(otherwise, &all([path.clone(), not(condition)]), chosen, writes)?;
-                }
-            }
-        }
-        Ok(())
     }
 
     /// Names a step as a trace does. The first `values` are those of the parameters that are not components.
-    fn label(&self, command: &Command, values: &[i64]) -> String {
-        let Some(origin) = command.origin else { unreachable!("only the initial command has no origin") };
+    fn step(&self, command: usize, values: &[i64]) -> String {
+        let command = &self.labels[command];
+        let origin = command.origin;
         let parameters = match origin {
             Origin::Action(action) => &self.instance.protocol.actions[action].parameters[..],
             Origin::Interaction(_) => &[],
@@ -345,20 +182,43 @@ impl Encoder<'_> {
         });
         self.instance.origin_name(None, origin, &arguments.collect_vec())
     }
+}
 
-    /// Explains the numbers that the variables hold.
-    fn notes(&self) -> String {
-        const PER_LINE: usize = 6;
-        let instance = self.instance;
-        let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
-        let components = instance.net.components().enumerate().filter(|(id, _)| !instance.is_number(*id));
-        let has_references = instance.protocol.variables.iter().any(|own| own.ty.component().is_some());
-        let components =
-            components.filter(|_| has_references).map(|(id, own)| (id.index(), own.name.clone()));
-        let entries = instance.protocol.symbols.iter().cloned().enumerate().chain(components);
-        for line in &entries.map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
-            text += &format!("           {}\n", line.format(", "));
-        }
-        text + &numbering::notes(instance, &self.sorts)
+/// Explains the numbers that the variables hold.
+fn notes(instance: &Instance<'_>, encoder: &Encoder<'_>) -> String {
+    const PER_LINE: usize = 6;
+    let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
+    let components = instance.net.components().enumerate().filter(|(id, _)| !instance.is_number(*id));
+    let has_references = instance.protocol.variables.iter().any(|own| own.ty.component().is_some());
+    let components = components.filter(|_| has_references).map(|(id, own)| (id.index(), own.name.clone()));
+    let entries = instance.protocol.symbols.iter().cloned().enumerate().chain(components);
+    for line in &entries.map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
+        text += &format!("           {}\n", line.format(", "));
+    }
+    text + &sort_notes(instance, encoder)
+}
+
+/// States the number of values of each sort, as lines of a header.
+fn sort_notes(instance: &Instance<'_>, encoder: &Encoder<'_>) -> String {
+    let counts = instance
+        .protocol
+        .sorts
+        .enumerate()
+        .map(|(id, sort)| (sort, encoder.value_count(Idx::new(id.index()))));
+    let used = counts.filter(|(_, count)| *count > 0);
+    let counts = used.map(|(sort, count)| format!("{} = 0..{}", sort.name, count - 1)).join(", ");
+    if counts.is_empty() {
+        return counts;
+    }
+    format!(
+        "bounds:    {counts}\n           These bounds are exact: after each step, the join triple renumbers the values in \
+         use,\n           so that there is room for every new value that a step can choose.\n"
+    )
+}
+
+fn not_built(reason: NoEncoding) -> NotBuilt {
+    match reason {
+        NoEncoding::TooLarge(what) => NotBuilt::TooLarge(what),
+        NoEncoding::Stopped(stop) => NotBuilt::Stopped(stop),
     }
 }

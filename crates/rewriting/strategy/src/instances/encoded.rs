@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Finding;
-use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_checker::Finding;
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};

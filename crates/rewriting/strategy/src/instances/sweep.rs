@@ -9,7 +9,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -331,7 +330,7 @@ impl Sweep<'_> {
         )?;
 
         for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
-            seen.enabled.extend(command.origin.and_then(Origin::action));
+            seen.enabled.extend(command.origin.action());
         }
         for query in queries.iter().filter(|query| self.is_selected && matches!(query.result, Some(Ok(_)))) {
             self.subject.announce_violation(query.property, limits.budget);

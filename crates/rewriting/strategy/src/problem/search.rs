@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};

@@ -1,12 +1,12 @@
 //! Safety properties of one instance of a protocol, as queries for other verifiers.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Finding;
-use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::query::{Demand, Query};
+use paramcheck_checker::Finding;
+use paramcheck_checker::verifiers::Verifier;
 use paramcheck_explicit::result::Run;
 use paramcheck_interface::Bug;
+use paramcheck_program::program::Program;
+use paramcheck_program::query::{Demand, Query};
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -67,7 +67,7 @@ fn run_within_bounds(
     violation: &Violation,
     budget: &Budget,
 ) -> Finding<Counterexample> {
-    let encoded = Triples::new(instance, &system.commands, budget).and_then(|triples| {
+    let encoded = Triples::new(instance, &system.program, &system.commands, budget).and_then(|triples| {
         triples.check_enumerable()?;
         Ok((query(instance, &triples, name, violation, budget)?, triples))
     });

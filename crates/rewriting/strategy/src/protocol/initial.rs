@@ -4,12 +4,14 @@ use std::ops::RangeInclusive;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_emulation::expression::terms::is;
-use paramcheck_emulation::expression::{Expression, Reference, VariableId};
+use paramcheck_program::command::{Command, Effect, Values};
+use paramcheck_program::expression::logic::{all, any, not};
+use paramcheck_program::expression::terms::is;
+use paramcheck_program::expression::{Expression, Reference, VariableId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNIT};
-use paramcheck_rewriting_successors::ground::{self, Command, Effect, Values, all, any, not};
+use paramcheck_rewriting_successors::ground;
 
 /// The initial valuations that no `init` condition rejects, including those with a runtime error.
 struct Valuations {
@@ -28,6 +30,7 @@ impl Valuations {
             ranges.push(match &choice.values {
                 Values::Range(low, high) => *low..=*high,
                 Values::Sort { is_optional, .. } => -i64::from(*is_optional)..=command.choices.len() as i64,
+                Values::Among(_) => unreachable!("grounding builds no such choice"),
                 Values::Listed(values) => {
                     conjuncts.push(any(values.iter().map(|value| is(id, *value))));
                     *values.iter().min()?..=*values.iter().max()?
@@ -79,6 +82,7 @@ pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<
             Effect::Set(slot, Expression::Atom(Reference::Variable(id))) => (*slot, solution[id.index()]),
             _ => unreachable!("an initial value is a constant or a choice"),
         };
+        let slot = Idx::new(slot.index());
         let is_rank = instance.slot_type(slot).sort().is_some() && value != NONE;
         assert_eq!(state.push(if is_rank { (value + 1) * UNIT } else { value }), slot);
     }

@@ -18,7 +18,7 @@ use paramcheck_rewriting_protocol::model::Expr;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligation, numbered_atoms};
 use paramcheck_rewriting_rules::live::Strength;
-use paramcheck_rewriting_successors::runs::Runs;
+use paramcheck_rewriting_successors::runs::{runs, without_choices};
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_temporal::formula;
@@ -161,7 +161,7 @@ fn search_obligation(
     let is_possibility = matches!(obligation.demand, Demand::Possible(_));
     // A goal remains possible even where a run may end.
     let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
-    let runs = match Runs::new(instance, system, &atoms, assumption, limits.budget) {
+    let runs = match runs(instance, system, &atoms, assumption, limits.budget) {
         Ok(runs) => runs,
         Err(reason) => {
             return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
@@ -180,7 +180,7 @@ fn search_obligation(
         SearchResult::Unknown(reason) => Ok(Status::Unknown(incomplete(reason, limits.max_states))),
         SearchResult::Violated(run) => {
             let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
-            recheck(&interpreter, system, &runs.project(run), obligation, assumption)
+            recheck(&interpreter, system, &without_choices(runs.fired(&run)), obligation, assumption)
                 .unwrap_or_else(|stop| Ok(Status::Unknown(stop.into())))
         }
     };

@@ -7,7 +7,7 @@ use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::instance::{SlotId, State};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_temporal::system::End;
@@ -52,7 +52,7 @@ fn targets(
     guide: &State,
 ) -> Result<Vec<Packed>, Stop> {
     let mut targets = Vec::new();
-    system.force(from, command, |_| false, &mut |target| {
+    system.force(from, command, |_: &[SlotId]| false, &mut |target| {
         targets.push(target);
         if targets.len() < MAX_TARGETS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     });
@@ -64,7 +64,7 @@ fn targets(
     let state = system.unpack(from);
     let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), guide)?;
     steps.retain(|step| {
-        Some(step.origin) == command.origin && step.components(interpreter.instance) == command.arguments
+        step.origin == command.origin && step.components(interpreter.instance) == command.arguments
     });
     Ok(steps.into_iter().filter_map(|step| system.pack(&interpreter.canonical(&step.target.ok()?))).collect())
 }

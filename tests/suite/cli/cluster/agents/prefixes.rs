@@ -2,7 +2,7 @@
 
 use paramcheck_base::cluster::Cluster;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::{Proof, Status};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::{Goal, count, decide};
 use paramcheck_labs_model::model::{Property, System};

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_distributed::Dataflow;
 use paramcheck_interface::Options;
 use paramcheck_labs_check::verdict as labs;

@@ -8,7 +8,7 @@ use paramcheck_ccs_model::semantics::check::{
 };
 use paramcheck_ccs_model::semantics::explore::{Space, explore_turns_with, explore_with, with_interpreter};
 use paramcheck_ccs_model::semantics::network::Interpreter;
-use paramcheck_dispatch::{Proof, Status};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::{Bug, Unknown};
 use paramcheck_reference::{Incomplete, Lts, Schedule};
 

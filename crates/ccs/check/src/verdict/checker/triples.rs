@@ -5,19 +5,19 @@
 
 use std::cell::OnceCell;
 
+use paramcheck_backends::packed::{Observed, PackedTriples};
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_ccs_engine::query::{TemporalProperties, demand_of};
 use paramcheck_ccs_model::model::Goal;
 use paramcheck_ccs_model::semantics::check::{Finding, find};
-use paramcheck_dispatch::{Proof, Status};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::packed::{Observed, PackedTriples};
-use paramcheck_emulation::query::{Condition, Demand};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::result::{Limits, Order, SearchResult};
 use paramcheck_explicit::stored::Stored;
 use paramcheck_interface::Bug;
+use paramcheck_program::Structure;
+use paramcheck_program::query::{Condition, Demand};
 use paramcheck_reference::{Incomplete, Lts, Schedule};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;

@@ -4,12 +4,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paramcheck_base::limits::Stop;
 use paramcheck_ccs_engine::query::demand_of;
-use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::query::{Condition, Demand};
 use paramcheck_explicit::cluster::{
     Checkpoints, Job, Parcel, Shape, Stamp, simulate, {self},
 };
 use paramcheck_explicit::system::{Packed, State, TransitionSystem};
+use paramcheck_program::evolution::Evolution;
+use paramcheck_program::query::{Condition, Demand};
 use paramcheck_reference::graph::Graph;
 
 use super::*;

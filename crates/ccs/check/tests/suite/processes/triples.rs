@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_check::verdict::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
@@ -13,14 +14,13 @@ use paramcheck_ccs_model::semantics::check::{Execution, Finding, find};
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::semantics::lts::Transition;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_dispatch::{Proof, Status};
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::triple::{Action, NotEncoded, Triple, TripleId};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_interface::{Options, Unknown};
+use paramcheck_program::Structure;
+use paramcheck_program::evolution::Evolution;
+use paramcheck_program::triple::{Action, NotEncoded, Triple, TripleId};
 use paramcheck_reference::Schedule;
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::Lts;

@@ -5,7 +5,7 @@
 //! checked to be inductive ([`implies`](paramcheck_labs_model::semantics::inductive::implies)).
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Proof;
+use paramcheck_checker::Proof;
 use paramcheck_interface::Bug;
 use paramcheck_labs_engine::values::Values;
 use paramcheck_labs_model::model::{Expr, Modality, Property, System};

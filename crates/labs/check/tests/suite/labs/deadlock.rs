@@ -1,7 +1,7 @@
 //! The built-in property `deadlock`.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::{Proof, Status};
+use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::{Findings, Goal, count, decide};
 use paramcheck_labs_model::semantics::step::Rules;

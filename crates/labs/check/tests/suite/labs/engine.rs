@@ -2,7 +2,7 @@
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::Status;
+use paramcheck_checker::Status;
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Options;

@@ -5,8 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::query::{Condition, Demand, Moment};
 use paramcheck_explicit::result::Limits;
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Outcome};
@@ -19,6 +17,8 @@ use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_labs_model::{Parameters, load};
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::query::{Condition, Demand, Moment};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::known;

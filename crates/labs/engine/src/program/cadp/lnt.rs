@@ -8,12 +8,12 @@ use std::fmt::Write as _;
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Operator, Reference, Variable, VariableId};
-use paramcheck_emulation::triple::{CounterId, LocationId, Triple, TripleId};
-use paramcheck_emulation::writers::notation::{Notation, Syntax, literal};
 use paramcheck_labs_model::model::{AgentId, System};
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_program::Structure;
+use paramcheck_program::expression::{Operator, Reference, Variable, VariableId};
+use paramcheck_program::notation::{Notation, Syntax, literal};
+use paramcheck_program::triple::{CounterId, LocationId, Triple, TripleId};
 
 use super::{cell, heading, undefined};
 use crate::Unsupported;

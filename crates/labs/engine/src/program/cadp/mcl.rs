@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::{Array, Expression, Operator, Reference, VariableId};
-use paramcheck_emulation::writers::notation::{Notation, Syntax, literal};
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_program::Structure;
+use paramcheck_program::expression::define::Definitions;
+use paramcheck_program::expression::{Array, Expression, Operator, Reference, VariableId};
+use paramcheck_program::notation::{Notation, Syntax, literal};
 
 use super::{cell, heading, undefined};
 use crate::Unsupported;

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::verifiers::EXPLICIT;
+use paramcheck_checker::verifiers::EXPLICIT;
 use paramcheck_driver::text::{plural, qualified_verdict};
 use paramcheck_driver::{Plan, check_all};
 use paramcheck_interface::{

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
-use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
+use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{CheckResult, End, Failure, PropertyId};
 use paramcheck_rcheck_model::model::{InstanceId, System, Type};
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values, is_initial};

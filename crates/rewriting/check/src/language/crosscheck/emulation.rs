@@ -1,8 +1,8 @@
 //! Runs the sequential emulation of an instance, and compares its verdicts with those of the direct search.
 
 use itertools::Itertools;
-use paramcheck_dispatch::Finding;
-use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier};
+use paramcheck_checker::Finding;
+use paramcheck_checker::verifiers::{EXPLICIT, Verifier};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Emulated, Options, Reason, Unknown, Verdict};
 use paramcheck_rewriting_protocol::property::Goal;

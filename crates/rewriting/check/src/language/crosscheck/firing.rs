@@ -37,7 +37,7 @@ impl Unfired {
     ) -> Result<(), Unknown> {
         let searched = search(instance, system, &[], Reduction::default(), limits);
         for command in system.enabled_so_far() {
-            if let Some(Origin::Action(action)) = command.origin {
+            if let Origin::Action(action) = command.origin {
                 self.actions.remove(&action);
             }
             for participant in &command.participants {

@@ -1,10 +1,10 @@
 //! Export of the Petri net of an instance without variables.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
+use paramcheck_checker::export;
 use paramcheck_driver::text::plural;
-use paramcheck_emulation::program::Program;
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
+use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;

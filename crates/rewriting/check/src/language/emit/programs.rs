@@ -2,25 +2,25 @@
 //! Petri nets are left to [`product`].
 
 use itertools::Itertools;
+use paramcheck_backends::writers::{Legend, promela, smv};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_dispatch::export;
-use paramcheck_emulation::program::Program;
-use paramcheck_emulation::triple::TripleId;
-use paramcheck_emulation::writers::{Legend, promela, smv};
+use paramcheck_checker::export;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
+use paramcheck_program::program::Program;
+use paramcheck_program::triple::TripleId;
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_protocol::temporal::Label;
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_rewriting_successors::ground;
-use paramcheck_rewriting_successors::ground::Command;
 use paramcheck_rewriting_successors::triples::Triples;
 use paramcheck_rewriting_unfolding::term::print_term;
 
@@ -79,8 +79,8 @@ pub(super) fn emit(
         return product::emit(model, &unfolded.tree, format, about, budget);
     }
 
-    let commands = ground::commands(instance, budget).map_err(not_built)?;
-    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
+    let (commands, labels) = ground::commands(instance, budget).map_err(not_built)?;
+    let mut triples = Triples::new(instance, &commands, &labels, budget).map_err(not_built)?;
     let mut notes =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
     let needs_fault = omits_fault(model, format, about);
@@ -123,7 +123,7 @@ pub(super) fn emit(
         let ids = if about.properties.is_empty() { defaults(model) } else { about.properties.to_vec() };
         let queries: Vec<_> = ids.iter().copied().map(query).try_collect()?;
         let write = if format == "smv" { smv::with_legend } else { promela::with_legend };
-        write(structure, &queries, &legend(model, instance, &commands, &triples, &ids))
+        write(structure, &queries, &legend(model, instance, &labels, &triples, &ids))
             .map(Vec::from)
             .map_err(export::not_writable)
     } else if export::is_program(format) {
@@ -180,7 +180,7 @@ fn depends_on_bounds(model: &RewritingModel, goal: &Goal) -> bool {
 fn legend(
     model: &RewritingModel,
     instance: &Instance<'_>,
-    commands: &[Command],
+    commands: &[Label],
     triples: &Triples,
     properties: &[PropertyId],
 ) -> Legend {
@@ -210,12 +210,12 @@ fn legend(
 fn origins(
     model: &RewritingModel,
     instance: &Instance<'_>,
-    commands: &[Command],
+    commands: &[Label],
     Triples { structure, commands: positions, .. }: &Triples,
 ) -> IndexVec<TripleId, String> {
     let source = &model.core.source;
     let system = &model.core.system;
-    let origin = |id| match positions.get(id).and_then(|position| commands[*position].origin) {
+    let origin = |id| match positions.get(id).map(|position| commands[*position].origin) {
         Some(Origin::Action(action)) => {
             format!("line {}", source.line_column(model.protocol.actions[action].span.start).0)
         }

@@ -1,6 +1,6 @@
 //! Models that are hard to export, each checked with all other verifiers.
 
-use paramcheck_emulation::writers::{promela, smv};
+use paramcheck_backends::writers::{promela, smv};
 use paramcheck_test_support::scale::{count, every, is_long};
 
 use super::{check_all, instances};

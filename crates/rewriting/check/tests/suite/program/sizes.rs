@@ -5,10 +5,10 @@ use std::fs;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::query::{Condition, Demand, Query};
-use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
+use paramcheck_program::query::{Condition, Demand, Query};
+use paramcheck_program::triple::{CounterId, LocationId};
 use paramcheck_reference::Schedule;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;

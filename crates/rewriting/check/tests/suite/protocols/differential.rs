@@ -10,12 +10,13 @@ use paramcheck_expected::Outcome;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Halt, Packed, TransitionSystem};
 use paramcheck_interface::{Failure, Verdict};
+use paramcheck_program::goal::StateCondition;
 use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::{Violation, search};
-use paramcheck_rewriting_successors::ground::{ErrorCondition, error_condition};
+use paramcheck_rewriting_successors::ground::error_condition;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
@@ -62,7 +63,7 @@ struct Pair<'a> {
     interpreter: Interpreter<'a>,
     system: ProtocolSystem,
     /// The error conditions, `deadlock` first.
-    errors: Vec<(&'a Expr, ErrorCondition)>,
+    errors: Vec<(&'a Expr, StateCondition)>,
 }
 
 impl Pair<'_> {
@@ -97,7 +98,7 @@ impl Pair<'_> {
             let command = &system.commands[action as usize];
             let state = self.canonical(&target);
             assert_eq!(system.pack(&state), Some(target), "the successor is not canonical");
-            found.insert((command.origin.unwrap(), command.arguments.clone(), state));
+            found.insert((command.origin, command.arguments.clone(), state));
             ControlFlow::Continue(())
         });
         assert!(found == expected, "in {state:?}: {:?}", found.symmetric_difference(&expected));

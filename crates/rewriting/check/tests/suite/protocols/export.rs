@@ -4,13 +4,13 @@ use std::collections::{HashMap, HashSet};
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use paramcheck_backends::backend::{Backend, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::backend::{Backend, cbmc, esbmc, nusmv, spin, z3};
-use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_interface::{About, Options, Selection, Verdict};
+use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::query::{Demand, Moment};
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -61,7 +61,7 @@ impl<'a> Subject<'a> {
     fn compare_triples(&self, name: &str, limit: usize) -> Option<usize> {
         let Subject { instance, system, violations } = self;
         let budget = Budget::unlimited();
-        let triples = Triples::new(instance, &system.commands, &budget).ok()?;
+        let triples = Triples::new(instance, &system.program, &system.commands, &budget).ok()?;
         triples.check_enumerable().ok()?;
         let structure = &triples.structure;
         let interpreter = Interpreter::new(instance, &budget);

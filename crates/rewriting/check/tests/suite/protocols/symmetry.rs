@@ -97,7 +97,8 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
         return Some(Compared { order: 1, is_reduced: false, steps: 0 });
     };
     let limits = Limits { max_states, ..Limits::new(&budget) };
-    let all = Some(breadth_first(&system, &[], &limits)).filter(|all| all.incomplete.is_none())?;
+    let all =
+        Some(breadth_first(&system.interpreter, &[], &limits)).filter(|all| all.incomplete.is_none())?;
 
     let interpreter = Interpreter::new(&instance, &budget);
     let group = group(net, &quotient.families);

@@ -7,20 +7,20 @@
 //!
 //! The export is exact. Its states are the markings of the net, and its errors are those of
 //! [`ErrorCheck`](paramcheck_rewriting_unfolding::marking::ErrorCheck). Spin and NuSMV receive the net as a
-//! [`Structure`](paramcheck_emulation::Structure), through the same [`writers`] as the back ends. This module
+//! [`Structure`](paramcheck_program::Structure), through the same [`writers`] as the back ends. This module
 //! adds state names and comments for human readers. The crate `paramcheck-rewriting-wsks` exports WSκS formulas, which
 //! cover all instances at once.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use paramcheck_base::index::Idx;
-use paramcheck_emulation::query::Query;
-use paramcheck_emulation::table::plural;
-use paramcheck_emulation::triple::NotEncoded;
-use paramcheck_emulation::writers::{
+use paramcheck_backends::writers::{
     Legend, {self},
 };
+use paramcheck_base::index::Idx;
+use paramcheck_program::query::Query;
+use paramcheck_program::table::plural;
+use paramcheck_program::triple::NotEncoded;
 use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};

@@ -3,9 +3,9 @@
 //! synchronizations are needed. A [`quantified_interaction`] has one triple per choice of participants.
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::expression::Expression;
-use paramcheck_emulation::replay::Replayed;
-use paramcheck_emulation::triple::{
+use paramcheck_program::expression::Expression;
+use paramcheck_program::replay::Replayed;
+use paramcheck_program::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple,
 };
 use paramcheck_reference::LabelId;

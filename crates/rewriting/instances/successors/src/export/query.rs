@@ -6,7 +6,7 @@
 //! states, as in [`encode`](crate::export::instance::encode).
 
 use paramcheck_base::join::joined;
-use paramcheck_emulation::query::{Condition, Demand, Query, Term};
+use paramcheck_program::query::{Condition, Demand, Query, Term};
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;

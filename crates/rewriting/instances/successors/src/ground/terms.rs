@@ -5,10 +5,12 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
-use paramcheck_emulation::expression::{Expression, Operator};
-use paramcheck_emulation::query::{Condition, Demand};
-use paramcheck_emulation::triple::{CounterId, LocationId};
+use paramcheck_program::command::Choice;
+use paramcheck_program::expression::logic::{all, any, branch, not};
+use paramcheck_program::expression::terms::{FALSE, TRUE, is, number, variable};
+use paramcheck_program::expression::{Expression, Operator};
+use paramcheck_program::query::{Condition, Demand};
+use paramcheck_program::triple::{CounterId, LocationId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type, VariableId,
@@ -16,8 +18,7 @@ use paramcheck_rewriting_protocol::model::{
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
-use super::logic::{all, any, branch, not};
-use super::{Choice, compares_numbers, slot_variable};
+use super::{compares_numbers, slot_variable};
 use crate::export::query::query_of_error;
 
 /// The maximum number of subexpressions that are built for one instance.

@@ -21,6 +21,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
+use paramcheck_explicit::interpreter::Scratch;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, reference, signature};
@@ -29,7 +30,7 @@ use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
-use super::{ProtocolSystem, Scratch};
+use super::ProtocolSystem;
 use crate::ground::compares_numbers;
 use crate::nets::system::symmetry::{Family, families};
 

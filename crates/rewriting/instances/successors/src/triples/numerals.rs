@@ -4,12 +4,11 @@
 //! subtract the reference of 0. The slots for 0 and for the neighbors of numbers are dropped, since nothing reads them.
 
 use paramcheck_base::index::IndexVec;
-use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::terms::{choose, minus, number, plus, variable};
-use paramcheck_emulation::expression::{Expression, Operator, Reference, VariableId};
+use paramcheck_program::Structure;
+use paramcheck_program::expression::logic::{all, any, not};
+use paramcheck_program::expression::terms::{choose, minus, number, plus, variable};
+use paramcheck_program::expression::{Expression, Operator, Reference, VariableId};
 use paramcheck_rewriting_protocol::instance::Instance;
-
-use crate::ground::{all, any, not};
 
 /// The variable that replaces a slot.
 #[derive(Clone, Copy)]

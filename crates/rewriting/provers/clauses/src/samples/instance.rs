@@ -16,16 +16,18 @@ use paramcheck_base::define_index;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
+use paramcheck_explicit::interpreter::Scratch;
 use paramcheck_explicit::system::{Action, Packed, State as _};
+use paramcheck_program::command::Effect;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::formula::{Mask, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, StepId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State};
 use paramcheck_rewriting_protocol::model::{ActionId, NONE, Relation};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Origin, UNIT, UNSET};
+use paramcheck_rewriting_protocol::temporal::Label;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_successors::ground::{Command, Effect};
-use paramcheck_rewriting_successors::system::{ProtocolSystem, Scratch};
+use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::structure::Signature;
@@ -148,7 +150,7 @@ fn shuffle<T>(all: &mut [T], random: &mut Random) {
 }
 
 /// Returns the components that a command names.
-fn named_by(command: &Command) -> ElementSet {
+fn named_by(command: &Label) -> ElementSet {
     let first = command.participants.first().map(|participant| participant.component);
     set_of(command.arguments.iter().copied().chain(first).map(|component| component.index() as Element))
 }
@@ -236,7 +238,7 @@ impl Sampled {
         else {
             return Ok(None);
         };
-        for command in &system.commands {
+        for command in &system.program.commands {
             let guard: usize = command.guard.iter().map(|conjunct| conjunct.size()).sum();
             effort.spend(200 + 20 * (guard + size_of_effects(&command.effects)))?;
         }
@@ -359,7 +361,7 @@ impl Sampled {
 
     /// Returns the actions that have been enabled in a sample.
     pub(crate) fn enabled_actions(&self) -> impl Iterator<Item = ActionId> {
-        let origins = self.system.enabled_so_far().filter_map(|command| command.origin);
+        let origins = self.system.enabled_so_far().map(|command| command.origin);
         origins.filter_map(|origin| if let Origin::Action(action) = origin { Some(action) } else { None })
     }
 
@@ -406,7 +408,7 @@ impl Sampled {
     }
 
     fn action(&self, command: Action) -> Option<ActionId> {
-        if let Some(Origin::Action(action)) = self.system.commands[command as usize].origin {
+        if let Origin::Action(action) = self.system.commands[command as usize].origin {
             Some(action)
         } else {
             None

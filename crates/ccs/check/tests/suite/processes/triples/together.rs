@@ -1,10 +1,10 @@
 //! Differential tests on random systems: a cluster against one machine, and tables against the interpreter.
 
 use paramcheck_ccs_engine::query::demand_of;
-use paramcheck_emulation::query::Demand;
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::cluster::{Cluster, simulate};
 use paramcheck_explicit::result::Limits;
+use paramcheck_program::query::Demand;
 
 use super::*;
 

@@ -5,7 +5,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::triple::{
+use paramcheck_program::triple::{
     Cases, CounterId, LocationId, MAX_CONDITIONS, MAX_TRIPLES, NotEncoded, OfferId, Structure,
 };
 use paramcheck_rewriting_rules::quantified_interaction::Quantifier;

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::evolution::Evolution;
+use paramcheck_program::evolution::Evolution;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::Marking;

@@ -1,6 +1,6 @@
 use paramcheck_base::index::Idx;
-use paramcheck_emulation::query::Condition;
-use paramcheck_emulation::triple::{CounterId, LocationId};
+use paramcheck_program::query::Condition;
+use paramcheck_program::triple::{CounterId, LocationId};
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;

@@ -5,8 +5,8 @@ use std::ops::ControlFlow;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::random::Random;
+use paramcheck_explicit::interpreter::Drawn;
 use paramcheck_explicit::system::{Action, Packed};
-use paramcheck_rewriting_successors::system::Drawn;
 
 use super::{MAX_SUCCESSORS, STEP_COST, SampleId, Sampled};
 use crate::cube::ElementSet;

@@ -1,0 +1,152 @@
+//! The one path from a finite model to its results, for every engine.
+//!
+//! # Runtime errors
+//!
+//! A runtime error hides the runs that go on after it. So nothing is proved until all such errors are excluded, and one that
+//! is found is reported as a violation of [`Finite::fault`]. Counterexamples stand regardless. The one exception is the overflow
+//! of an integer that grows without bound: a proof that does not depend on it states that assumption.
+//!
+//! Properties are decided one after the other, each with the whole budget. The driver divides the time.
+
+pub mod programs;
+mod search;
+pub mod simulation;
+
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Instant};
+use paramcheck_interface::{
+    CheckResult, Checker, Decided, Failure, Options, PropertyId, Reason, Scope, StateSpace, Trace, Unknown,
+};
+
+use crate::concrete::{relevant_scope, to_result, verifier};
+use crate::verifiers::Verifier;
+use crate::{Declined, Finding, Finite, Size, cluster, counting};
+
+/// An engine, applied to a model.
+struct Engine<'a> {
+    model: &'a dyn Finite,
+    options: Options<'a>,
+    /// The engine for programs, or `None` for explicit search and random runs.
+    verifier: Option<Verifier<'a>>,
+}
+
+/// Implements [`Model::checker`](paramcheck_interface::Model::checker).
+///
+/// # Errors
+/// The engine is not installed, or does not support the options.
+pub fn checker<'a>(
+    model: &'a dyn Finite,
+    engine: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure> {
+    Ok(Box::new(Engine { model, options: *options, verifier: verifier(engine, options)? }))
+}
+
+/// Like [`checker`], for any engine for programs.
+pub fn checker_with<'a>(
+    model: &'a dyn Finite,
+    verifier: Verifier<'a>,
+    options: &Options<'a>,
+) -> Box<dyn Checker + 'a> {
+    Box::new(Engine { model, options: *options, verifier: Some(verifier) })
+}
+
+impl Checker for Engine<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let Engine { model, ref options, ref verifier } = *self;
+        let findings = match verifier {
+            Some(verifier) => programs::decide(model, verifier, properties, options.max_steps, budget),
+            None if options.simulate.is_some() => model
+                .space(options, budget)
+                .and_then(|space| simulation::simulate(&*space, properties, model.fault(), options, budget)),
+            None => search::decide(model, properties, options, budget),
+        };
+        let findings = properties.iter().zip(or_unknown(findings, properties.len())?);
+        Ok(findings.map(|(id, finding)| result(model, *id, finding, options, budget)).collect())
+    }
+}
+
+/// Decides one property by explicit search, and also returns the number of states visited.
+///
+/// # Errors
+/// The model cannot be checked at all.
+pub fn search_one(
+    model: &dyn Finite,
+    id: PropertyId,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<(CheckResult, usize), Failure> {
+    let finding = or_unknown(search::decide(model, &[id], options, budget), 1)?.remove(0);
+    let states = finding.states;
+    Ok((result(model, id, finding, options, budget)?, states))
+}
+
+fn or_unknown(
+    findings: Result<Vec<Finding<Trace>>, Declined>,
+    count: usize,
+) -> Result<Vec<Finding<Trace>>, Failure> {
+    findings.or_else(|declined| Ok(vec![declined.finding()?; count]))
+}
+
+fn result(
+    model: &dyn Finite,
+    id: PropertyId,
+    mut finding: Finding<Trace>,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Decided {
+    let property = &model.properties()[id.index()];
+    let scope = Scope { max_steps: options.max_steps, ..model.summary().scope };
+    model.annotate(id, &mut finding, budget);
+    to_result(finding, property, relevant_scope(scope, property), budget, Ok)
+}
+
+/// Measures the state space, for [`Model::explore`](paramcheck_interface::Model::explore).
+///
+/// # Errors
+/// The model cannot be explored at all.
+pub fn explore(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
+    let explicit = |options: &Options<'_>| enumerate(model, &Options { max_steps: None, ..*options }, budget);
+    counting::state_space(model.agents(), options, explicit, |options| model.count(options, budget))
+}
+
+/// Counts the states by explicit search.
+///
+/// # Errors
+/// The model cannot be explored at all.
+pub fn count(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<Size, Failure> {
+    let limits = cluster::limits(model, options, budget).part("count");
+    match cluster::start(model, options, &limits).and_then(|space| space.count(&limits)) {
+        Ok(size) => Ok(size),
+        Err(Declined::Unknown(why)) => Ok(Size { incomplete: Some(why), ..Size::default() }),
+        Err(Declined::Failed(failure)) => Err(failure),
+    }
+}
+
+fn enumerate(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
+    let begin = Instant::now();
+    let size = count(model, options, budget)?;
+    Ok(StateSpace {
+        scope: model.summary().scope,
+        states: size.states.to_string(),
+        transitions: Some(size.transitions.to_string()),
+        deadlocks: size.deadlocks.map(|count| count.to_string()),
+        depth: None,
+        incomplete: size.incomplete,
+        details: size.details,
+        elapsed: begin.elapsed(),
+    })
+}
+
+/// The result for runtime errors if no proof has needed a complete search for them.
+fn not_searched() -> Unknown {
+    Unknown::new(
+        Reason::Inconclusive,
+        "no runtime error was found; use `-p fault` alone to search all states",
+    )
+}
+
+/// The result for runtime errors if all but overflows are excluded.
+fn open_overflow() -> Unknown {
+    Unknown::new(Reason::Inconclusive, "an `int` may overflow 64 bits")
+}

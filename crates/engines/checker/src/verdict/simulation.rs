@@ -1,0 +1,171 @@
+//! Random runs of bounded length, and the number of them in which each property holds.
+//!
+//! The same seed gives the same runs on every machine and with any number of threads. Nothing is proved. The first run
+//! that violates a property is generated again and confirmed.
+
+use std::ops::Range;
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread;
+
+use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Phase, STACK_BYTES};
+use paramcheck_driver::text::{grouped, plural};
+use paramcheck_interface::{Detail, Failure, Options, PropertyId, Reason, Unknown};
+use serde_json::json;
+
+use crate::{Declined, Finding, Judged, Sampler, Space};
+
+/// The two-sided 95 % quantile of the normal distribution.
+const QUANTILE: f64 = 1.959_964;
+/// The maximum number of runs that are generated before their counterexamples are confirmed.
+const MAX_BATCH: u64 = 1 << 12;
+
+/// The runs so far, for one property.
+struct Tally<V> {
+    property: PropertyId,
+    /// The number of runs without a violation or a runtime error.
+    held: usize,
+    /// The first counterexample.
+    found: Option<Finding<V>>,
+}
+
+/// Generates [`Options::simulate`] runs, and returns a finding for each property. `fault` is the one about runtime errors.
+///
+/// # Errors
+/// The runs have no maximum length, or cannot start.
+pub fn simulate<V>(
+    space: &dyn Space<V>,
+    properties: &[PropertyId],
+    fault: Option<PropertyId>,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<Finding<V>>, Declined> {
+    let steps = options
+        .max_steps
+        .ok_or_else(|| Failure::invalid("random runs need a maximum length", "add --max-steps N"))?;
+    let ordinary = properties.iter().copied().filter(|id| Some(*id) != fault).collect_vec();
+    let sampler = &*space.sampler(&ordinary, steps, options.seed)?;
+    let mut tallies =
+        properties.iter().map(|&property| Tally { property, held: 0, found: None }).collect_vec();
+
+    budget.progress.enter(Phase::Exploring);
+    let progress = AtomicU64::new(0);
+    let count = options.simulate.unwrap_or(1);
+    let mut runs = 0;
+    let mut stopped = None;
+    while runs < count && stopped.is_none() {
+        // The first batches are small, so that a limit does not take away an early counterexample.
+        let batch = runs.min(MAX_BATCH).max(options.threads as u64).clamp(1, count - runs);
+        for judged in judge_all(sampler, runs..runs + batch, options.threads, &progress, budget) {
+            match judged {
+                Ok(judged) => {
+                    for tally in &mut tallies {
+                        tally.add(sampler, runs, &judged, fault)?;
+                    }
+                }
+                Err(Declined::Unknown(why)) => {
+                    stopped = Some(why);
+                    break;
+                }
+                Err(failed) => return Err(failed),
+            }
+            runs += 1;
+        }
+    }
+
+    let open =
+        stopped.unwrap_or_else(|| Unknown::new(Reason::Bounded, "no counterexample among the random runs"));
+    let mut findings = Vec::new();
+    for Tally { property, held, found } in tallies {
+        if Some(property) != fault
+            && let Some(why) = sampler.rejection(property)
+        {
+            findings.push(Finding::unknown(why));
+            continue;
+        }
+        let why = if held < runs as usize { Unknown::runtime_error() } else { open.clone() };
+        let mut finding = found.unwrap_or_else(|| Finding::unknown(why));
+        finding.details.push(frequency(held, runs as usize, options.seed));
+        findings.push(finding);
+    }
+    Ok(findings)
+}
+
+impl<V> Tally<V> {
+    fn add(
+        &mut self,
+        sampler: &dyn Sampler<V>,
+        number: u64,
+        run: &Judged,
+        fault: Option<PropertyId>,
+    ) -> Result<(), Failure> {
+        let is_violated =
+            if Some(self.property) == fault { run.is_faulty } else { run.violated.contains(&self.property) };
+        self.held += usize::from(!is_violated && !run.is_faulty);
+        if is_violated && self.found.is_none() {
+            self.found = Some(sampler.confirm(number, self.property).or_else(Declined::finding)?);
+        }
+        Ok(())
+    }
+}
+
+/// Judges runs on several threads, and returns them in order. `progress` counts their steps.
+fn judge_all<V>(
+    sampler: &dyn Sampler<V>,
+    numbers: Range<u64>,
+    threads: usize,
+    progress: &AtomicU64,
+    budget: &Budget,
+) -> Vec<Result<Judged, Declined>> {
+    let next = AtomicU64::new(numbers.start);
+    let work = || {
+        let mut runs = Vec::new();
+        loop {
+            let number = next.fetch_add(1, Ordering::Relaxed);
+            if number >= numbers.end {
+                return runs;
+            }
+            let judged = budget.check().map_err(Declined::from).and_then(|()| sampler.judge(number));
+            let steps = judged.as_ref().map_or(0, |run| run.steps);
+            budget.progress.set(progress.fetch_add(steps, Ordering::Relaxed) + steps);
+            runs.push((number, judged));
+        }
+    };
+
+    let mut runs = thread::scope(|scope| {
+        let spawn = |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).ok();
+        let others = numbers.clone().take(threads).skip(1).filter_map(spawn).collect_vec();
+        let mut runs = work();
+        for other in others {
+            runs.extend(other.join().unwrap_or_else(|panic| resume_unwind(panic)));
+        }
+        runs
+    });
+    runs.sort_unstable_by_key(|(number, _)| *number);
+    runs.into_iter().map(|(_, judged)| judged).collect()
+}
+
+/// The fraction of runs in which a property holds, with its Wilson score interval.
+fn frequency(held: usize, runs: usize, seed: u64) -> Detail {
+    let (low, high) = if runs == 0 {
+        (0.0, 1.0)
+    } else {
+        let n = runs as f64;
+        let share = held as f64 / runs as f64;
+        let square = QUANTILE * QUANTILE;
+        let middle = share + square / (2.0 * n);
+        let half = QUANTILE * (share * (1.0 - share) / n + square / (4.0 * n * n)).sqrt();
+        let scale = 1.0 + square / n;
+        (((middle - half) / scale).max(0.0), ((middle + half) / scale).min(1.0))
+    };
+    let text = format!(
+        "held in {} of {} with seed {seed} (95 % confidence interval: {:.1} % to {:.1} %)",
+        grouped(held),
+        plural(runs, "run"),
+        low * 100.0,
+        high * 100.0
+    );
+    let value = json!({ "runs": runs, "held": held, "seed": seed, "low": low, "high": high });
+    Detail::new("simulation", text).with_value(value)
+}
