@@ -1,7 +1,7 @@
 //! A toy language of guarded counters, and the whole program for it.
 //!
-//! The conformance suite runs it to show that a language gets every command by implementing the interface, with no
-//! other edit. A model has one declaration per line, and all counters start at 0:
+//! The conformance suite runs it to show that a language gets every command, engine and export from a parser, a semantics
+//! and one translation. A model has one declaration per line. All counters start at 0, and count modulo 16:
 //!
 //! ```text
 //! rule up x < 3 x 1      if x < 3, add 1 to x
@@ -17,12 +17,21 @@ use std::time::Duration;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Walk, record};
+use paramcheck_checker::concrete::ending;
+use paramcheck_checker::verifiers::{ENGINES, engine_names};
+use paramcheck_checker::{
+    Confirmed, Declined, Finding, Finite, Integers, Translation, checker, explore, export,
+};
+use paramcheck_driver::{Guided, Outline, Walk, confirm};
 use paramcheck_interface::{
     About, CheckResult, CheckedBy, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Halt,
     Info, Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope,
-    Semantics, Settings, Simulator, Start, StateSpace, Summary, Trace, Truth, Value, Variable,
+    Semantics, Settings, Start, StateSpace, Summary, Trace, Truth, Value, Variable, WithSimulator,
 };
+use paramcheck_program::command::{Command, Commands, Effect, Names, Path, SlotName, Values, steps};
+use paramcheck_program::expression::terms::{TRUE, arithmetic, number, plus, variable, within};
+use paramcheck_program::expression::{Expression, Operator, VariableId};
+use paramcheck_program::goal::Goal;
 use paramcheck_rewriting_syntax::codes::UNEXPECTED;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::{SourceFile, Span};
@@ -31,7 +40,16 @@ fn main() -> ExitCode {
     paramcheck::cli::run(&[&Toy], std::env::args_os().collect()).into()
 }
 
-static INFO: Info = Info { name: "toy", title: "counters", extensions: &["toy"], ..Info::EMPTY };
+static INFO: Info = Info {
+    name: "toy",
+    title: "counters",
+    extensions: &["toy"],
+    engines: &ENGINES,
+    formats: export::FORMATS,
+    ..Info::EMPTY
+};
+
+const MODULUS: i64 = 16;
 
 struct Toy;
 
@@ -85,6 +103,10 @@ struct Guard {
 }
 
 impl Guard {
+    fn condition(&self) -> Expression {
+        within(&variable(Idx::new(self.counter)), (self.values.start, self.values.end - 1))
+    }
+
     fn holds(&self, state: &State) -> bool {
         self.values.contains(&state[self.counter])
     }
@@ -101,7 +123,7 @@ impl Counters {
     fn guard(&mut self, counter: &str, relation: &str, bound: &str) -> Option<Guard> {
         let bound = i64::from(bound.parse::<i32>().ok()?);
         let values = match relation {
-            "<" => i64::MIN..bound,
+            "<" => 0..bound,
             "=" => bound..bound + 1,
             _ => return None,
         };
@@ -134,37 +156,6 @@ impl Counters {
         }
         Some(())
     }
-
-    /// Searches breadth first. Returns the number of states visited, and a shortest run to a goal if there is one.
-    fn search(mut self: &Self, is_goal: impl Fn(&State) -> bool, budget: &Budget) -> Result<Found, Halt> {
-        let initial = vec![0; self.names.len()];
-        let mut parents = HashMap::from([(initial.clone(), None::<(State, usize)>)]);
-        let mut queue = VecDeque::from([initial.clone()]);
-        while let Some(state) = queue.pop_front() {
-            budget.check()?;
-            if is_goal(&state) {
-                let path =
-                    std::iter::successors(parents[&state].as_ref(), |(from, _)| parents[from].as_ref());
-                let steps = path.map(|(_, rule)| *rule).collect_vec().into_iter().rev().collect();
-                return Ok(Found {
-                    states: parents.len(),
-                    run: Some(Run { initial, steps, end: End::Open }),
-                });
-            }
-            for rule in self.enabled(&state, 0..u64::MAX)?.steps {
-                parents.entry(self.apply(&state, &rule)?).or_insert_with_key(|next| {
-                    queue.push_back(next.clone());
-                    Some((state.clone(), rule))
-                });
-            }
-        }
-        Ok(Found { states: parents.len(), run: None })
-    }
-}
-
-struct Found {
-    states: usize,
-    run: Option<Run<State, usize>>,
 }
 
 impl Model for Counters {
@@ -186,43 +177,29 @@ impl Model for Counters {
     }
 
     fn engines(&self) -> Vec<&'static str> {
-        vec!["explicit"]
+        engine_names()
     }
 
-    fn checker<'a>(&'a self, _: &str, _: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        Ok(Box::new(self))
+    fn checker<'a>(&'a self, name: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        checker(self, name, options)
     }
 
     fn explore(
         &self,
-        _: &Options<'_>,
+        options: &Options<'_>,
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        each(StateSpace {
-            scope: self.summary().scope,
-            states: self.search(|_| false, budget)?.states.to_string(),
-            transitions: None,
-            deadlocks: None,
-            depth: None,
-            incomplete: None,
-            details: Vec::new(),
-            elapsed: Duration::ZERO,
-        });
-        Ok(())
+        explore(self, options, budget).map(each)
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         with(&mut Walk::new(self, budget)?);
         Ok(())
     }
 
-    fn emit(&self, format: &str, _: &About<'_>, _: &Budget) -> Result<Vec<u8>, Failure> {
-        Err(INFO.no_such_output(format))
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        export::emit(self, format, about, budget)
     }
 
     fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
@@ -230,19 +207,60 @@ impl Model for Counters {
     }
 }
 
-impl Checker for &Counters {
-    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        let mut results = Vec::new();
-        for id in properties {
-            let property = self.properties[id.index()].clone();
-            let found = self.search(|state| self.errors[id.index()].holds(state), budget)?;
-            let status = match found.run {
-                Some(run) => record(self, &run, Some(&property), budget)?.into(),
-                None => Proof::new(format!("{} states", found.states), CheckedBy::None).into(),
-            };
-            results.push(Ok(CheckResult::new(property, self.summary().scope, status)));
+impl Finite for Counters {
+    fn name(&self) -> &str {
+        INFO.title
+    }
+
+    fn translate(&self, _: Integers, _: &Budget) -> Result<Box<dyn Translation + '_>, Declined> {
+        let mut commands = Vec::new();
+        for Rule { guard, counter, increment, .. } in &self.rules {
+            let slot = Idx::new(*counter);
+            let sum = plus(variable(slot), number(increment.rem_euclid(MODULUS)));
+            let value = arithmetic(Operator::Remainder, sum, number(MODULUS));
+            commands.push(Command::new(guard.condition(), vec![Effect::Set(slot, value)]));
         }
-        Ok(results)
+        let slots = self.names.iter().map(|_| Values::Range(0, MODULUS - 1)).collect();
+        let initial = Command::initial(vec![Values::Listed(vec![0]); self.names.len()], &TRUE);
+        Ok(Box::new(Translated(self, Commands::new(slots, initial, commands).into())))
+    }
+}
+
+struct Translated<'a>(&'a Counters, Arc<Commands>);
+
+impl Names for Translated<'_> {
+    fn slot(&self, slot: VariableId) -> SlotName {
+        SlotName::shared(&self.0.names[slot.index()])
+    }
+
+    fn step(&self, command: usize, _: &[i64]) -> String {
+        self.0.rules[command].name.clone()
+    }
+}
+
+impl Translation for Translated<'_> {
+    fn commands(&self) -> &Arc<Commands> {
+        &self.1
+    }
+
+    fn goal(&self, property: PropertyId, _: &Budget) -> Result<Goal, Declined> {
+        Ok(Goal::never(self.0.errors[property.index()].condition()))
+    }
+
+    fn confirm(&self, id: PropertyId, path: &Path, budget: &Budget) -> Confirmed {
+        let steps = steps(path).map(|(_, step, _)| step.command).collect();
+        let outline =
+            Outline { initial: path.positions[0].0.clone(), steps, ending: ending(path), max_steps: None };
+        let property = &self.0.properties[id.index()];
+        Ok(Finding::violated(confirm(&mut &*self.0, &outline, id, property, budget)?.trace))
+    }
+}
+
+impl Guided for &Counters {
+    type Clue = usize;
+
+    fn follow(&mut self, state: &State, rule: &usize) -> Result<Vec<usize>, Halt> {
+        Ok(Vec::from_iter(self.rules[*rule].guard.holds(state).then_some(*rule)))
     }
 }
 
@@ -276,7 +294,7 @@ impl Semantics for &Counters {
     fn apply(&mut self, state: &State, step: &usize) -> Result<State, Halt> {
         let rule = &self.rules[*step];
         let mut next = state.clone();
-        next[rule.counter] = next[rule.counter].saturating_add(rule.increment);
+        next[rule.counter] = (next[rule.counter] + rule.increment.rem_euclid(MODULUS)) % MODULUS;
         Ok(next)
     }
 

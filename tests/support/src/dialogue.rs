@@ -8,8 +8,11 @@ use paramcheck_backends::backend;
 use paramcheck_backends::backend::{
     About, Backend, BackendResult, Command, Counterexample, Next, Output, Unknown, spin,
 };
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Outcome, Stop};
 use paramcheck_checker::verifiers::Verifier;
+use paramcheck_checker::{Finding, Finite, verdict};
+use paramcheck_interface::Trace;
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Options, host};
 use paramcheck_program::Structure;
@@ -175,4 +178,10 @@ pub fn assert_recorded(properties: [&str; 2], decide: impl FnOnce(&Verifier<'_>,
     });
     decide(&observer.verifier(), &Budget::unlimited());
     assert_eq!(*seen.lock().unwrap(), [Some(Outcome::Proved), Some(Outcome::Violated)]);
+}
+
+/// Decides all properties of a model with `verifier`.
+pub fn decide_with(model: &dyn Finite, verifier: &Verifier<'_>, budget: &Budget) -> Vec<Finding<Trace>> {
+    let all: Vec<_> = (0..model.properties().len()).map(Idx::new).collect();
+    verdict::decide(model, Some(verifier), &all, &Options::default(), budget).unwrap()
 }

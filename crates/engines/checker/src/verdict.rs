@@ -42,26 +42,10 @@ pub fn checker<'a>(
     Ok(Box::new(Engine { model, options: *options, verifier: verifier(engine, options)? }))
 }
 
-/// Like [`checker`], for any engine for programs.
-pub fn checker_with<'a>(
-    model: &'a dyn Finite,
-    verifier: Verifier<'a>,
-    options: &Options<'a>,
-) -> Box<dyn Checker + 'a> {
-    Box::new(Engine { model, options: *options, verifier: Some(verifier) })
-}
-
 impl Checker for Engine<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
         let Engine { model, ref options, ref verifier } = *self;
-        let findings = match verifier {
-            Some(verifier) => programs::decide(model, verifier, properties, options.max_steps, budget),
-            None if options.simulate.is_some() => model
-                .space(options, budget)
-                .and_then(|space| simulation::simulate(&*space, properties, model.fault(), options, budget)),
-            None => search::decide(model, properties, options, budget),
-        };
-        let findings = properties.iter().zip(or_unknown(findings, properties.len())?);
+        let findings = properties.iter().zip(decide(model, verifier.as_ref(), properties, options, budget)?);
         Ok(findings.map(|(id, finding)| result(model, *id, finding, options, budget)).collect())
     }
 }
@@ -76,16 +60,30 @@ pub fn search_one(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<(CheckResult, usize), Failure> {
-    let finding = or_unknown(search::decide(model, &[id], options, budget), 1)?.remove(0);
+    let finding = decide(model, None, &[id], options, budget)?.remove(0);
     let states = finding.states;
     Ok((result(model, id, finding, options, budget)?, states))
 }
 
-fn or_unknown(
-    findings: Result<Vec<Finding<Trace>>, Declined>,
-    count: usize,
+/// Returns a finding for each property, by an engine for programs or else by explicit search or random runs.
+///
+/// # Errors
+/// The model cannot be checked at all.
+pub fn decide(
+    model: &dyn Finite,
+    verifier: Option<&Verifier<'_>>,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
 ) -> Result<Vec<Finding<Trace>>, Failure> {
-    findings.or_else(|declined| Ok(vec![declined.finding()?; count]))
+    let findings = match verifier {
+        Some(verifier) => programs::decide(model, verifier, properties, options.max_steps, budget),
+        None if options.simulate.is_some() => model
+            .space(options, budget)
+            .and_then(|space| simulation::simulate(&*space, properties, model.fault(), options, budget)),
+        None => search::decide(model, properties, options, budget),
+    };
+    findings.or_else(|declined| Ok(vec![declined.finding()?; properties.len()]))
 }
 
 fn result(
@@ -125,7 +123,9 @@ pub fn count(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Resu
 
 fn enumerate(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
     let begin = Instant::now();
-    let size = count(model, options, budget)?;
+    let mut size = count(model, options, budget)?;
+    // A language without runtime errors has nothing to add to the usual counts.
+    size.details.retain(|detail| !detail.is_verbose || model.fault().is_some());
     Ok(StateSpace {
         scope: model.summary().scope,
         states: size.states.to_string(),

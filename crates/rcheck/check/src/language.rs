@@ -1,6 +1,5 @@
 //! R-CHECK: reconfigurable communicating agents with LTL and LTOL properties.
 
-mod check;
 mod disabled;
 mod editor;
 mod emit;
@@ -9,9 +8,12 @@ mod graph;
 mod model;
 mod pictures;
 mod semantics;
+mod translation;
+mod vacuity;
 
 use std::sync::Arc;
 
+pub use model::{finite, replayed};
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::export;
 use paramcheck_checker::verifiers::ENGINES;
@@ -45,6 +47,7 @@ static INFO: Info = Info {
         "Use the precedence and semantics of the published R-CHECK tool",
     )],
     engines: &ALL_ENGINES,
+    reductions: &paramcheck_checker::REDUCTIONS,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],

@@ -1,9 +1,9 @@
 //! Model checking of R-CHECK.
 //!
-//! [`verdict`] runs the engines on a property and checks their evidence. `language` implements the traits of
-//! `paramcheck-interface` on top of it, and converts verdicts to results, traces and pictures.
+//! `language` implements the traits of `paramcheck-interface`, and gives the translation to guarded commands to the checker.
+//! [`runs`] evaluates properties on single runs.
 
 mod language;
-pub mod verdict;
+pub mod runs;
 
-pub use language::Rcheck;
+pub use language::{Rcheck, finite, replayed};

@@ -10,12 +10,10 @@ mod suite {
     mod codes;
     mod docs;
     mod emulation;
-    mod engine;
     mod formats;
     mod random;
     mod recorded;
     mod reference;
-    mod searches;
     mod support;
     mod symbolic;
 }

@@ -5,12 +5,9 @@
 //! message and a channel. A state is one vector that holds, for each instance, its location followed by its
 //! locals.
 
-use std::ops::Range;
-
 use fixedbitset::FixedBitSet;
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_explicit::pack::{FieldId, Layout, ValueSet};
-use paramcheck_program::expression::Operator;
+
 use paramcheck_rcheck_model::model::{
     Action, Agent, AgentId, Atom, Command, Expr, InstanceId, LocalId, MessageId, PropertyId, System, Type,
 };
@@ -21,6 +18,8 @@ use super::code::{ANY, Bounds, Code, compile};
 paramcheck_base::define_index! {
     /// A command of an instance, numbered among those of all instances.
     pub(super) struct CommandId;
+    /// The location or a local of an instance, numbered among those of all instances.
+    pub(super) struct FieldId;
 }
 
 /// The address of a value in an expression.
@@ -122,34 +121,17 @@ pub(super) struct Unit {
     pub(super) kind: AgentId,
     /// The field of its location. The fields of its locals follow.
     pub(super) base: FieldId,
-    /// The number of locals.
-    pub(super) locals: usize,
     /// Its first command. The others follow.
     pub(super) first_command: CommandId,
 }
 
 impl Unit {
     /// The field of a local.
-    #[inline]
     pub(super) fn local(&self, local: LocalId) -> FieldId {
-        self.base.offset(1 + local.index())
-    }
-
-    /// The fields of its location and its locals.
-    #[inline]
-    pub(super) fn fields(&self) -> Range<FieldId> {
-        self.base..self.base.offset(1 + self.locals)
-    }
-
-    /// The values of its locals, among those of all fields.
-    #[inline]
-    pub(super) fn locals_in<'v>(&self, values: &'v [i64]) -> &'v [i64] {
-        let first = self.base.index() + 1;
-        &values[first..first + self.locals]
+        FieldId::new(self.base.index() + 1 + local.index())
     }
 
     /// The command at a position among those of its agent.
-    #[inline]
     pub(super) fn command(&self, position: usize) -> CommandId {
         CommandId::new(self.first_command.index() + position)
     }
@@ -160,32 +142,24 @@ impl Unit {
 pub(super) struct Machine {
     pub(super) kinds: IndexVec<AgentId, Kind>,
     pub(super) units: IndexVec<InstanceId, Unit>,
-    pub(super) layout: Layout,
+    /// The range of each field.
+    pub(super) bounds: IndexVec<FieldId, Bounds>,
     /// The number of message variables.
     pub(super) messages: usize,
-    /// Whether the expressions that determine the receivers of a message can never cause a runtime error.
-    pub(super) are_roles_sure: bool,
-    /// Whether some step may cause a runtime error.
-    pub(super) may_fail: bool,
-    /// Whether some step may cause a runtime error other than an overflow.
-    pub(super) may_fail_otherwise: bool,
-    /// The total number of commands of all instances.
-    pub(super) commands: usize,
 }
 
 impl Machine {
     pub(super) fn new(system: &System) -> Machine {
-        let mut compiler = Compiler { system, are_roles_sure: true, is_sure: true, only_overflows: true };
+        let compiler = Compiler { system };
         let kinds = system.agents.enumerate().map(|(id, agent)| compiler.kind(id, agent)).collect();
         let mut units = IndexVec::new();
-        let mut bounds = Vec::new();
+        let mut bounds = IndexVec::new();
         let mut commands = 0;
         for instance in &system.instances {
             let agent = &system.agents[instance.agent];
             units.push(Unit {
                 kind: instance.agent,
                 base: FieldId::new(bounds.len()),
-                locals: agent.locals.len(),
                 first_command: CommandId::new(commands),
             });
             commands += agent.commands.len();
@@ -198,17 +172,7 @@ impl Machine {
                 bounds.push(if is_assigned || initial.0 > initial.1 { declared } else { initial });
             }
         }
-        Machine {
-            kinds,
-            units,
-            // A type without values leaves the system without initial states.
-            layout: Layout::new(bounds.into_iter().map(|(low, high)| ValueSet::range((low, high.max(low))))),
-            messages: system.messages.len(),
-            are_roles_sure: compiler.are_roles_sure,
-            may_fail: !compiler.is_sure,
-            may_fail_otherwise: !compiler.only_overflows,
-            commands,
-        }
+        Machine { kinds, units, bounds, messages: system.messages.len() }
     }
 
     /// The instance of a command.
@@ -224,7 +188,6 @@ impl Machine {
 }
 
 /// A position or a count as a value.
-#[inline]
 pub(super) fn number(count: usize) -> i64 {
     count as i64
 }
@@ -254,25 +217,6 @@ pub(super) fn property<A: Copy + PartialEq>(
 
 struct Compiler<'a> {
     system: &'a System,
-    are_roles_sure: bool,
-    is_sure: bool,
-    only_overflows: bool,
-}
-
-/// Whether `code` has a value in mathematical integers, whatever its atoms are.
-fn is_total(code: &Code<Place>) -> bool {
-    !matches!(
-        code,
-        Code::Nothing | Code::Within(..) | Code::Binary(Operator::Divide | Operator::Remainder, _)
-    ) && code.operands().iter().all(is_total)
-}
-
-/// The effect of an expression on a step.
-#[derive(Clone, Copy, PartialEq)]
-enum Purpose {
-    /// It decides whether an instance receives a message.
-    Role,
-    Other,
 }
 
 /// The names that an expression may use besides the agent's own locals.
@@ -321,26 +265,9 @@ impl Compiler<'_> {
         })
     }
 
-    /// Records whether `code` may cause a runtime error.
-    fn noted(
-        &mut self,
-        own: AgentId,
-        other: Option<AgentId>,
-        code: Code<Place>,
-        purpose: Purpose,
-    ) -> Code<Place> {
-        if code.bounds(&self.bounds(own, other)).is_none() {
-            self.is_sure = false;
-            self.only_overflows &= is_total(&code);
-            self.are_roles_sure &= purpose != Purpose::Role;
-        }
-        code
-    }
-
-    fn kind(&mut self, id: AgentId, agent: &Agent) -> Kind {
+    fn kind(&self, id: AgentId, agent: &Agent) -> Kind {
         let of_channel = Scope { has_channel: true, ..Scope::default() };
         let receive_guard = self.code(id, &agent.receive_guard, of_channel);
-        let receive_guard = self.noted(id, None, receive_guard, Purpose::Role);
         let mut at = vec![Commands::default(); agent.locations.max(1)];
         for (position, command) in agent.commands.iter().enumerate() {
             let edge = self.edge(id, position, command);
@@ -353,7 +280,6 @@ impl Compiler<'_> {
                 }
                 Action::Receive { channel } => {
                     let channel = self.code(id, channel, Scope::default());
-                    let channel = self.noted(id, None, channel, Purpose::Role);
                     commands.receives.push(Receive { edge, channel });
                 }
                 Action::GetFrom(partner) => {
@@ -371,34 +297,30 @@ impl Compiler<'_> {
         Kind { receive_guard, at }
     }
 
-    fn plain(&mut self, id: AgentId, expr: &Expr) -> Code<Place> {
-        let code = self.code(id, expr, Scope::default());
-        self.noted(id, None, code, Purpose::Other)
+    fn plain(&self, id: AgentId, expr: &Expr) -> Code<Place> {
+        self.code(id, expr, Scope::default())
     }
 
     /// A condition on the property variables of agents of each kind.
     fn per_kind(
-        &mut self,
+        &self,
         id: AgentId,
         condition: &Expr,
         sent: Option<&FixedBitSet>,
     ) -> IndexVec<AgentId, Code<Place>> {
         let kinds: Vec<AgentId> = self.system.agents.indices().collect();
-        let purpose = if sent.is_some() { Purpose::Role } else { Purpose::Other };
         let mut codes = IndexVec::new();
         for other in kinds {
             let scope = Scope { sent, has_channel: sent.is_some(), other: Some(other) };
             let code = self.code(id, condition, scope);
-            // A kind without instances is never addressed.
-            let is_there = self.system.instances.iter().any(|instance| instance.agent == other);
-            codes.push(if is_there { self.noted(id, Some(other), code, purpose) } else { code });
+            codes.push(code);
         }
         codes
     }
 
     /// The assignments of values to variables of the given types, and the limits that the values must keep.
     fn assignments<I>(
-        &mut self,
+        &self,
         id: AgentId,
         all: Vec<(I, Code<Place>, Option<Type>)>,
     ) -> (Vec<Assign<I>>, Vec<Limit>) {
@@ -413,20 +335,18 @@ impl Compiler<'_> {
             } else {
                 value.within(wanted, &self.bounds(id, None))
             };
-            made.push(Assign { to, value: self.noted(id, None, value, Purpose::Other) });
+            made.push(Assign { to, value });
         }
         (made, limits)
     }
 
-    fn edge(&mut self, id: AgentId, position: usize, command: &Command) -> Edge {
+    fn edge(&self, id: AgentId, position: usize, command: &Command) -> Edge {
         let needs: FixedBitSet = command.needs().map(Idx::index).collect();
         // The guard and the update of a send cannot read message variables.
         let is_send = matches!(command.action, Action::Send { .. });
-        let purpose =
-            if matches!(command.action, Action::Receive { .. }) { Purpose::Role } else { Purpose::Other };
         let scope = Scope { sent: (!is_send).then_some(&needs), ..Scope::default() };
         let guard = self.code(id, &command.guard, scope);
-        let guard = self.noted(id, None, guard, purpose);
+
         let data = command.data.iter().map(|(to, value)| {
             let declared = self.system.messages.get(*to).map(|declared| declared.ty);
             (*to, self.code(id, value, Scope::default()), declared)

@@ -2,19 +2,19 @@
 //! message variables are known.
 //!
 //! The result is code over the fields of the source state, the getter, and the quantifiers over the
-//! addressees of a send guard. A quantifier is evaluated by enumerating all values of the property variables,
-//! and cached by the fields that it reads.
+//! addressees of a send guard. A quantifier is then expanded over all values of the property variables.
 
 use paramcheck_base::index::{Idx, IndexVec};
-use paramcheck_explicit::pack::{FieldId, Layout};
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_program::expression::Expression;
 use paramcheck_rcheck_model::model::{
     Action, Atom, Command, Expr, InstanceId, MessageAtom, MessageId, Observation, PropertyId, System, Term,
 };
 use paramcheck_rcheck_model::semantics::observe::MAX_ASSIGNMENTS;
-use rustc_hash::FxHashMap;
+use rustc_hash::FxHashSet;
 
 use super::code::{ANY, Bounds, Code, compile};
-use super::machine::{CommandId, Machine, Unit, number, property};
+use super::machine::{FieldId, Machine, Unit, number, property};
 
 paramcheck_base::define_index! {
     /// A quantifier over property variables, among those of an [`Observer`].
@@ -58,12 +58,7 @@ pub(super) struct Addressed {
     pub(super) body: Code<Seen>,
     /// The ranges of the relevant property variables; `None` if there are too many combinations.
     pub(super) ranges: Option<Vec<PropertyRange>>,
-    /// The fields that it depends on.
-    fields: Vec<FieldId>,
 }
-
-/// The values of quantifiers, by the producer's command, the quantifier, and the values of its fields.
-pub(super) type Known = FxHashMap<(CommandId, AddressedId, Vec<i64>), Option<bool>>;
 
 /// The compiler for observations. It holds their quantifiers.
 #[derive(Debug, Default)]
@@ -91,7 +86,7 @@ impl Producer<'_> {
 
     fn bounds(self) -> impl Fn(Seen) -> Bounds {
         move |seen| match seen {
-            Seen::Field(field) => self.machine.layout.bounds(field),
+            Seen::Field(field) => self.machine.bounds[field],
             Seen::Getter => (0, number(self.machine.units.len())),
             Seen::Property(_) => ANY,
             Seen::Addressed(_) => (0, 1),
@@ -190,17 +185,14 @@ impl Observer {
             return Code::Constant(i64::from(is_universal));
         }
         let mut mentioned = vec![false; producer.system.properties.len()];
-        let mut fields = Vec::new();
         for code in [&to, &body] {
-            code.atoms(&mut |&seen| match seen {
-                Seen::Property(id) => mentioned[id.index()] = true,
-                Seen::Field(field) => fields.push(field),
-                Seen::Addressed(inner) => fields.extend(&self.addressed[inner].fields),
-                Seen::Getter => {}
+            code.atoms(&mut |seen| {
+                if let Seen::Property(id) = seen {
+                    mentioned[id.index()] = true;
+                }
             });
         }
-        fields.sort_unstable();
-        fields.dedup();
+
         let mut ranges = Some(Vec::new());
         let mut size: u64 = 1;
         for (id, variable) in producer.system.properties.enumerate().filter(|(id, _)| mentioned[id.index()]) {
@@ -213,66 +205,76 @@ impl Observer {
             }
         }
         let ranges = ranges.filter(|_| size <= MAX_ASSIGNMENTS);
-        let id = self.addressed.push(Addressed { is_universal, to, body, ranges, fields });
+        let id = self.addressed.push(Addressed { is_universal, to, body, ranges });
         Code::Atom(Seen::Addressed(id))
     }
 }
 
-/// The evaluation of the observations of one message.
-pub(super) struct Evaluation<'a> {
+/// The translation of the observations of one message to conditions on slots.
+pub(super) struct Expansion<'a> {
     pub(super) observer: &'a Observer,
-    /// The command that sends or supplies.
-    pub(super) producer: CommandId,
     pub(super) getter: Option<InstanceId>,
-    pub(super) layout: &'a Layout,
-    pub(super) state: &'a [u64],
-    pub(super) known: &'a mut Known,
+    pub(super) fields: &'a IndexVec<FieldId, Expression>,
+    /// The expansions of the quantifiers so far.
+    pub(super) addressed: IndexVec<AddressedId, Expression>,
 }
 
-impl Evaluation<'_> {
-    /// Whether an observation holds, where property variables have these values; `None` if it has no value.
-    pub(super) fn holds(&mut self, code: &Code<Seen>, properties: &[i64]) -> Option<bool> {
-        let value = code.value(&mut |&seen| match seen {
-            Seen::Field(field) => Some(self.layout.value(self.state, field)),
-            Seen::Getter => self.getter.map(|getter| number(getter.index())),
-            Seen::Property(id) => properties.get(id.index()).copied(),
-            Seen::Addressed(at) => self.addressed(at).map(i64::from),
-        });
-        value.map(|value| value != 0)
-    }
-
-    fn addressed(&mut self, at: AddressedId) -> Option<bool> {
-        let addressed = &self.observer.addressed[at];
-        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, *field));
-        let key = (self.producer, at, values.collect());
-        if let Some(known) = self.known.get(&key) {
-            return *known;
+impl Expansion<'_> {
+    /// Translates an observation. The result has no value where the observation has none.
+    pub(super) fn condition(mut self, code: &Code<Seen>, budget: &Budget) -> Result<Expression, Stop> {
+        // Inner quantifiers come first.
+        for addressed in &self.observer.addressed {
+            let expanded = self.quantifier(addressed, budget)?;
+            self.addressed.push(expanded);
         }
-        let found = self.quantify(addressed);
-        self.known.insert(key, found);
-        found
+        Ok(self.instance(code, &[]))
     }
 
-    /// Evaluates a quantifier by trying all values of the property variables, the first one fastest.
-    fn quantify(&mut self, addressed: &Addressed) -> Option<bool> {
-        let ranges = addressed.ranges.as_ref()?;
+    /// Translates a part of an observation, where property variables have these values.
+    fn instance(&self, code: &Code<Seen>, properties: &[i64]) -> Expression {
+        let constant = |value: Option<i64>| value.map_or(Expression::Nothing, Expression::Constant);
+        code.substituted(&mut |&seen| match seen {
+            Seen::Field(field) => self.fields[field].clone(),
+            Seen::Getter => constant(self.getter.map(|getter| number(getter.index()))),
+            Seen::Property(id) => constant(properties.get(id.index()).copied()),
+            Seen::Addressed(at) => self.addressed[at].clone(),
+        })
+    }
+
+    /// Expands a quantifier over all values of the property variables, the first one fastest.
+    fn quantifier(&self, addressed: &Addressed, budget: &Budget) -> Result<Expression, Stop> {
+        let Some(ranges) = &addressed.ranges else { return Ok(Expression::Nothing) };
         let mut values = Vec::new();
         for range in ranges {
             values.resize(range.property.index() + 1, range.low);
         }
-        while !self.holds(&addressed.to, &values)?
-            || self.holds(&addressed.body, &values)? == addressed.is_universal
-        {
+
+        // A witness is an addressee that satisfies an existential body, or violates a universal one.
+        let signed =
+            |condition: Expression| if addressed.is_universal { condition.negated() } else { condition };
+        let mut witnesses = Vec::new();
+        let mut seen = FxHashSet::default();
+        let mut pace = budget.pace();
+        while witnesses.last() != Some(&Expression::TRUE) {
+            pace()?;
+            let witness = Expression::all([
+                self.instance(&addressed.to, &values),
+                signed(self.instance(&addressed.body, &values)),
+            ]);
+            if seen.insert(witness.clone()) {
+                witnesses.push(witness);
+            }
+
             let Some(next) = ranges.iter().position(|range| values[range.property.index()] < range.high)
             else {
-                return Some(addressed.is_universal);
+                break;
             };
             values[ranges[next].property.index()] += 1;
             for range in &ranges[..next] {
                 values[range.property.index()] = range.low;
             }
         }
-        Some(!addressed.is_universal)
+        Ok(signed(Expression::any(witnesses)))
     }
 }
 

@@ -4,7 +4,6 @@ use paramcheck_base::limits::Budget;
 use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_program::program::Program;
-use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::smv::smv;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
@@ -13,7 +12,7 @@ use paramcheck_temporal::system::Fairness;
 
 use super::model::RcheckModel;
 use super::{INFO, graph};
-use crate::verdict::{Goal, no_start, started};
+use crate::runs::{Goal, no_start};
 
 pub(super) const RWS: Output = Output {
     name: "rws",
@@ -46,35 +45,21 @@ pub(super) fn emit(
     check_start(&model.system)?;
 
     let system = &model.system;
-    let source = &model.source;
+
     let text = match format {
-        "smv" if let Some(specs) = selected_specs(model, about) => {
+        "smv"
+            if about.options.max_steps.is_none()
+                && let Some(specs) = selected_specs(model, about) =>
+        {
             smv(system, &specs).map_err(export::not_writable)
-        }
-        "smv" | "promela" | "c" | "c-standalone" | "chc" | "aiger" => {
-            let goal =
-                export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
-            let engine = started(system, &about.options, budget)?;
-            let integers = if format == export::CHC.name { Integers::Unbounded } else { Integers::Bounded };
-            let Sequential { structure, query, .. } =
-                &Sequential::with_integers(&engine, goal, integers, budget).map_err(not_programmed)?;
-            let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
-            return export::program(format, &program, about.engine, budget);
         }
         "rws" => Err(Failure::unsupported(
             "`--as rws` translates a system with any number of agents",
             "add TYPE=any for an agent type",
         )),
         "lts" => export::lts(&graph::state_space(model, about, budget)?, about, budget),
-        "triples" => {
-            let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
-            export::structure(
-                format,
-                &source.name,
-                &program.map_err(not_programmed)?.structure,
-                about,
-                budget,
-            )
+        _ if FORMATS.iter().any(|output| output.name == format) => {
+            return export::emit(model, format, about, budget);
         }
         _ => Err(INFO.no_such_output(format)),
     };
@@ -104,11 +89,4 @@ fn selected_specs(model: &RcheckModel, about: &About<'_>) -> Option<Vec<usize>> 
         }
     }
     Some(positions)
-}
-
-fn not_programmed(reason: NotProgrammed) -> Failure {
-    match reason {
-        NotProgrammed::Stopped(stop) => stop.into(),
-        reason => export::not_writable(reason),
-    }
 }

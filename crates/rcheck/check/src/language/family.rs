@@ -36,7 +36,7 @@ use paramcheck_text::source::SourceFile;
 
 use super::emit::RWS;
 use super::model::RcheckModel;
-use crate::verdict::Goal;
+use crate::runs::Goal;
 
 /// The engine for all sizes.
 pub(super) const DIRECT: Choice =

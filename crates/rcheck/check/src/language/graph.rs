@@ -16,7 +16,7 @@ use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 
 use super::model::RcheckModel;
 use super::semantics::Rules;
-use crate::verdict::no_start;
+use crate::runs::no_start;
 
 /// Explores all states of a model.
 pub(super) fn state_space(model: &RcheckModel, about: &About<'_>, budget: &Budget) -> Result<Lts, Failure> {

@@ -4,18 +4,16 @@ use std::sync::Arc;
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_checker::verifiers::{
-    Counts, {self},
-};
+use paramcheck_checker::Finite;
+use paramcheck_checker::verifiers;
 use paramcheck_checker::{counting, export, temporal_fairness};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
-    About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Language, Loaded, Model, Options,
-    Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
+    About, CheckResult, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Language, Loaded, Model,
+    Options, Property, PropertyId, Scope, Settings, StateSpace, Summary, Trace, WithSimulator,
 };
 use paramcheck_program::program::Program;
-use paramcheck_rcheck_engine::program::Sequential;
 use paramcheck_rcheck_model::lower::Lowered;
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::roster::Roster;
@@ -25,7 +23,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use super::family::Agents;
 use super::semantics::Rules;
 use super::{emit, parser_options};
-use crate::verdict::{Counted, Goal, count, started};
+use crate::runs::{Goal, Run};
 
 /// An R-CHECK system under fixed settings.
 pub(super) struct RcheckModel {
@@ -113,39 +111,16 @@ impl RcheckModel {
         Scope::new(self.extent.clone(), &self.settings)
     }
 
-    /// Counts the states by explicit search.
-    fn enumerate(&self, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
-        let begin = Instant::now();
-        let Counted { counts, incomplete } = count(&self.system, options, budget)?;
-        let initial = Detail::new("initial", plural(counts.initial, "state")).with_value(counts.initial);
-        let faults =
-            Detail::new("faults", format!("a runtime error occurs in {}", plural(counts.faults, "state")));
-        Ok(StateSpace {
-            scope: self.scope(),
-            states: counts.states.to_string(),
-            transitions: Some(counts.transitions.to_string()),
-            deadlocks: Some(counts.deadlocks.to_string()),
-            depth: None,
-            incomplete,
-            details: vec![
-                Detail { is_verbose: counts.initial == 1, ..initial },
-                Detail { is_verbose: counts.faults == 0, ..faults.with_value(counts.faults) },
-            ],
-            elapsed: begin.elapsed(),
-        })
-    }
-
-    /// Counts the states by decision diagrams.
-    fn count(&self, options: &Options<'_>, budget: &Budget) -> Result<counting::Counted, Failure> {
-        let engine = started(&self.system, options, budget)?;
-        let made = Sequential::new(&engine, Goal::Deadlock, budget).map_err(export::not_writable)?;
-        let Sequential { structure, query, .. } = &made;
-        let program = Program { model: &self.source.name, structure, query, schedule: Schedule::Any };
-        let Counts { states, matching, .. } =
-            verifiers::count(&program, &made.state_variables(), options, budget)?;
-        let states = states.observed.to_string();
-        let deadlocks = Some(matching.observed.to_string());
-        Ok(counting::Counted { states, deadlocks, details: Vec::new() })
+    /// Decides one property by explicit search, and returns the number of states visited. It omits the warning about the
+    /// published engine, which is about this size only.
+    pub(super) fn search(
+        &self,
+        id: PropertyId,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Result<(CheckResult, usize), Failure> {
+        let (result, visited) = paramcheck_checker::verdict::search_one(self, id, options, budget)?;
+        Ok((CheckResult { warnings: Vec::new(), ..result }, visited))
     }
 }
 
@@ -207,7 +182,7 @@ impl Model for RcheckModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        super::check::checker(self, engine, options)
+        paramcheck_checker::checker(self, engine, options)
     }
 
     fn explore(
@@ -216,8 +191,7 @@ impl Model for RcheckModel {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        let explicit = |options: &Options<'_>| self.enumerate(options, budget);
-        each(counting::state_space(self.agents(), options, explicit, |options| self.count(options, budget))?);
+        each(paramcheck_checker::explore(self, options, budget)?);
         Ok(())
     }
 
@@ -233,4 +207,18 @@ impl Model for RcheckModel {
     fn draw(&self, picture: &str, about: &About<'_>, _: &Budget) -> Result<String, Failure> {
         super::pictures::draw(picture, &self.system, &self.source.text, about)
     }
+}
+
+/// Returns the model of a loaded system, for a caller that drives the checker itself. Its properties are
+/// each `SPEC`, `deadlock` and `fault`, in this order.
+pub fn finite(system: System, source: Arc<SourceFile>, settings: &Settings) -> Box<dyn Finite> {
+    Box::new(RcheckModel::new(source, system, Roster::default(), settings))
+}
+
+/// Returns the run of a loaded system that a trace records, if there is one.
+pub fn replayed(system: &System, trace: &Trace) -> Option<Run> {
+    let model =
+        RcheckModel::new(SourceFile::new("", "").into(), system.clone(), Roster::default(), &trace.settings);
+    let budget = &Budget::unlimited();
+    paramcheck_driver::replay(&mut Rules::with_initial_values(&model, budget).ok()?, trace, budget).ok()
 }

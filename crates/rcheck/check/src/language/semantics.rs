@@ -28,7 +28,7 @@ use paramcheck_temporal::system::{Fairness, Kind};
 
 use super::model::RcheckModel;
 use super::{INFO, disabled, parser_options, pictures};
-use crate::verdict::{Goal, Violation, no_start, starved, truth};
+use crate::runs::{Goal, Violation, no_start, starved, truth};
 
 /// The reference semantics of one model.
 pub(super) struct Rules<'a> {
@@ -370,7 +370,7 @@ fn describe(system: &System, fault: &Fault) -> String {
     format!("{}, in {}", fault.message, system.instances[fault.instance].name)
 }
 
-/// The trace of a counterexample that [`crate::verdict`] has already replayed.
+/// The trace of a counterexample that is a run of the reference semantics.
 pub(super) fn trace(model: &RcheckModel, property: &Property, mut found: Violation) -> Result<Trace, Bug> {
     if let Some(fault) = &found.fault {
         found.run.end = End::Fault { message: describe(&model.system, fault) };

@@ -5,16 +5,13 @@
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::Status;
 use paramcheck_driver::{Plan, check_all, select};
-use paramcheck_explicit::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{Options, Settings};
-use paramcheck_rcheck_check::verdict::{Goal, count, decide};
-use paramcheck_rcheck_engine::{Engine, NoStart};
 use paramcheck_rcheck_model::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck_model::semantics::step;
 use paramcheck_rcheck_model::semantics::step::{MAX_FEW_VALUES, step_by, steps_within};
 use paramcheck_test_support::{corpus, load};
 
-use crate::suite::support::ALL;
+use crate::suite::support::{ALL, count, decide};
 
 fn rcheck(name: &str) -> paramcheck_rcheck_model::model::System {
     paramcheck_rcheck_model::load(&text(name), Default::default()).system.unwrap()
@@ -25,15 +22,8 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["many-starts.rcp", "parity-init.rcp", "range.rcp"] {
         let system = rcheck(name);
         let stopped = Stop::Work.into();
-        assert_eq!(
-            Engine::new(&system, None, &Budget::unlimited().with_work(3)).err(),
-            Some(NoStart::Stopped(Stop::Work)),
-            "{name}"
-        );
-        let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
-        let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
         for outcome in
-            decide(&system, &goals, &Options::default(), &Budget::unlimited().with_work(3)).unwrap()
+            decide(&system, <_>::default(), &Options::default(), &Budget::unlimited().with_work(3)).unwrap()
         {
             assert!(matches!(outcome.status, Ok(Status::Unknown(reason)) if reason == stopped), "{name}");
         }
@@ -44,10 +34,6 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
         );
     }
     let system = rcheck("many-starts.rcp");
-    assert_eq!(
-        Engine::new(&system, Some(1 << 20), &Budget::unlimited()).err(),
-        Some(NoStart::Stopped(Stop::Memory))
-    );
     let mut last = initial_states(&system, &Budget::unlimited()).unwrap().get(809_999).unwrap();
     assert_eq!(last.locals, [[0, 29]; 4]);
     assert!(is_initial(&system, &last));
@@ -60,14 +46,12 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
 #[test]
 fn a_message_with_many_receivers_stops_when_the_budget_ends() {
     let system = rcheck("receivers.rcp");
-    let engine = Engine::new(&system, None, &Budget::unlimited().with_work(3)).unwrap();
-    let initial = engine.initial().next().unwrap();
-    let mut scratch = Default::default();
-    let mut halt = |budget: Budget| engine.space(&budget).count(&initial, &mut scratch).halt;
-    assert_eq!(halt(Budget::unlimited().with_work(3)), Some(Halt::Stopped(Stop::Work)));
-    assert_eq!(halt(Budget::for_duration(std::time::Duration::ZERO)), Some(Halt::Stopped(Stop::Time)));
+    let limit = |budget: Budget| count(&system, &Options::default(), &budget).unwrap().incomplete;
+    assert_eq!(limit(Budget::unlimited().with_work(200)), Some(Stop::Work.into()));
+    assert_eq!(limit(Budget::for_duration(std::time::Duration::ZERO)), Some(Stop::Time.into()));
+
     // A single step can be replayed, although there are too many steps to list.
-    let state = engine.unpack(initial.words());
+    let state = initial_states(&system, &Budget::unlimited()).unwrap().get(0).unwrap();
     assert_eq!(steps_within(&system, &state, MAX_FEW_VALUES), Err(step::Halt::TooMany));
     let mut executed: Vec<_> = system.instances.indices().map(|id| (id, 1)).collect();
     executed[0].1 = 0;

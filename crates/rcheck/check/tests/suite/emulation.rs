@@ -4,15 +4,14 @@ use paramcheck_backends::backend;
 use paramcheck_backends::backend::Counterexample;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
+use paramcheck_interface::Fairness;
 use paramcheck_interface::Options;
-use paramcheck_rcheck_check::verdict::{Foreign, Goal, Outcome, count, decide, started};
 use paramcheck_rcheck_model::model::System;
-use paramcheck_temporal::system::Fairness;
-use paramcheck_test_support::dialogue::{Function, search};
+use paramcheck_test_support::dialogue::{Function, decide_with, search};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use crate::suite::support::random;
+use crate::suite::support::{Outcome, count, decide, model, random};
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 
@@ -38,21 +37,19 @@ fn has_at_most(system: &System, max_states: usize) -> bool {
         .is_ok_and(|counted| counted.incomplete.is_none())
 }
 
-/// All goals of a system: runtime errors, deadlock, then its properties.
-fn goals(system: &System, fairness: Fairness) -> Vec<Goal> {
-    let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, fairness));
-    [Goal::Fault, Goal::Deadlock].into_iter().chain(specs).collect()
+/// Orders outcomes: runtime errors, deadlock, then the properties.
+fn errors_first(mut outcomes: Vec<Outcome>) -> Vec<Outcome> {
+    outcomes.rotate_right(2);
+    outcomes.swap(0, 1);
+    outcomes
 }
 
 fn own(system: &System, fairness: Fairness) -> Vec<Outcome> {
-    decide(system, &goals(system, fairness), &limited(10_000), &Budget::unlimited()).unwrap()
+    errors_first(decide(system, fairness, &limited(10_000), &Budget::unlimited()).unwrap())
 }
 
 fn foreign(system: &System, fairness: Fairness, backend: &Function<'_>) -> Vec<Outcome> {
-    let verifier = &backend.verifier();
-    let budget = &Budget::unlimited();
-    let engine = started(system, &Options::default(), budget).unwrap();
-    Foreign { verifier, name: "model", system, engine, budget }.decide(&goals(system, fairness)).collect()
+    errors_first(decide_with(&*model(system, fairness), &backend.verifier(), &Budget::unlimited()))
 }
 
 fn verdict(outcome: &Outcome) -> Option<bool> {
@@ -155,4 +152,60 @@ fn twenty_participants_take_few_states() {
             .collect::<Vec<_>>()
     });
     assert_eq!(few, many);
+}
+
+/// Properties that name all instances, single instances, pairs and none.
+const QUANTIFIED: &str = "
+    SPEC forall k : One . G (k-b -> F !k-b);
+    SPEC forall k : One . forall j : One . G (k = j | k-automaton-state = 0 | j-automaton-state = 0);
+    SPEC forall k : One . forall j : One . G [[sender = k]] [[sender = j]] k = j;
+    SPEC exists k : One . G F <<initiator = k>> true;
+    SPEC G [[producer = ML]] false;
+    SPEC forall k : One . G [[getter = k]] k-l != k;
+    SPEC forall k : One . G [[sender != k-name]] (k-name = w-name | k-l != k-name);
+    SPEC G F <<sender = v>> true;";
+
+#[test]
+fn searches_up_to_symmetry_agree_with_plain_ones() {
+    assert_reduced_searches_agree(|seed| random::Systems::new(seed).text(4), false);
+}
+
+#[test]
+fn searches_up_to_symmetry_agree_as_rcheck() {
+    assert_reduced_searches_agree(random::Systems::sensitive, true);
+}
+
+fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
+    let mut reduced_systems = 0;
+    let budget = Budget::unlimited();
+    for seed in seeds(60, 60) {
+        let mut text = text(seed) + QUANTIFIED;
+        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, true | n = ");
+        // The other models keep using the identity of instances, which must then not be permuted.
+        if seed % 5 > 1 {
+            text = text.replace("@(myself)", "@(any)").replace("myself", "v");
+        }
+        // All initial states are listed before any limit is checked.
+        if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
+            continue;
+        }
+        let system = loaded(&text, as_rcheck);
+        if !has_at_most(&system, 500) {
+            continue;
+        }
+
+        let [reduced, plain] = ["all", "none"].map(|reduction| {
+            let options = Options { reduction: Some(reduction), ..Options::default() };
+            errors_first(decide(&system, FAIRNESS[seed as usize % 3], &options, &budget).unwrap())
+        });
+        reduced_systems += u64::from(reduced[1].states < plain[1].states);
+        let length = |outcome: &Outcome| outcome.violation().map(|trace| trace.steps.len());
+        assert!(reduced[..2].iter().map(length).eq(plain[..2].iter().map(length)), "seed {seed}: {text}");
+        // If there is a runtime error, the result depends on the search order.
+        assert!(
+            plain[0].violation().is_some() || reduced.iter().map(verdict).eq(plain.iter().map(verdict)),
+            "seed {seed}: {text}"
+        );
+    }
+    assert_enough!(reduced_systems >= 6, "{reduced_systems}");
 }

@@ -7,7 +7,6 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
 use paramcheck_interface::Options as Settings;
-use paramcheck_rcheck_check::verdict::{Goal, decide};
 use paramcheck_rcheck_engine::smv::{NotWritten, smv};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::System;
@@ -18,7 +17,7 @@ use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 
-use crate::suite::support::random;
+use crate::suite::support::{decide, random};
 
 fn folder() -> PathBuf {
     root().join("tests/cases/rcheck")
@@ -54,14 +53,13 @@ fn nusmv_agrees_on_the_corpus() {
             continue;
         }
         let system = system(&fs::read_to_string(&path).unwrap());
+        let own = decide(&system, <_>::default(), &Settings::default(), &Budget::unlimited()).unwrap();
         for (number, spec) in every(1, 2, system.specs.iter().enumerate()) {
             let what = format!("{file}, {}", spec.name());
             if !is_sampled(&what, 5) {
                 continue;
             }
-            let goal = Goal::Spec(number, paramcheck_temporal::system::Fairness::None);
-            let own = decide(&system, &[goal], &Settings::default(), &Budget::unlimited()).unwrap();
-            let holds = match own[0].status.as_ref().unwrap() {
+            let holds = match own[number].status.as_ref().unwrap() {
                 Status::Proved(_) => true,
                 Status::Violated(_) => false,
                 Status::Unknown(_) => panic!("{what}: unknown"),

@@ -2,14 +2,15 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{Proof, Status};
+use paramcheck_interface::Fairness;
 use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
-use paramcheck_rcheck_check::verdict::{Goal, Outcome, Run, decide, starved, truth};
+use paramcheck_rcheck_check::replayed;
+use paramcheck_rcheck_check::runs::{Run, starved, truth};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::parser::Options as Reading;
-use paramcheck_temporal::system::Fairness;
 
-use crate::suite::support::random;
+use crate::suite::support::{Outcome, decide, random};
 
 fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system
@@ -22,12 +23,11 @@ struct Decision {
 }
 
 fn within(system: &System, fairness: Fairness, max_states: usize) -> Result<Decision, Failure> {
-    let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, fairness));
-    let goals: Vec<Goal> = [Goal::Deadlock, Goal::Fault].into_iter().chain(specs).collect();
     let options = Options { max_states: Some(max_states), ..Options::default() };
-    let mut results = decide(system, &goals, &options, &Budget::unlimited())?;
+    let mut results = decide(system, fairness, &options, &Budget::unlimited())?;
     assert!(results.iter().all(|result| result.status.is_ok()), "{results:?}");
-    Ok(Decision { results: results.split_off(2), fault: results.remove(1) })
+    let fault = results.split_off(system.specs.len()).remove(1);
+    Ok(Decision { results, fault })
 }
 
 fn decided(system: &System, fairness: Fairness) -> Decision {
@@ -53,10 +53,15 @@ fn evidence_about_random_systems_passes_its_recheck() {
         for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let Ok(decision) = within(&system, fairness, 3_000) else { continue };
             for (result, spec) in decision.results.iter().zip(&system.specs) {
-                if let Ok(Status::Violated(found)) = &result.status {
-                    assert_eq!(truth(&system, spec, &found.run), Ok(Some(false)), "seed {seed}:\n{text}");
-                    assert_eq!(starved(&system, fairness, &found.run), None, "seed {seed}:\n{text}");
-                    assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
+                if let Some(trace) = result.violation() {
+                    let run = replayed(&system, trace).unwrap();
+                    assert_eq!(truth(&system, spec, &run), Ok(Some(false)), "seed {seed}:\n{text}");
+                    assert_eq!(
+                        starved(&system, paramcheck_checker::temporal_fairness(fairness), &run),
+                        None,
+                        "seed {seed}:\n{text}"
+                    );
+                    assert!(prefixes_agree(&system, &run), "seed {seed}:\n{text}");
                 }
                 violated += usize::from(word(result) == "violated");
                 proved += usize::from(word(result) == "holds");
@@ -122,8 +127,8 @@ fn nothing_is_proved_of_a_model_with_an_error() {
         matches!(&decision.results[0].status, Ok(Status::Unknown(why)) if why.reason == Reason::RuntimeError)
     );
     let Ok(Status::Violated(found)) = decision.fault.status else { panic!() };
-    assert_eq!((found.run.steps.len(), found.run.end), (2, End::Open));
-    assert_eq!(found.fault.unwrap().message, "`n := 3` is outside the range 0..2");
+    let message = "`n := 3` is outside the range 0..2, in one".to_owned();
+    assert_eq!((found.steps.len(), found.end), (2, End::Fault { message }));
 }
 
 #[test]
@@ -145,8 +150,7 @@ fn a_proof_counts_the_successors_of_the_states_that_it_searched() {
         ("G F one-n = 3", 4),
     ] {
         let system = one("n : 0..3", "n = 0", chain, &format!("SPEC {spec}"));
-        let goals = [Goal::Spec(0, Fairness::None)];
-        let outcomes = decide(&system, &goals, &Options::default(), &Budget::unlimited()).unwrap();
+        let outcomes = decide(&system, Fairness::None, &Options::default(), &Budget::unlimited()).unwrap();
         assert_eq!((word(&outcomes[0]), outcomes[0].states), ("holds", states), "{spec}");
     }
 }

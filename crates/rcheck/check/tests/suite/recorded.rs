@@ -1,8 +1,7 @@
 //! The verdict of another verifier is recorded before its next query, so that the supervisor can print it.
 
 use paramcheck_interface::Options;
-use paramcheck_rcheck_check::verdict as rcheck;
-use paramcheck_test_support::dialogue::assert_recorded;
+use paramcheck_test_support::dialogue::{assert_recorded, decide_with};
 use paramcheck_test_support::root;
 
 #[test]
@@ -13,11 +12,6 @@ fn verdicts_on_rcheck_are_recorded() {
     let system = paramcheck_rcheck_model::load(&text, paramcheck_rcheck_model::parser::Options::default())
         .system
         .unwrap();
-    let goals = [0, 1, 2].map(|position| rcheck::Goal::Spec(position, <_>::default()));
-    assert_recorded(["SPEC 1", "SPEC 2"], |verifier, budget| {
-        let engine = rcheck::started(&system, &Options::default(), budget).unwrap();
-        rcheck::Foreign { verifier, name: "model", system: &system, engine, budget }
-            .decide(&goals)
-            .for_each(drop);
-    });
+    let model = super::support::model(&system, <_>::default());
+    assert_recorded(["SPEC 1", "SPEC 2"], |verifier, budget| drop(decide_with(&*model, verifier, budget)));
 }

@@ -1,21 +1,22 @@
-//! Translates the fields of states to variables, and compiled code to expressions.
+//! Translates the fields of states to slots, and compiled code to expressions.
 //!
 //! A local with only one possible value becomes a constant, and equality with a value that a variable never
 //! takes becomes false. This eliminates most pairs of a send and a receive.
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_checker::{Declined, Integers};
+use paramcheck_program::command::Values;
+use paramcheck_program::expression::logic::{all, any};
 use paramcheck_program::expression::terms::{
     FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, truth, variable, within,
 };
-use paramcheck_program::expression::{Expression, Operator, Reference};
+use paramcheck_program::expression::{Expression, Operator, Reference, Variable};
 use paramcheck_rcheck_model::model::{Atom, InstanceId};
-use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
 
-use super::{Builder, Built, Integers, NotProgrammed};
-use crate::code::{Code, compile};
-use crate::machine;
-use crate::values::Values;
+use super::{Builder, Built, too_large};
+use crate::code::{ANY, Code, compile};
+use crate::{machine, values};
 
 /// The maximum size of the expressions for one piece of code. They can blow up because divisors are
 /// duplicated.
@@ -29,105 +30,90 @@ pub(super) struct Value {
     pub(super) fails: Expression,
 }
 
-/// Builds a disjunction of logarithmic depth, because the writers are recursive.
-pub(super) fn any(parts: impl IntoIterator<Item = Expression>) -> Expression {
-    parts.into_iter().tree_reduce(or).unwrap_or(FALSE)
-}
-
-/// Builds a conjunction of logarithmic depth.
-pub(super) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
-    parts.into_iter().tree_reduce(and).unwrap_or(TRUE)
-}
-
-impl Builder<'_, '_> {
-    /// Declares the location and the locals of each instance, with their initial values.
-    pub(super) fn declare_fields(&mut self, integers: Integers) -> Built<()> {
-        let system = self.engine.system;
-        let values = Values::new(system);
-        let assumptions: Vec<Expression> =
-            system.instances.indices().map(|id| self.declare(id, &values, integers)).try_collect()?;
-        self.definitions.structure.assumption =
-            Some(all(assumptions)).filter(|assumption| !assumption.is_true());
-        Ok(())
-    }
-
-    /// Declares the fields of an instance. Returns the joint constraint on its initial values.
-    fn declare(&mut self, id: InstanceId, values: &Values, integers: Integers) -> Built<Expression> {
-        let system = self.engine.system;
-        let instance = &system.instances[id];
-        let agent = system.agent_of(id);
-        let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
-        let layout = &self.engine.machine.layout;
-        let unit = self.engine.machine.units[id];
-        self.field(id, [&format!("{} at", instance.name), "(at)"], layout.bounds(unit.base), vec![0]);
+impl Builder<'_> {
+    /// Declares the location and the locals of an instance. Returns the joint constraint on its `initial` values.
+    pub(super) fn declare(
+        &mut self,
+        id: InstanceId,
+        initial: &[Vec<i64>],
+        possible: &values::Values,
+    ) -> Built<Expression> {
+        let instance = &self.system.instances[id];
+        let agent = self.system.agent_of(id);
+        let unit = self.machine.units[id];
+        let declared = |name: String, field: &str, bounds, initial| Variable {
+            agent: Some(id.number()),
+            field: field.to_owned(),
+            ..Variable::shared(name, bounds, initial)
+        };
+        self.field(
+            declared(format!("{} at", instance.name), "(at)", self.machine.bounds[unit.base], vec![0]),
+            None,
+        );
 
         let mut combinations: usize = 1;
         for (local, variable) in agent.locals.enumerate() {
             let name = format!("{}.{}", instance.name, variable.name);
-            let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
+            let few: Option<Vec<i64>> = possible.of(id, local).map(|few| few.iter().copied().collect());
             let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
-            let bounds = ends.unwrap_or(layout.bounds(unit.local(local)));
-            if bounds == crate::code::ANY && integers == Integers::Bounded {
-                return Err(NotProgrammed::Unbounded(name));
+            let bounds = ends.unwrap_or(self.machine.bounds[unit.local(local)]);
+            if bounds == ANY && self.integers == Integers::Bounded {
+                return Err(Declined::unbounded(&name));
             }
             let own: Vec<i64> = initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
             combinations = combinations.saturating_mul(own.len());
-            self.field(id, [&name, &variable.name], bounds, own);
-            if let (Some(Expression::Atom(Reference::Variable(variable))), Some(few)) =
-                (self.fields.get(unit.local(local)), few)
-            {
-                self.values.insert(*variable, few);
-            }
+            self.field(declared(name, &variable.name, bounds, own), few);
         }
         if combinations == initial.len() {
             return Ok(TRUE);
         }
+
         let place = |atom: &Atom| match atom {
-            Atom::Local(local) => Code::Atom(unit.local(*local)),
-            Atom::Myself => Code::Constant(machine::number(id.index())),
+            Atom::Local(local) => self.fields[unit.local(*local)].clone(),
+            Atom::Myself => number(machine::number(id.index())),
             Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
         };
         let code = Code::all([&agent.init, &instance.init].into_iter().map(|term| compile(term, &place)));
-        Ok(truth(self.value(&code, &|field| Ok(self.fields[field].clone()))?.value))
+        Ok(truth(self.value(&code)?.value))
     }
 
-    /// Declares a field of an instance, given its name with and without the instance.
-    fn field(&mut self, id: InstanceId, [name, field]: [&str; 2], bounds: (i64, i64), initial: Vec<i64>) {
-        let first = self.definitions.structure.variables.len();
-        let value = match bounds.0 == bounds.1 {
-            true => number(bounds.0),
-            false => variable(self.state_variable(name, bounds, initial)),
-        };
-        self.fields.push(value);
-        for variable in self.definitions.structure.variables.iter_mut().skip(first) {
-            (variable.agent, variable.field) = (Some(id.index() as u32), field.to_owned());
+    /// Declares a field. `few` lists its values, unless they are all those within its bounds.
+    fn field(&mut self, own: Variable, few: Option<Vec<i64>>) {
+        if own.least == own.greatest {
+            self.fields.push(number(own.least));
+            return;
         }
+        let slot = self.slots.push(few.map_or(Values::Range(own.least, own.greatest), Values::Listed));
+        self.definitions.structure.variables.push(own);
+        self.fields.push(variable(slot));
     }
 
     /// Returns the condition that two values are equal.
     pub(super) fn same(&self, left: Expression, right: Expression) -> Expression {
-        let few = |expression: &Expression| match expression {
-            Expression::Constant(value) => Some(vec![*value]),
-            Expression::Atom(Reference::Variable(id)) => self.values.get(id).cloned(),
-            _ => None,
-        };
-        match (few(&left), few(&right)) {
+        match (self.few(&left), self.few(&right)) {
             (Some(left), Some(right)) if !left.iter().any(|element| right.contains(element)) => FALSE,
-            _ => equal(left, right),
+            _ if left == right => TRUE,
+            _ => Expression::same(left, right),
         }
     }
 
-    /// Translates `code`, with `place` for its atoms. The recursion is bounded by the height of terms.
-    pub(super) fn value<A: Copy>(
-        &self,
-        code: &Code<A>,
-        place: &dyn Fn(A) -> Built<Expression>,
-    ) -> Built<Value> {
-        let of = |code: &Code<A>| self.value(code, place);
+    /// Returns the possible values of an expression, if they are few.
+    fn few<'v>(&'v self, expression: &'v Expression) -> Option<&'v [i64]> {
+        match expression {
+            Expression::Constant(value) => Some(std::slice::from_ref(value)),
+            Expression::Atom(Reference::Variable(id)) if let Values::Listed(few) = &self.slots[*id] => {
+                Some(few)
+            }
+            _ => None,
+        }
+    }
+
+    /// Separates the value of `code` from its runtime errors. The recursion is bounded by the height of terms.
+    pub(super) fn value(&mut self, code: &Expression) -> Built<Value> {
+        let mut of = |code: &Expression| self.value(code);
         let sure = |value| Value { value, fails: FALSE };
         let made = match code {
-            Code::Constant(value) => sure(number(*value)),
-            Code::Atom(one) => sure(place(*one)?),
+            Code::Constant(_) | Code::Atom(_) => sure(code.clone()),
             Code::Nothing => Value { value: FALSE, fails: TRUE },
             Code::Not(inner) => negated(of(inner)?),
             Code::All(parts) => conjunction(parts.iter().map(of).try_collect()?),
@@ -136,43 +122,81 @@ impl Builder<'_, '_> {
                 let value = any(parts.iter().map(|part| truth(part.value.clone())));
                 Value { value, fails: conjunction(parts.into_iter().map(negated).collect()).fails }
             }
-            Code::Negate(inner) => self.binary(Operator::Subtract, sure(number(0)), of(inner)?)?,
-            Code::Binary(operator, both) => self.binary(*operator, of(&both[0])?, of(&both[1])?)?,
+            Code::Negate(inner) => {
+                let inner = of(inner)?;
+                self.binary(Operator::Subtract, sure(number(0)), inner)?
+            }
+            Code::Binary(operator, both) => {
+                let [left, right] = both.each_ref().map(of);
+                self.binary(*operator, left?, right?)?
+            }
             Code::If(_) | Code::Known(..) => unreachable!("terms of R-CHECK do not compile to these"),
             Code::Within(low, high, inner) => {
                 let Value { value, fails } = of(inner)?;
                 Value { fails: or(fails, not(within(&value, (*low, *high)))), value }
             }
         };
-        if made.value.size() + made.fails.size() > MAX_PARTS {
-            Err(NotProgrammed::TooLarge)
-        } else {
-            Ok(made)
-        }
+        if made.value.size() + made.fails.size() > MAX_PARTS { Err(too_large()) } else { Ok(made) }
     }
 
-    fn binary(&self, operator: Operator, left: Value, right: Value) -> Built<Value> {
+    fn binary(&mut self, operator: Operator, left: Value, right: Value) -> Built<Value> {
         let mut fails = or(left.fails, right.fails);
         let left = left.value;
         let mut right = right.value;
         if operator == Operator::Divide {
             let is_zero = self.same(right.clone(), number(0));
-            right = choose(is_zero.clone(), number(1), right);
+            right = self.named("divisor", choose(is_zero.clone(), number(1), right))?;
             fails = or(fails, is_zero);
         }
-        let value = match operator {
-            Operator::Equal => self.same(left, right),
-            Operator::Greater => less(right, left),
-            Operator::GreaterOrEqual => at_most(right, left),
-            _ => arithmetic(operator, left, right),
+        let mut value = match operator {
+            Operator::Equal => return Ok(Value { value: self.same(left, right), fails }),
+            Operator::Greater => less(right.clone(), left.clone()),
+            Operator::GreaterOrEqual => at_most(right.clone(), left.clone()),
+            _ => arithmetic(operator, left.clone(), right.clone()),
         };
-        // An overflow is a runtime error even if the value is unused, so the writers would detect it too
-        // late.
         let structure = &self.definitions.structure;
-        if structure.estimate(&value).is_none() && !structure.is_unbounded() {
-            return Err(NotProgrammed::Overflow);
+        if operator.is_condition() || structure.estimate(&value).is_some() {
+            return Ok(Value { value, fails });
+        }
+
+        if self.integers == Integers::Machine {
+            let overflows = self.named("overflows", overflows(operator, &left, &right))?;
+            value = self.named("value", choose(overflows.clone(), number(0), value))?;
+            fails = or(fails, overflows);
+        } else if !structure.is_unbounded() {
+            // An overflow is a runtime error even if the value is unused, so the writers would detect it too late.
+            return Err(Declined::unsupported("an expression may overflow 64-bit integers"));
         }
         Ok(Value { value, fails })
+    }
+}
+
+/// Returns the condition that an operation overflows 64 bits. Evaluating it from left to right does not overflow.
+fn overflows(operator: Operator, left: &Expression, right: &Expression) -> Expression {
+    use Operator::{Add, Divide, Multiply, Subtract};
+
+    let is_positive = |value: &Expression| less(number(0), value.clone());
+    let is_negative = |value: &Expression| less(value.clone(), number(0));
+    let limit = |end, inverse, other: &Expression| Expression::binary(inverse, number(end), other.clone());
+    let is_above = |limit| less(limit, left.clone());
+    let is_below = |limit| less(left.clone(), limit);
+    match operator {
+        Add => any([
+            all([is_positive(right), is_above(limit(i64::MAX, Subtract, right))]),
+            all([is_negative(right), is_below(limit(i64::MIN, Subtract, right))]),
+        ]),
+        Subtract => any([
+            all([is_negative(right), is_above(limit(i64::MAX, Add, right))]),
+            all([is_positive(right), is_below(limit(i64::MIN, Add, right))]),
+        ]),
+        Multiply => any([
+            all([is_positive(right), is_above(limit(i64::MAX, Divide, right))]),
+            all([is_positive(right), is_below(limit(i64::MIN, Divide, right))]),
+            all([is_negative(right), is_below(limit(i64::MAX, Divide, right))]),
+            all([less(right.clone(), number(-1)), is_above(limit(i64::MIN, Divide, right))]),
+        ]),
+        Divide => all([equal(left.clone(), number(i64::MIN)), equal(right.clone(), number(-1))]),
+        _ => unreachable!("R-CHECK has no other arithmetic"),
     }
 }
 
@@ -190,4 +214,27 @@ fn conjunction(parts: Vec<Value>) -> Value {
         }
     };
     parts.into_iter().tree_reduce(both).unwrap_or(Value { value: TRUE, fails: FALSE })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn exactly_the_operations_without_a_result_overflow() {
+        let ends = [i64::MIN, i64::MIN / 2, i64::MIN / 3, -2, 0, 2, i64::MAX / 3, i64::MAX / 2, i64::MAX];
+        let values =
+            ends.iter().flat_map(|end| [end.saturating_sub(1), *end, end.saturating_add(1)]).collect_vec();
+        let operators = [Operator::Add, Operator::Subtract, Operator::Multiply, Operator::Divide];
+        for (operator, &left, &right) in itertools::iproduct!(operators, &values, &values) {
+            let is_undefined =
+                Expression::binary(operator, number(left), number(right)) == Expression::Nothing;
+            let expected = number((is_undefined && right != 0).into());
+            assert_eq!(
+                overflows(operator, &number(left), &number(right)),
+                expected,
+                "{left} {operator:?} {right}"
+            );
+        }
+    }
 }

@@ -15,9 +15,7 @@ use paramcheck_rcheck_model::semantics::initial::initial_states;
 use super::certificate::Evidence;
 use super::validation::validate;
 use super::{Agents, find};
-use crate::language::check::search;
 use crate::language::model::RcheckModel;
-use crate::verdict::count;
 
 /// The default limit on the number of states of one system.
 const MAX_STATES: usize = 1_000_000;
@@ -142,12 +140,12 @@ fn explore(
     let mut instances = 0;
     let mut states = 0;
     for model in systems(agents, agents.fault(), size, budget) {
-        let counted = count(&model?.system, options, budget)?;
+        let counted = paramcheck_checker::verdict::count(&model?, options, budget)?;
         if let Some(limit) = counted.incomplete {
             return Ok(Explored::Partly(limit));
         }
         instances += 1;
-        states += counted.counts.states;
+        states += counted.states as usize;
     }
     let mut row = Vec::new();
     for (&id, others) in ids.iter().zip(others) {
@@ -156,7 +154,7 @@ fn explore(
         for model in systems(agents, id, size, budget) {
             let model = model?;
             let own = find(&model, &agents.property(id).name)?;
-            let verdict = search(&model, own, options, budget)?.result.verdict();
+            let verdict = model.search(own, options, budget)?.0.verdict();
             others.run(&model, own, verdict, options, budget);
             verdicts.push(verdict);
             budget.check()?;

@@ -15,7 +15,6 @@ use paramcheck_text::diagnostic::Diagnostic;
 
 use super::certificate::{Attempt, Evidence, proved};
 use super::{Agents, Target, detached, find};
-use crate::language::check::{Searched, search};
 
 /// The number of states that the search before a proof visits, over all sizes.
 const BRIEF_STATES: usize = 3_000;
@@ -133,8 +132,8 @@ impl<'a> Prover<'a> {
                     _ => return Ok(Sweep::HoldsUpTo(covered)),
                 }
                 let options = Options { max_states: Some(states), ..self.options };
-                let Searched { result, visited } =
-                    search(&fixed.model, find(&fixed.model, &agents.property(id).name)?, &options, budget)?;
+                let (result, visited) =
+                    fixed.model.search(find(&fixed.model, &agents.property(id).name)?, &options, budget)?;
                 match result.verdict() {
                     Verdict::Violated => return Ok(Sweep::Violated(Box::new(result))),
                     Verdict::Unknown => return Ok(budget.check().map(|()| Sweep::HoldsUpTo(covered))?),

@@ -14,7 +14,7 @@ use paramcheck_rcheck_replication::{Party, Replicated, Translation, UnitId};
 use super::Agents;
 use super::runs::violation;
 use super::sizes::Fixed;
-use crate::verdict::{Run, Violation};
+use crate::runs::{Run, Violation};
 
 /// The values of the variables of a translation, by name.
 pub(super) type Valuation = BTreeMap<String, String>;

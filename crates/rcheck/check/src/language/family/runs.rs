@@ -14,7 +14,7 @@ use paramcheck_rcheck_model::semantics::step::{Halt, MAX_FEW_VALUES, State, step
 use super::Agents;
 use super::sizes::Fixed;
 use crate::language::semantics;
-use crate::verdict::{Goal, Run, Violation, continued, starved, truth};
+use crate::runs::{Goal, Run, Violation, continued, starved, truth};
 
 /// The number of random runs in each system.
 const RUNS: usize = 40;

@@ -16,7 +16,7 @@ use paramcheck_text::source::SourceFile;
 
 use super::{Agents, find};
 use crate::language::model::RcheckModel;
-use crate::verdict::Goal;
+use crate::runs::Goal;
 
 /// One system of a family.
 pub(super) struct Fixed {

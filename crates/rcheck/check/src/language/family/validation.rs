@@ -22,7 +22,7 @@ use super::replay::{Correspondence, Valuation, valuation};
 use super::runs::random_state;
 use super::sizes::Fixed;
 use super::{Agents, Target};
-use crate::verdict::{Goal, truth};
+use crate::runs::{Goal, truth};
 
 /// The number of walks in each system.
 const WALKS: u64 = 6;

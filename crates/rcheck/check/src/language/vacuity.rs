@@ -1,39 +1,26 @@
 //! Properties that hold vacuously: no step satisfies their observations, or the left sides of their
 //! implications are never true.
 
-use paramcheck_base::limits::Budget;
-use paramcheck_explicit::result::{Limits, SearchResult};
-use paramcheck_rcheck_engine::Reducer;
-use paramcheck_rcheck_model::model::Proposition::{
-    State, {self},
-};
-use paramcheck_rcheck_model::model::{Formula, Spec, Term};
+use paramcheck_rcheck_model::model::Proposition::{self, State};
+use paramcheck_rcheck_model::model::{Formula, Term};
 use paramcheck_temporal::formula::{Modality, Unary};
-use paramcheck_temporal::system::Fairness;
 
-/// The maximum number of states of a system that is checked for vacuity. Each subformula needs a search.
-pub(super) const MAX_STATES: usize = 20_000;
-
-/// The reason why a proved property is vacuous, if it is.
-pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -> Option<&'static str> {
+/// The reason why a proved formula is vacuous, if it is. `holds` returns whether another formula is known to hold.
+pub(super) fn vacuous(formula: &Formula, mut holds: impl FnMut(&Formula) -> bool) -> Option<&'static str> {
     let mut parts = Parts::default();
-    parts.add(&spec.formula, false);
+    parts.add(formula, false);
     let Parts { left_sides, observations } = parts;
-    let limits = Limits { max_states: MAX_STATES, ..Limits::new(budget) };
-    let mut never = |formula: &Formula| {
-        let formula = formula.clone().globally();
-        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == SearchResult::Holds
+    let mut always_hold = |formulas: Vec<Formula>| {
+        !formulas.is_empty() && formulas.into_iter().all(|formula| holds(&formula.globally()))
     };
-    let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
-        !formulas.is_empty() && formulas.iter().all(never)
-    };
-    if all(left_sides, &mut never) {
+    if always_hold(left_sides) {
         return Some("holds vacuously: the left side of `->` is never true");
     }
+
     let never_true = || Box::new(Formula::Atom(State(Term::Constant(0))));
     let unobserved =
         observations.into_iter().map(|observed| Formula::Observation(Modality::Box, observed, never_true()));
-    all(unobserved.collect(), &mut never).then_some("holds vacuously: no step satisfies its observations")
+    always_hold(unobserved.collect()).then_some("holds vacuously: no step satisfies its observations")
 }
 
 /// The antecedents of a property.
