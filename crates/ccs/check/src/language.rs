@@ -1,22 +1,26 @@
 //! CCS processes and choreographies. Both are lowered to the same terms, so they differ only in their syntax.
 
-mod check;
+mod comparison;
 mod editor;
 mod emit;
 mod graph;
 mod judge;
 mod model;
+mod offered;
 mod pictures;
 mod positions;
 mod semantics;
 mod text;
+mod translation;
 
 use std::path::Path;
 use std::sync::Arc;
 
+pub use model::schedule;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::codes::meaning::GUESSED_PRECEDENCE;
 use paramcheck_ccs_model::{Language as Notation, workbench};
+use paramcheck_checker::Finite;
 use paramcheck_checker::export;
 use paramcheck_checker::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
@@ -78,6 +82,11 @@ pub static CHOREOGRAPHY: Processes = Processes {
 };
 
 impl Processes {
+    /// Loads a valid model for a caller that drives the checker itself.
+    pub fn finite(&self, source: Arc<SourceFile>, settings: &Settings) -> Option<Box<dyn Finite>> {
+        Some(Box::new(model::load(self, source, settings, &Budget::unlimited()).0?))
+    }
+
     /// Whether the notation of a file has to be guessed from its text.
     fn is_guessed(&self, source: &SourceFile) -> bool {
         let extension = Path::new(&source.name).extension();
@@ -113,7 +122,8 @@ impl Language for Processes {
     }
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded {
-        model::load(self, source, settings, budget)
+        let (model, diagnostics) = model::load(self, source, settings, budget);
+        Loaded { model: model.map(|model| Box::new(model) as _), diagnostics, ..Loaded::default() }
     }
 
     fn index(&self, source: &SourceFile) -> Index {

@@ -7,11 +7,11 @@
 mod suite {
     mod backends;
     mod equivalence;
+    mod limits;
     mod picture;
     mod processes;
     mod program;
     mod recorded;
-    mod searches;
     mod support;
     mod symbolic;
     mod texts;

@@ -1,9 +1,17 @@
 //! The checks of a process as properties of its triples.
 
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_ccs_model::model::{Atom, Check, Formula, Goal};
+use paramcheck_program::command::Commands;
+use paramcheck_program::expression::terms::TRUE;
+use paramcheck_program::goal::{self, Assumptions, Claim, Modality, Unit};
 use paramcheck_program::query::{Condition, Demand, Query};
-use paramcheck_temporal::formula::{Atom as AtomId, Formula as Ltl};
-use paramcheck_temporal::system::Kind;
+use paramcheck_program::triple::{Structure, Triple};
+use paramcheck_reference::{LabelId, Schedule};
+use paramcheck_temporal::formula::Atom as AtomId;
+use paramcheck_temporal::system::Fairness;
+use rustc_hash::FxHashMap;
 
 /// Translates a check, unless it is an LTL property.
 pub fn query_of_check(check: &Check) -> Option<Query> {
@@ -21,51 +29,58 @@ pub fn demand_of(goal: &Goal) -> Option<Demand> {
     })
 }
 
-/// The temporal properties of a process, as LTL formulas over shared atoms.
-#[derive(Default)]
-pub struct TemporalProperties {
-    /// The formula of each goal; absent for deadlock and `always`.
-    pub formulas: Vec<Option<Ltl<AtomId>>>,
-    /// The kind of each atom.
-    pub kinds: Vec<Kind>,
-    /// The condition of each atom. That of an atom about a step holds after the step.
-    pub conditions: Vec<Condition>,
+/// Translates a goal for the `commands` that [read](Commands::of_triples) `structure`. The units of fairness are the agents.
+pub fn goal_of(goal: &Goal, structure: &Structure, commands: &Commands, schedule: Schedule) -> goal::Goal {
+    let (modality, formula) = match goal {
+        Goal::NoDeadlock => return goal::Goal::NoDeadlock,
+        Goal::Always(formula) => (Modality::Never, formula.clone().negated()),
+        Goal::Eventually(formula) => (Modality::Eventually, formula.clone()),
+        Goal::Ltl(formula) => (Modality::Ltl, formula.clone()),
+    };
+
+    let mut by_label = vec![Vec::new(); structure.labels.len()];
+    for (command, label) in structure.triples.iter().filter_map(Triple::label).enumerate() {
+        by_label[label.index()].push(command);
+    }
+    let steps = |labels: &[LabelId]| {
+        let commands = labels.iter().flat_map(|label| &by_label[label.index()]);
+        commands.sorted().dedup().map(|command| (*command, TRUE)).collect()
+    };
+
+    let mut numbers = FxHashMap::default();
+    let mut atoms = Vec::new();
+    let formula = formula.map(|atom| {
+        *numbers.entry(atom.clone()).or_insert_with(|| {
+            atoms.push(match atom {
+                Atom::Did(labels) => goal::Atom::Took(steps(labels)),
+                Atom::Can(labels) => goal::Atom::Enabled(steps(labels)),
+                Atom::Takes(labels) => goal::Atom::Takes(steps(labels)),
+                Atom::TakesAny => goal::Atom::Takes(steps(&structure.labels.indices().collect_vec())),
+                Atom::Terminated => goal::Atom::holds(commands.is_terminated.clone()),
+            });
+            AtomId(atoms.len() as u32 - 1)
+        })
+    });
+    let assumptions =
+        Assumptions { units: units(structure, schedule.fairness()), optional: Vec::new(), keeps_last: true };
+    goal::Goal::Runs(Claim { modality, formula, atoms }, assumptions)
 }
 
-impl TemporalProperties {
-    /// Translates the goals `eventually` and `ltl`.
-    pub fn new(goals: &[Goal]) -> Self {
-        let mut properties = TemporalProperties::default();
-        properties.formulas = goals.iter().map(|goal| properties.formula(goal)).collect();
-        properties
+fn units(structure: &Structure, fairness: Fairness) -> Vec<Unit> {
+    if fairness == Fairness::None {
+        return Vec::new();
     }
-
-    fn formula(&mut self, goal: &Goal) -> Option<Ltl<AtomId>> {
-        match goal {
-            Goal::NoDeadlock | Goal::Always(_) => None,
-            // The whole condition is one atom, so that the automaton is small whatever its Boolean structure.
-            Goal::Eventually(formula) => {
-                let condition = of_formula(formula);
-                let in_state = Ltl::Atom(self.intern(Kind::State, condition.clone()));
-                Some(if condition.concerns_last_step() {
-                    Ltl::Or(vec![in_state, Ltl::Atom(self.intern(Kind::Last, condition)).finally()])
-                } else {
-                    in_state.finally()
-                })
-            }
-            Goal::Ltl(formula) => Some(formula.map(|atom| self.intern(kind(atom), of_atom(atom)))),
+    let mut units = structure
+        .agents
+        .iter()
+        .map(|agent| Unit { name: agent.name.clone(), fairness, steps: Vec::new() })
+        .collect_vec();
+    for (command, (_, triple)) in structure.steps().enumerate() {
+        for agent in &triple.agents {
+            units[*agent as usize].steps.push((command, TRUE));
         }
     }
-
-    fn intern(&mut self, kind: Kind, condition: Condition) -> AtomId {
-        let known = self.kinds.iter().zip(&self.conditions).position(|atom| atom == (&kind, &condition));
-        let position = known.unwrap_or_else(|| {
-            self.kinds.push(kind);
-            self.conditions.push(condition);
-            self.kinds.len() - 1
-        });
-        AtomId(position as u32)
-    }
+    units
 }
 
 fn of_formula(formula: &Formula) -> Condition {
@@ -80,17 +95,9 @@ fn of_formula(formula: &Formula) -> Condition {
 
 fn of_atom(atom: &Atom) -> Condition {
     match atom {
-        Atom::Did(labels) | Atom::Takes(labels) => Condition::Did(labels.clone()),
+        Atom::Did(labels) => Condition::Did(labels.clone()),
         Atom::Can(labels) => Condition::Can(labels.clone()),
         Atom::Terminated => Condition::Terminated,
-        Atom::TakesAny => Condition::Constant(true),
-    }
-}
-
-fn kind(atom: &Atom) -> Kind {
-    match atom {
-        Atom::Did(_) => Kind::Last,
-        Atom::Can(_) | Atom::Terminated => Kind::State,
-        Atom::Takes(_) | Atom::TakesAny => Kind::Step,
+        Atom::Takes(_) | Atom::TakesAny => unreachable!("a condition is not about the next step"),
     }
 }

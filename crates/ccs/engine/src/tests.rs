@@ -8,7 +8,7 @@ use paramcheck_program::Structure;
 use paramcheck_program::dot::dot;
 
 mod backends;
-mod packed;
+mod commands;
 
 fn structure(text: &str) -> Structure {
     crate::encode(&load(text, Language::Ccs).system.unwrap(), &Budget::unlimited()).unwrap()

@@ -8,5 +8,4 @@
 //! process and issues no verdict (see the crate `checker`).
 
 pub mod backend;
-pub mod packed;
 pub mod writers;

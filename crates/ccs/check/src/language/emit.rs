@@ -45,29 +45,11 @@ pub(super) fn emit(
     }
 
     let system = &model.system;
-    let name = &model.source.name;
-    let structure = || encode(system, budget).map_err(export::not_encoded);
     let text = match format {
-        "triples" => export::structure(format, name, &structure()?, about, budget),
         "peers" if system.language == Language::Chor => peers(system, budget),
         "lts" => export::lts(&explore(system, about.options.state_limit(), budget).lts, about, budget),
-        _ if export::is_program(format) => {
-            let query = &match export::property(format, about, &model.properties)? {
-                None => export::no_query(),
-                Some(id) => match &model.requirements[id] {
-                    Requirement::Check(check) => query_of_check(check).ok_or_else(|| {
-                        export::not_writable("LTL properties cannot be exported to other verifiers")
-                    })?,
-                    Requirement::Satisfaction(_) => {
-                        return Err(export::not_writable("a modal formula is not about runs"));
-                    }
-                    Requirement::Comparison(_) => {
-                        return Err(export::not_writable("a comparison has two systems"));
-                    }
-                },
-            };
-            let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
-            return export::program(format, &program, about.engine, budget);
+        _ if format == export::TRIPLES.name || export::is_program(format) => {
+            return export::emit(model, format, about, budget);
         }
         _ => Err(model.info.no_such_output(format)),
     };

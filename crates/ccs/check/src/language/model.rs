@@ -12,6 +12,7 @@ use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_ccs_model::{Language, workbench};
 use paramcheck_checker::{counting, export, verifiers};
+use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
@@ -23,10 +24,10 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::source::{SourceFile, Span};
 
+use super::comparison::Comparing;
 use super::semantics::Rules;
 use super::text::{Main, Text};
 use super::{Processes, emit, graph};
-use crate::verdict::{ProcessChecker, ProcessChecks, schedule, unknown};
 
 /// A process or choreography under fixed settings.
 pub(super) struct ProcessModel {
@@ -63,23 +64,33 @@ fn take_properties(system: &mut System) -> impl Iterator<Item = (String, Span, R
     checks.chain(comparisons).chain(formulas).sorted_by_key(|(_, span, _)| span.start)
 }
 
+/// The scheduler of processes and sequential programs under `settings`. Round-robin needs no fairness.
+pub fn schedule(settings: &Settings) -> Schedule {
+    match (settings.schedule, settings.fairness.unwrap_or_default()) {
+        (paramcheck_interface::Schedule::Any, Fairness::None) => Schedule::Any,
+        (paramcheck_interface::Schedule::Any, Fairness::Weak) => Schedule::WeaklyFair,
+        (paramcheck_interface::Schedule::Any, Fairness::Strong) => Schedule::StronglyFair,
+        _ => Schedule::RoundRobin,
+    }
+}
+
 pub(super) fn load(
     language: &Processes,
     source: Arc<SourceFile>,
     settings: &Settings,
     budget: &Budget,
-) -> Loaded {
+) -> (Option<ProcessModel>, Vec<Diagnostic>) {
     let schedule = schedule(settings);
     if schedule == Schedule::RoundRobin && settings.fairness.is_some_and(|level| level != Fairness::None) {
         let message = "--fairness cannot be combined with --schedule round-robin".to_owned();
         let help = Some("round-robin is already fair; omit one of the two options".to_owned());
         let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
-        return Loaded { diagnostics: vec![error], ..Loaded::default() };
+        return (None, vec![error]);
     }
 
     let (text, Lowered { system, mut diagnostics }) = Text::load(&source.text, language.dialect_of(&source));
     match language.ambiguity(&source) {
-        Some(error) if error.is_error() => return Loaded { diagnostics: vec![error], ..Loaded::default() },
+        Some(error) if error.is_error() => return (None, vec![error]),
         warning => diagnostics.extend(warning),
     }
 
@@ -110,9 +121,9 @@ pub(super) fn load(
             let check = Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span: Span::new(0, 0) };
             model.add(check.name.clone(), None, Requirement::Check(check));
         }
-        Some(Box::new(model) as Box<dyn Model>)
+        Some(model)
     });
-    Loaded { model, diagnostics, ..Loaded::default() }
+    (model, diagnostics)
 }
 
 impl ProcessModel {
@@ -147,10 +158,6 @@ impl ProcessModel {
 
     pub(super) fn scope(&self) -> Scope {
         Scope::new(Extent::System, &self.settings)
-    }
-
-    pub(super) fn with_checks<'a>(&'a self, checks: &'a [Check]) -> ProcessChecks<'a> {
-        ProcessChecks { name: &self.source.name, system: &self.system, checks }
     }
 }
 
@@ -243,7 +250,8 @@ impl Model for ProcessModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        super::check::checker(self, engine, options)
+        let of_runs = paramcheck_checker::checker(self, engine, options)?;
+        Ok(Box::new(Comparing { model: self, method: Method::named(engine), options: *options, of_runs }))
     }
 
     fn explore(
@@ -253,26 +261,7 @@ impl Model for ProcessModel {
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
         self.text.require_system()?;
-        let explicit = |options: &Options<'_>| {
-            let begin = Instant::now();
-            let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
-            Ok(StateSpace {
-                scope: self.scope(),
-                states: found.states.to_string(),
-                transitions: Some(found.transitions.to_string()),
-                deadlocks: found.deadlocks.map(|count| count.to_string()),
-                depth: None,
-                incomplete: found.incomplete.map(unknown),
-                details: Vec::new(),
-                elapsed: begin.elapsed(),
-            })
-        };
-        each(counting::state_space(self.agents(), options, explicit, |options| {
-            if self.schedule == Schedule::RoundRobin {
-                return Err(Failure::unsupported("diagrams do not count turns", "omit --schedule"));
-            }
-            counting::of_triples(&encode(&self.system, budget).map_err(export::not_encoded)?, options, budget)
-        })?);
+        each(paramcheck_checker::explore(self, options, budget)?);
         Ok(())
     }
 

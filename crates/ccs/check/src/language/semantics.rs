@@ -30,8 +30,7 @@ use super::model::{ProcessModel, Requirement};
 use super::pictures::Atlas;
 use super::positions::Positions;
 
-/// The approximate length in bytes at which the text of a process is truncated. [`Execution`] uses the same
-/// limit.
+/// The approximate length in bytes at which the text of a process is truncated.
 const MAX_SHOWN: usize = 100;
 
 /// The reference semantics of one model.
@@ -210,13 +209,13 @@ impl Semantics for Rules<'_, '_> {
     ) -> Result<Truth, Halt> {
         match &self.model.requirements[property] {
             Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
-            Requirement::Satisfaction(satisfaction) => Ok(truth(crate::verdict::of_formula(
+            Requirement::Satisfaction(satisfaction) => Ok(truth(super::comparison::of_formula(
                 satisfaction,
                 Some(Method::Explicit),
                 &Options::default(),
                 budget,
             ))),
-            Requirement::Comparison(own) => Ok(truth(crate::verdict::of_processes(
+            Requirement::Comparison(own) => Ok(truth(super::comparison::of_processes(
                 own,
                 Some(Method::Compositional),
                 &Options::default(),
@@ -317,43 +316,10 @@ fn event(
 /// The trace of a failed comparison, which has no steps.
 pub(super) fn empty_trace(model: &ProcessModel, property: &Property, budget: &Budget) -> Trace {
     let initial = with_interpreter(&model.system, &budget.for_evidence(), |interpreter| {
-        interpreter.initial().into_iter().map(|behavior| interpreter.show(behavior, MAX_SHOWN)).collect()
+        let mut rules = Rules::new(model, interpreter);
+        let start = rules.start();
+        rules.values(&start)
     });
     // The system may be too large to start, although the compared processes are not.
-    let run = Execution {
-        initial: initial.unwrap_or_default(),
-        steps: Vec::new(),
-        loop_start: None,
-        end: None,
-        end_turn: None,
-    };
-    trace(model, property, &run)
-}
-
-/// The trace of a counterexample that [`crate::verdict`] has already replayed.
-pub(super) fn trace(model: &ProcessModel, property: &Property, run: &Execution) -> Trace {
-    let agents = &model.agents;
-    let first_turn = agents.first().filter(|_| model.schedule == Schedule::RoundRobin);
-    let initial = run.initial.iter().chain(first_turn).cloned().map(Value::Text).collect_vec();
-    let mut values = initial.clone();
-    let steps = run.steps.iter().map(|step| {
-        let processes = step.participants.iter().map(|(agent, process)| (*agent as usize, process));
-        let turn = step.turn.map(|actor| (agents.len(), &agents[(actor as usize + 1) % agents.len()]));
-        let changes = processes
-            .chain(turn)
-            .map(|(variable, text)| Change { variable, value: Value::Text(text.clone()) });
-        let recorded = Step {
-            event: event(model, step.label, step.via, step.participants.iter().map(|(agent, _)| *agent)),
-            changes: changes.filter(|change| values[change.variable] != change.value).collect(),
-        };
-        recorded.apply(&mut values);
-        recorded
-    });
-    let end = match (run.loop_start, run.end) {
-        (Some(from), _) => End::Loop { from },
-        (None, Some(RunEnd::Terminated)) => End::Terminated,
-        (None, Some(RunEnd::Stuck)) => End::Deadlock,
-        (None, Some(RunEnd::Open) | None) => End::Open,
-    };
-    Trace { property: Some(property.clone()), steps: steps.collect(), initial, end, ..header(model) }
+    Trace { property: Some(property.clone()), initial: initial.unwrap_or_default(), ..header(model) }
 }

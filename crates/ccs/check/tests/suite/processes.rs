@@ -2,7 +2,6 @@
 
 mod checks;
 mod examples;
-mod faults;
 mod laws;
 mod ltl;
 mod messages;
@@ -52,7 +51,7 @@ fn models() -> impl Iterator<Item = (String, serde_json::Value)> {
 /// Compares the results of a case with the verdicts and counterexample lengths that `decide` returns.
 fn compare(case: &Case, system: &System, decide: impl Fn(&Check, Schedule) -> (&'static str, Option<usize>)) {
     assert!(case.position > 0 || case.results.len() == system.checks.len(), "{}", case.file);
-    let schedule = paramcheck_ccs_check::verdict::schedule(&case.configuration.settings);
+    let schedule = paramcheck_ccs_check::schedule(&case.configuration.settings);
     for Expectation { property, outcome, .. } in &case.results {
         let (verdict, steps) = decide(system.check_named(property).unwrap(), schedule);
         let about = format!("{}: {property}, {schedule:?}", case.file);
@@ -135,7 +134,7 @@ fn the_corpus_has_the_right_results() {
 }
 
 /// Milner's scheduler with the given number of cells, as in `scheduler-4.ccs`.
-fn scheduler(cells: usize) -> String {
+pub(super) fn scheduler(cells: usize) -> String {
     let mut text = String::new();
     for cell in 1..=cells {
         let next = cell % cells + 1;

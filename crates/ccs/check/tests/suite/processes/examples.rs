@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use paramcheck_ccs_check::verdict::schedule;
+use paramcheck_ccs_check::schedule;
 use paramcheck_ccs_model::load;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::corpus::Entry;

@@ -4,10 +4,8 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use paramcheck_backends::packed::PackedTriples;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_ccs_check::verdict::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::{Check, Goal, LabelId, System, Term, TermId};
 use paramcheck_ccs_model::semantics::check::{Execution, Finding, find};
@@ -16,9 +14,11 @@ use paramcheck_ccs_model::semantics::lts::Transition;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_checker::{Proof, Status};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
+use paramcheck_explicit::interpreter::Interpreter;
 use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_interface::{Options, Unknown};
 use paramcheck_program::Structure;
+use paramcheck_program::command::Commands;
 use paramcheck_program::evolution::Evolution;
 use paramcheck_program::triple::{Action, NotEncoded, Triple, TripleId};
 use paramcheck_reference::Schedule;
@@ -29,9 +29,6 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::class_transitions;
 use super::random::Generator;
-
-#[cfg(feature = "cluster")]
-mod together;
 
 /// Random systems with more states are skipped.
 const MAX_STATES: usize = 400;
@@ -133,24 +130,32 @@ fn both(system: &System, most: usize, context: &str) -> Option<(Lts, Lts)> {
     let own = lts(&structure, 4 * most);
     assert_eq!(own.incomplete, None, "{context}");
     assert_eq!(own.agents, reference.agents, "{context}");
-    same_when_packed(&structure, &own, context);
+    same_as_commands(&structure, &own, context);
     Some((own, reference))
 }
 
-/// The packed system has the same states and transitions, in the same order.
-fn same_when_packed(structure: &Structure, own: &Lts, context: &str) {
-    let system = PackedTriples::new(structure, Schedule::Any, &Budget::unlimited()).unwrap();
-    let packed = Graph::of(system.initial(), |state: &Packed| {
+/// The commands have the same states and transitions, in the same order.
+fn same_as_commands(structure: &Structure, own: &Lts, context: &str) {
+    let budget = &Budget::unlimited();
+    let system =
+        Interpreter::new(Commands::of_triples(structure, Schedule::Any, budget).unwrap().into(), budget)
+            .unwrap();
+    let triples: Vec<_> = structure.steps().map(|(_, triple)| triple).collect();
+    let packed = Graph::of(system.initial_states(&system.program.initial, 1).unwrap(), |state: &Packed| {
         let mut steps = Vec::new();
-        let _ = system.successors(state, None, &mut Vec::new(), &mut |action, next| {
-            steps.push((&structure.triples[TripleId::new(action as usize)], next));
+        let _ = system.successors(state, None, &mut <_>::default(), &mut |action, next| {
+            steps.push((triples[action as usize], next));
             ControlFlow::Continue(())
         });
         steps
     });
     assert_eq!(packed.states.len(), own.states(), "{context}");
     for (number, (state, steps)) in (0..).zip(packed.states.iter().zip(&packed.transitions)) {
-        assert_eq!(system.is_terminated(state), own.is_terminated(number), "{context}");
+        assert_eq!(
+            system.holds(&system.program.is_terminated, state),
+            own.is_terminated(number),
+            "{context}"
+        );
         let found: BTreeSet<_> = steps
             .iter()
             .map(|(triple, target)| (triple.label().unwrap(), *target as u32, &triple.agents))
@@ -166,9 +171,6 @@ fn agree(system: &System, most: usize, context: &str) -> bool {
     let own = with_agents(&own);
     let reference = with_agents(&reference);
     assert!(are_bisimilar(&own, &reference, &Budget::unlimited()).unwrap(), "{context}");
-    let checks = ProcessChecks { name: context, system, checks: &system.checks };
-    let faithful = checks.is_faithful(&structure(system), most, &Budget::unlimited());
-    assert_eq!(faithful, Ok(true), "{context}: agent by agent");
     true
 }
 
@@ -220,118 +222,6 @@ fn checks_of_the_corpus_are_decided_from_triples() {
         let own = lts(&structure(&system), 1_000_000);
         super::compare(&case, &system, |check, schedule| result(&own, check, schedule));
     }
-}
-
-/// The verdicts on all checks of a system.
-fn results(
-    system: &System,
-    schedule: Schedule,
-    options: Options<'_>,
-    max_lts_states: usize,
-) -> Vec<Status<Proof, Execution, Unknown>> {
-    let process = ProcessChecks { name: "random", system, checks: &system.checks };
-    let budget = &Budget::unlimited();
-    let found = ProcessChecker { process, schedule, options, max_lts_states, budget }.decide();
-    found.checks.into_iter().map(|checked| checked.status.unwrap()).collect()
-}
-
-/// Calls `each` with every small random system, extended with the given properties.
-fn each_random(count: u64, checks: impl Fn(&str) -> String, mut each: impl FnMut(u64, &System, &Lts)) {
-    for seed in 0..count {
-        let (_, text) = random(seed);
-        let (language, action) = if seed % 4 == 3 { (Language::Chor, "a") } else { (Language::Ccs, "'b") };
-        let Some(system) = load(&(text + &checks(action)), language).system else { continue };
-        let lts = explore(&system, MAX_STATES, &Budget::unlimited()).lts;
-        if lts.incomplete.is_none() {
-            each(seed, &system, &lts);
-        }
-    }
-}
-
-fn safety_checks(action: &str) -> String {
-    format!(
-        "check one = always (!did {action} | did tau);\n\
-         check two = always !(did tau & can {action});\n\
-         check three = always (!terminated | did {action});\n\
-         check four = always !(can tau & can {action});\n\
-         check five = always (did {action} | terminated | can tau);\n\
-         check deadlock;\n"
-    )
-}
-
-/// The engine's counterexamples to safety properties are as short as the interpreter's.
-#[test]
-fn the_engine_agrees_with_the_interpreter() {
-    let budget = Budget::unlimited();
-    let options = Options { threads: 2, max_states: Some(100_000), ..Options::default() };
-    let mut counts = [0; 2];
-    let mut check = |context: &str, system: &System, lts: &Lts| {
-        for (check, result) in system.checks.iter().zip(results(system, Schedule::Any, options, 1)) {
-            let right = find(lts, &check.goal, Schedule::Any, &budget).unwrap();
-            match (result, right) {
-                (Status::Proved(_), Finding::Holds) => counts[0] += 1,
-                (Status::Violated(run), Finding::Violated(path)) if is_safety(&check.goal) => {
-                    assert_eq!(run.steps.len(), path.steps.len(), "{context}: {}", check.name);
-                    counts[1] += 1;
-                }
-                (Status::Violated(_), Finding::Violated(_)) => {}
-                (found, right) => panic!("{context}: {}: {found:?} {right:?}", check.name),
-            }
-        }
-    };
-    for (name, _) in super::models() {
-        let system = super::system(&name);
-        check(&name, &system, &explore(&system, usize::MAX, &budget).lts);
-    }
-    each_random(400, safety_checks, |seed, system, lts| check(&seed.to_string(), system, lts));
-    assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
-}
-
-/// Whether a goal is a safety property, for which a shortest counterexample is found.
-fn is_safety(goal: &Goal) -> bool {
-    matches!(goal, Goal::NoDeadlock | Goal::Always(_))
-}
-
-/// Triples and the interpreter give the same verdicts under all schedulers, and counterexamples replay under
-/// the reference semantics.
-#[test]
-fn native_results_are_those_of_the_rules() {
-    let budget = Budget::unlimited();
-    let schedules = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin];
-    let mut counts = [0; 2];
-    let checks = |action: &str| {
-        format!(
-            "check one = eventually did {action};\n\
-             check two = eventually (did tau & !did {action} | terminated);\n\
-             check three = eventually (can {action} | terminated);\n\
-             check four = always !(did tau & can {action});\n\
-             check five = ltl G (did {action} -> F (can tau | terminated));\n\
-             check deadlock;\n"
-        )
-    };
-    each_random(250, checks, |seed, system, lts| {
-        for schedule in schedules {
-            let options = Options { max_states: Some(4 * MAX_STATES), ..Options::default() };
-            for (check, result) in
-                system.checks.iter().zip(results(system, schedule, options, MAX_LTS_STATES))
-            {
-                let right = find(lts, &check.goal, schedule, &budget).unwrap();
-                match (result, right) {
-                    (Status::Proved(_), Finding::Holds) => counts[0] += 1,
-                    (Status::Violated(run), Finding::Violated(shortest)) => {
-                        if is_safety(&check.goal) {
-                            assert_eq!(run.steps.len(), shortest.steps.len());
-                        }
-                        counts[1] += 1;
-                    }
-                    (found, right) => {
-                        panic!("{seed}: {} {}: {found:?} {right:?}", check.name, schedule.words())
-                    }
-                }
-            }
-        }
-    });
-    assert!(counts.iter().all(|count| *count > 500), "{counts:?}");
 }
 
 /// The numbers of triples by kind: single actions, synchronizations, joins and starts.
@@ -439,38 +329,6 @@ fn triples_of_random_systems_are_bisimilar() {
     });
     let compared = compared.count() as u64;
     assert_enough!(compared * 10 > systems * 8, "{compared}");
-}
-
-#[test]
-fn a_violation_among_the_states_found_counts() {
-    let text = "A = a.b.c.d.A; system A ^ 14 | e.0; check x = always !did e; check y = always !did d;";
-    let system = load(text, Language::Ccs).system.unwrap();
-    let process = ProcessChecks { name: "wide", system: &system, checks: &system.checks };
-    let options = Options { max_states: Some(20), ..Options::default() };
-    let budget = &Budget::unlimited();
-    for structure in [Some(structure(&system)), None] {
-        for max_lts_states in [10, 100] {
-            let checker =
-                ProcessChecker { process, schedule: Schedule::Any, options, max_lts_states, budget };
-            let found = checker.decide_from(structure.as_ref());
-            assert_eq!((found.explored.states, found.explored.incomplete.is_some()), (20, true));
-            let [first, second] = found.checks.try_into().unwrap();
-            assert!(matches!(first.status, Ok(Status::Violated(run)) if run.steps.len() == 1));
-            assert!(matches!(second.status, Ok(Status::Unknown(why)) if why == Unknown::state_limit(20)));
-        }
-    }
-}
-
-#[test]
-fn a_long_process_is_explored() {
-    let text = format!("system {}0; check deadlock;", "a.".repeat(30_000));
-    let system = load(&text, Language::Ccs).system.unwrap();
-    let budget = Budget::unlimited();
-    let structure = encode(&system, &budget).unwrap();
-    let process = ProcessChecks { name: "long", system: &system, checks: &[] };
-    let checker = ProcessChecker::new(process, Schedule::Any, &Options::default(), &budget);
-    let explored = checker.decide_from(Some(&structure)).explored;
-    assert_eq!((explored.states, explored.incomplete), (30_001, None));
 }
 
 #[test]

@@ -1,19 +1,56 @@
 //! Equivalences and preorders between two processes.
 
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::{Comparison, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_checker::comparison::{decide, meter, unknown};
-use paramcheck_checker::{Finding, Proof, Status, not_encoded};
+use paramcheck_checker::concrete::to_result;
+use paramcheck_checker::{Finding, Proof, Status, needs_all_runs, not_encoded, reference};
 use paramcheck_driver::schedule::Method;
 use paramcheck_equivalence::compare::finer;
 use paramcheck_equivalence::{Error, Size, compositional};
-use paramcheck_interface::{Options, Reason, Unknown};
+use paramcheck_interface::{
+    Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Settings, Unknown,
+};
 use paramcheck_reference::Incomplete;
 
+use super::model::{ProcessModel, Requirement};
+use super::semantics::empty_trace;
+
+/// An engine that also decides the properties that are not about runs.
+pub(super) struct Comparing<'a> {
+    pub(super) model: &'a ProcessModel,
+    /// The engine, if it is a built-in one.
+    pub(super) method: Option<Method>,
+    pub(super) options: Options<'a>,
+    /// The checker of all other properties.
+    pub(super) of_runs: Box<dyn Checker + 'a>,
+}
+
+impl Checker for Comparing<'_> {
+    fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let Comparing { model, method, ref options, .. } = *self;
+        // Such a property is alone in its group.
+        let &[id] = ids else { return self.of_runs.decide(ids, budget) };
+        let finding = match &model.requirements[id] {
+            Requirement::Check(_) => return self.of_runs.decide(ids, budget),
+            _ if options.max_steps.is_some() || options.simulate.is_some() => {
+                Finding::unknown(needs_all_runs())
+            }
+            Requirement::Comparison(comparison) => of_processes(comparison, method, options, budget),
+            Requirement::Satisfaction(satisfaction) => of_formula(satisfaction, method, options, budget),
+        };
+
+        let property = &model.properties[id.index()];
+        let scope = Scope::new(Extent::System, &Settings::default());
+        Ok(vec![to_result(finding, property, scope, budget, |()| Ok(empty_trace(model, property, budget)))])
+    }
+}
+
 /// Compares two processes, whose graphs are built by `engine`. It is absent for another verifier.
-pub fn of_processes(
+pub(super) fn of_processes(
     comparison: &Comparison,
     engine: Option<Method>,
     options: &Options<'_>,
@@ -29,7 +66,7 @@ pub fn of_processes(
                 None => Ok(lts),
                 Some(Incomplete::States(_)) => Err(unknown(Error::States, meter)),
                 Some(Incomplete::Stopped(stop)) => Err(unknown(stop.into(), meter)),
-                Some(other) => Err(Ok(super::unknown(other))),
+                Some(other) => Err(Ok(reference::unknown(other))),
             }
         }
         Some(Method::Compositional) => {
@@ -49,7 +86,7 @@ pub fn of_processes(
 }
 
 /// Evaluates a Hennessy-Milner formula by its definition, on the graph of the reference semantics.
-pub fn of_formula(
+pub(super) fn of_formula(
     satisfaction: &Satisfaction,
     engine: Option<Method>,
     options: &Options<'_>,
@@ -60,7 +97,7 @@ pub fn of_formula(
     }
     let lts = explore(&satisfaction.process, meter(options.max_states, None, budget).max_states, budget).lts;
     if let Some(why) = lts.incomplete {
-        return Finding::unknown(super::unknown(why));
+        return Finding::unknown(reference::unknown(why));
     }
     let status = match satisfaction.formula.values(&lts, budget) {
         Ok(values) if values[0] => Status::Proved(Proof::Explored),

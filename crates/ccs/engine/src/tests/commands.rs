@@ -1,12 +1,11 @@
-//! Tests of the cost of packing triples, and of its budget. `crates/ccs/check/tests/suite/processes/triples.rs` compares the
+//! Tests of the cost of reading triples as commands, and of its budget. `crates/ccs/check/tests/suite/processes/triples.rs` compares the
 //! result with the reference semantics.
 
 use std::time::Duration;
 
-use paramcheck_backends::packed::{Linked, PackedTriples};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_explicit::system::{Expanded, TransitionSystem};
 use paramcheck_program::Structure;
+use paramcheck_program::command::{Commands, Linked};
 use paramcheck_program::query::Condition;
 use paramcheck_reference::Schedule;
 
@@ -43,12 +42,8 @@ fn linking_takes_linear_time() {
 }
 
 #[test]
-fn preparing_and_evaluating_end_with_the_budget() {
+fn reading_ends_with_the_budget() {
     let structure = structure("P = a.b.P;\nsystem P | P;");
     let none = Budget::for_duration(Duration::ZERO);
-    assert_eq!(PackedTriples::new(&structure, Schedule::Any, &none).map(|_| ()), Err(Stop::Time));
-    let packed = PackedTriples::new(&structure, Schedule::Any, &Budget::unlimited()).unwrap();
-    let huge = Condition::Or(vec![Condition::Can(Vec::new()); 100_000]);
-    let value = |budget| packed.goal(&huge, budget).holds(&packed.initial()[0], Expanded::complete(2));
-    assert_eq!([&none, &Budget::unlimited()].map(value), [None, Some(false)]);
+    assert_eq!(Commands::of_triples(&structure, Schedule::Any, &none).map(|_| ()), Err(Stop::Time));
 }
