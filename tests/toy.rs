@@ -8,11 +8,9 @@
 //! error top x = 3        x must never be 3
 //! ```
 
-use std::collections::{HashMap, VecDeque};
 use std::ops::Range;
 use std::process::ExitCode;
 use std::sync::Arc;
-use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -24,9 +22,9 @@ use paramcheck_checker::{
 };
 use paramcheck_driver::{Guided, Outline, Walk, confirm};
 use paramcheck_interface::{
-    About, CheckResult, CheckedBy, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Halt,
-    Info, Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope,
-    Semantics, Settings, Start, StateSpace, Summary, Trace, Truth, Value, Variable, WithSimulator,
+    About, Checker, Defined, Enabled, Event, Extent, Failure, Halt, Info, Kind, Language, Loaded, Model,
+    Options, Participant, Property, PropertyId, Run, Scope, Semantics, Settings, Start, StateSpace, Summary,
+    Trace, Truth, Value, Variable, WithSimulator,
 };
 use paramcheck_program::command::{Command, Commands, Effect, Names, Path, SlotName, Values, steps};
 use paramcheck_program::expression::terms::{TRUE, arithmetic, number, plus, variable, within};

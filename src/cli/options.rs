@@ -147,7 +147,6 @@ pub(super) fn add_languages(
             argument.value_parser(PossibleValuesParser::new(names))
         }
         "schedule" if infos().all(|info| info.schedules == [Schedule::Any]) => argument.hide(true),
-        "max_steps" if !infos().any(|info| info.has_bounded_runs) => argument.hide(true),
         "engine" if argument.get_long_help().is_none() => with_values(argument, |info| info.engines),
         "invariants" => with_values(argument, |info| info.invariants),
         "shape" => {

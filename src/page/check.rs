@@ -29,10 +29,6 @@ use crate::shell::format_command;
 
 /// The interval between two progress events.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
-/// The time for one short search in [`CheckJob::check_easy`].
-const ATTEMPT: Duration = Duration::from_millis(400);
-/// The maximum number of properties that get their own short search.
-const MAX_ATTEMPTS: usize = 12;
 /// The number of threads that prepare evidence. With two, one slow explanation does not delay the others.
 const EVIDENCE_THREADS: usize = 2;
 /// The maximum number of steps that are listed with their positions.
@@ -285,7 +281,7 @@ impl CheckJob<'_> {
         let mut reported = BTreeSet::new();
         let mut bug = None;
         let mut report = |result: &CheckResult| {
-            // Every search that encounters a runtime error reports it, so skip duplicates.
+            // A result comes with its verdict, and again when it is complete.
             if reported.insert(result.property.name.clone()) {
                 _ = started.send(None);
                 (self.emit)(StreamEvent::Verdict { outcome: outcome(result.clone()) });
@@ -294,9 +290,8 @@ impl CheckJob<'_> {
                 }
             }
         };
-        let pending = self.check_easy(properties, &budget, &mut report)?;
         let has_advice = plan.with_advice && model.family().is_some();
-        driver::check(model, &pending, &plan, &Options::default(), &budget, &mut |event| match event {
+        driver::check(model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
             CheckEvent::Verdict(_, result) => report(result),
             CheckEvent::Complete(_, checked) => match *checked {
@@ -308,41 +303,6 @@ impl CheckJob<'_> {
             },
         })?;
         bug.map_or(Ok(()), |bug| Err(bug.into()))
-    }
-
-    /// Decides the easy properties of a non-parameterized model, and returns the remaining ones.
-    ///
-    /// One search checks all properties of such a model, so a hard property would delay the others. If that
-    /// search does not finish within a short time, each property gets its own short search.
-    fn check_easy(
-        &self,
-        properties: &[PropertyId],
-        budget: &Budget,
-        report: &mut dyn FnMut(&CheckResult),
-    ) -> Result<Vec<PropertyId>, Failure> {
-        let model = self.model;
-        let mut pending = properties.to_vec();
-        if model.family().is_some() || properties.len() < 2 {
-            return Ok(pending);
-        }
-        for group in [properties].into_iter().chain(properties.chunks(1).take(MAX_ATTEMPTS)) {
-            if pending.is_empty() || budget.check().is_err() {
-                break;
-            }
-            let attempts = driver::check_all(
-                model,
-                group,
-                &Plan::default(),
-                &Options::default(),
-                &budget.within(ATTEMPT),
-            )?;
-            let results = attempts.into_iter().collect::<Result<Vec<_>, _>>()?;
-            if results.iter().all(|result| result.stop().is_none()) {
-                results.iter().for_each(&mut *report);
-                pending.retain(|id| !group.contains(id));
-            }
-        }
-        Ok(pending)
     }
 
     fn report_progress(&self, started: &Receiver<Option<PropertyId>>) {

@@ -76,7 +76,6 @@ fn the_page_of_languages_is_current() {
         list("extensions", |info| info.extensions.to_vec()),
         flag("parameters (`n=3`)", |info| info.has_parameters),
         flag("any number of agents (`Client=any`)", |info| info.has_replication),
-        flag("`--max-steps`, `--simulate`", |info| info.has_bounded_runs),
         list("`--schedule`", |info| info.schedules.iter().map(|schedule| schedule.name()).collect()),
         list("`--engine`", |info| info.engines.iter().map(|engine| engine.name).collect()),
         list("`--invariants`", |info| info.invariants.iter().map(|kind| kind.name).collect()),

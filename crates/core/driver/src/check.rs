@@ -21,13 +21,19 @@ use paramcheck_interface::{
 };
 use paramcheck_text::diagnostic::Diagnostic;
 
-use crate::select::property;
+use crate::select::{find, property};
 
 /// The value of `--engine` that selects all installed engines.
 pub const ALL_ENGINES: &str = "all";
 
 /// The time slices of [`Order::FastestFirst`], in milliseconds.
 const SLICES_MS: [u64; 3] = [40, 400, 2_000];
+
+/// The maximum number of properties of one group that get a time slice of their own.
+const MAX_SLICED: usize = 12;
+
+/// The name of the property that no runtime error is reachable, in every language that has such errors.
+const FAULT: &str = "fault";
 
 /// The receiver of the results that an engine has before it returns.
 type Report<'a> = &'a mut dyn FnMut(PropertyId, CheckResult);
@@ -68,8 +74,7 @@ pub enum CheckEvent<'a> {
     Started(PropertyId),
     /// A property has its final verdict. Advice may still be added.
     Verdict(PropertyId, &'a CheckResult),
-    /// The last event for a property. It is sent for every requested property, and for each violated property
-    /// with [`Inclusion::IfViolated`].
+    /// The last event for a property. It is sent for every requested property, and for a runtime error that was found.
     Complete(PropertyId, Box<Decided>),
 }
 
@@ -95,6 +100,8 @@ pub fn check(
         events,
         requested,
         finished: BTreeSet::new(),
+        unrequested: BTreeSet::new(),
+        blames_runtime_error: false,
         unadvised: Vec::new(),
         warnings: Vec::new(),
     };
@@ -108,6 +115,7 @@ pub fn check(
         }
     }
     run.share_time(&groups)?;
+    run.report_runtime_error()?;
     run.results.advise_unknown();
     Ok(())
 }
@@ -212,6 +220,10 @@ struct Results<'a, 'b> {
     requested: BTreeSet<PropertyId>,
     /// The requested properties whose verdicts have been sent.
     finished: BTreeSet<PropertyId>,
+    /// The other properties whose violations have been sent.
+    unrequested: BTreeSet<PropertyId>,
+    /// Whether some property is unknown because of a runtime error.
+    blames_runtime_error: bool,
     /// The unknown results whose advice has not been computed yet.
     unadvised: Vec<(PropertyId, CheckResult)>,
     /// The warnings that have been reported. Several results may come with the same one.
@@ -223,19 +235,55 @@ impl Run<'_, '_> {
     fn run_slices(&mut self, groups: Vec<Group>, length: Duration) -> Result<Vec<Group>, Failure> {
         let mut open = Vec::new();
         let count = groups.len();
-        for (position, group) in groups.into_iter().enumerate() {
+        for (position, mut group) in groups.into_iter().enumerate() {
+            let (requested, implied): (Group, Group) =
+                group.iter().partition(|id| self.results.requested.contains(id));
+            // The provers for all sizes take turns by themselves, but a search of one system holds up its whole group.
+            let is_divisible =
+                requested.len() > 1 && self.model.family().is_none() && length < Duration::from_secs(1);
             // The last open group cannot delay any other, so it needs no slice.
-            if open.is_empty() && position + 1 == count {
+            if open.is_empty() && position + 1 == count && !is_divisible {
                 return Ok(vec![group]);
             }
-            match slice::run(self.budget, length, |budget| self.decide(&group, budget)) {
-                Some(results) => {
-                    results?.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, count))
+            if self.run_slice(&group, length, count)? {
+                continue;
+            }
+
+            for &id in requested.iter().take(if is_divisible { MAX_SLICED } else { 0 }) {
+                if !self.results.finished.contains(&id) {
+                    self.run_slice(&[&[id], implied.as_slice()].concat(), length, count)?;
                 }
-                None => open.push(group),
+            }
+            group.retain(|id| !self.results.finished.contains(id));
+            if group != implied {
+                open.push(group);
             }
         }
         Ok(open)
+    }
+
+    /// Returns whether `group`, one of `count`, was decided within a time slice.
+    fn run_slice(&mut self, group: &[PropertyId], length: Duration, count: usize) -> Result<bool, Failure> {
+        let Some(results) = slice::run(self.budget, length, |budget| self.decide(group, budget)) else {
+            return Ok(false);
+        };
+        for (id, decided) in results? {
+            self.results.finish(id, decided, count);
+        }
+        Ok(true)
+    }
+
+    /// Reports the runtime error that has prevented a verdict, unless it has been checked with the other properties.
+    fn report_runtime_error(&mut self) -> Result<(), Failure> {
+        let Some(id) = find(self.model.properties(), FAULT) else { return Ok(()) };
+        let is_checked = self.results.requested.contains(&id)
+            || property(self.model, id)?.inclusion == Inclusion::IfViolated;
+        if self.results.blames_runtime_error && !is_checked {
+            for (id, decided) in self.decide(&[id], self.budget)? {
+                self.results.finish(id, decided, 1);
+            }
+        }
+        Ok(())
     }
 
     fn share_time(&mut self, groups: &[Group]) -> Result<(), Failure> {
@@ -342,7 +390,10 @@ impl Results<'_, '_> {
         let Ok(mut result) = decided else {
             return (self.events)(CheckEvent::Complete(id, Box::new(decided)));
         };
+        self.blames_runtime_error |=
+            matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::RuntimeError);
         match result.verdict() {
+            Verdict::Violated if !self.requested.contains(&id) && !self.unrequested.insert(id) => return,
             Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
             _ if !self.requested.contains(&id) => return,
             // The record has no room for an assumption.

@@ -96,9 +96,6 @@ pub fn validate_settings(
 /// # Errors
 /// An option is not supported, or has an invalid value.
 pub fn validate(languages: &[&dyn Language], info: &Info, options: &Options<'_>) -> Result<(), Failure> {
-    if options.max_steps.is_some() || options.simulate.is_some() {
-        require(languages, info, "`--max-steps` and `--simulate`", &|info| info.has_bounded_runs)?;
-    }
     if options.invariants.is_some() {
         require(languages, info, "`--invariants`", &|info| !info.invariants.is_empty())?;
     }

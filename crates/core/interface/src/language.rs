@@ -84,9 +84,6 @@ pub struct Info {
     pub reductions: &'static [Choice],
     /// The kinds of invariants that `--invariants` may list.
     pub invariants: &'static [Choice],
-    /// Whether [`Options::max_steps`](crate::Options::max_steps) and
-    /// [`Options::simulate`](crate::Options::simulate) are supported.
-    pub has_bounded_runs: bool,
     /// The formats of [`Model::emit`].
     pub formats: &'static [Output],
     /// The pictures of [`Model::draw`], the most informative first.
@@ -113,7 +110,6 @@ impl Info {
         engines: &[],
         reductions: &[],
         invariants: &[],
-        has_bounded_runs: false,
         formats: &[],
         pictures: &[],
         graphs: &[],

@@ -48,6 +48,12 @@ pub fn state_space(
     mut explicit: impl FnMut(&Options<'_>) -> Result<StateSpace, Failure>,
     diagrams: impl Fn(&Options<'_>) -> Result<Counted, Failure>,
 ) -> Result<StateSpace, Failure> {
+    if options.max_steps.is_some() {
+        return Err(Failure::invalid(
+            "--max-steps has no effect on counting states",
+            "omit it, or use --max-states",
+        ));
+    }
     if options.max_states.is_some() || options.reduction.is_some() || options.cluster.is_some() {
         return explicit(options);
     }

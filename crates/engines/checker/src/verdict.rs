@@ -104,7 +104,7 @@ fn result(
 /// # Errors
 /// The model cannot be explored at all.
 pub fn explore(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
-    let explicit = |options: &Options<'_>| enumerate(model, &Options { max_steps: None, ..*options }, budget);
+    let explicit = |options: &Options<'_>| enumerate(model, options, budget);
     counting::state_space(model.agents(), options, explicit, |options| model.count(options, budget))
 }
 

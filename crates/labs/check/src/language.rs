@@ -58,7 +58,6 @@ static INFO: Info = Info {
     ],
     engines: &ENGINES,
     reductions: &verdict::REDUCTIONS,
-    has_bounded_runs: true,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],

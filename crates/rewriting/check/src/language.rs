@@ -14,6 +14,7 @@
 
 mod advice;
 mod all_sizes;
+mod bounded;
 mod certificate;
 mod clauses;
 mod commands;

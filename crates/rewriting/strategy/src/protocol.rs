@@ -8,6 +8,7 @@ pub mod bounds;
 pub mod clauses;
 pub mod cycle;
 pub mod foreign;
+pub mod ground;
 pub mod initial;
 pub mod numbers;
 pub mod projected;

@@ -1,18 +1,15 @@
 //! The output formats of processes and choreographies.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_ccs_engine::encode;
-use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, show};
 use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output, Schedule};
-use paramcheck_program::program::Program;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 
-use super::model::{ProcessModel, Requirement};
+use super::model::ProcessModel;
 
 /// The formats of choreographies. CCS supports all except the last.
 pub(super) const FORMATS: &[Output] = &[

@@ -4,20 +4,19 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
-use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_ccs_engine::encode;
+use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::lower::Lowered;
 use paramcheck_ccs_model::model::{Check, Comparison, Goal, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_ccs_model::{Language, workbench};
-use paramcheck_checker::{counting, export, verifiers};
+use paramcheck_checker::{export, verifiers};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
-    About, CheckResult, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model,
-    Options, Property, PropertyId, Scope, Settings, StateSpace, Summary, Verdict, WithSimulator,
+    About, CheckResult, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Model, Options,
+    Property, PropertyId, Scope, Settings, StateSpace, Summary, Verdict, WithSimulator,
 };
 use paramcheck_reference::{Incomplete, Schedule};
 use paramcheck_text::diagnostic::Diagnostic;

@@ -4,7 +4,6 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_backends::packed::PackedTriples;
 use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId};
 
 /// An action in a property, as the labels that it matches.

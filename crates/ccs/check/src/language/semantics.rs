@@ -9,7 +9,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Goal, LabelId};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
-use paramcheck_ccs_model::semantics::check::{Atoms, Execution, RunEnd, holds};
+use paramcheck_ccs_model::semantics::check::{Atoms, holds};
 use paramcheck_ccs_model::semantics::explore::{after, take_turn, with_interpreter};
 use paramcheck_ccs_model::semantics::network;
 use paramcheck_ccs_model::semantics::network::Interpreter;
@@ -19,8 +19,8 @@ use paramcheck_driver::Guided;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::schedule::Method;
 use paramcheck_interface::{
-    Change, Enabled, End, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
-    Start, Step, Trace, Truth, Value, Variable,
+    Enabled, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics, Start, Trace,
+    Truth, Value, Variable,
 };
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Fairness;

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;

@@ -6,7 +6,6 @@ use std::time::Duration;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_program::Structure;
 use paramcheck_program::command::{Commands, Linked};
-use paramcheck_program::query::Condition;
 use paramcheck_reference::Schedule;
 
 use super::structure;

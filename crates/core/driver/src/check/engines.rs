@@ -39,6 +39,11 @@ impl<'a> Engines<'a> {
         requested: &[&str],
         options: &Options<'a>,
     ) -> Result<Self, Failure> {
+        if model.family().is_some() && (options.max_steps.is_some() || options.simulate.is_some()) {
+            let help = "select one, as in `--size 4`";
+            return Err(Failure::invalid("--max-steps and --simulate apply to fixed sizes", help));
+        }
+
         let available = model.engines();
         if let Some(name) = requested.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
             let possible = available.iter().copied().chain([ALL_ENGINES]);

@@ -3,11 +3,9 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output};
-use paramcheck_program::program::Program;
 use paramcheck_rcheck_engine::smv::smv;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::semantics::initial::{Quota, initial_values};
-use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Fairness;
 
 use super::model::RcheckModel;

@@ -3,21 +3,19 @@
 use std::sync::Arc;
 
 use paramcheck_base::index::IndexVec;
-use paramcheck_base::limits::{Budget, Instant};
+use paramcheck_base::limits::Budget;
 use paramcheck_checker::Finite;
+use paramcheck_checker::temporal_fairness;
 use paramcheck_checker::verifiers;
-use paramcheck_checker::{counting, export, temporal_fairness};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
-    About, CheckResult, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Language, Loaded, Model,
-    Options, Property, PropertyId, Scope, Settings, StateSpace, Summary, Trace, WithSimulator,
+    About, CheckResult, Checker, Defined, Extent, Failure, Inclusion, Kind, Language, Loaded, Model, Options,
+    Property, PropertyId, Scope, Settings, StateSpace, Summary, Trace, WithSimulator,
 };
-use paramcheck_program::program::Program;
 use paramcheck_rcheck_model::lower::Lowered;
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::roster::Roster;
-use paramcheck_reference::Schedule;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::family::Agents;

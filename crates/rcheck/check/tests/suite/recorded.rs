@@ -1,6 +1,5 @@
 //! The verdict of another verifier is recorded before its next query, so that the supervisor can print it.
 
-use paramcheck_interface::Options;
 use paramcheck_test_support::dialogue::{assert_recorded, decide_with};
 use paramcheck_test_support::root;
 

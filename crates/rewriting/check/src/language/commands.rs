@@ -14,6 +14,7 @@ use paramcheck_rewriting_rules::statistics::Statistics;
 use paramcheck_text::source::SourceFile;
 
 use super::all_sizes::AllSizes;
+use super::bounded::Bounded;
 use super::conclusion::{Concluder, Engine};
 use super::engines::{DIRECT, MONA, tuning};
 use super::fixed_sizes::FixedSizes;
@@ -117,6 +118,9 @@ impl RewritingModel {
             }
             Some(selected) => match paramcheck_checker::concrete::verifier(engine, options)? {
                 Some(verifier) => Box::new(Foreign { model: self, options: *options, verifier }),
+                None if options.max_steps.is_some() || options.simulate.is_some() => {
+                    Box::new(Bounded { model: self, selected, options: *options })
+                }
                 None => Box::new(FixedSizes { model: self, selected, options: *options }),
             },
         })

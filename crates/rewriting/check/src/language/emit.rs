@@ -31,6 +31,9 @@ pub(super) fn emit(
 ) -> Result<Vec<u8>, Failure> {
     let settings = &model.core.settings;
     export::reject_fairness(format, settings)?;
+    if about.options.max_steps.is_some() {
+        return Err(export::ignored_option(format, "--max-steps"));
+    }
 
     let text = if net::FORMATS.iter().chain(&net::GRAPHS).any(|output| output.name == format) {
         return of_instance(model, format, about, budget);
@@ -58,7 +61,8 @@ fn of_instance(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let (Some(core), Some(errors)) = (model.as_nets(), net_errors(model, format, about)) else {
+    let nets = model.as_nets().filter(|_| programs::temporal(model, format, about).is_none());
+    let (Some(core), Some(errors)) = (nets, net_errors(model, format, about)) else {
         return programs::emit(model, format, about, budget);
     };
 

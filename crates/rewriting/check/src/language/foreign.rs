@@ -1,16 +1,21 @@
-//! Other verifiers as engines for instances. They decide safety properties, one instance at a time.
+//! Other verifiers as engines for instances. They decide one instance at a time.
 
 use num_bigint::BigUint;
 use paramcheck_base::limits::{Budget, Progress};
 use paramcheck_checker::concrete::{relevant_scope, to_result};
+use paramcheck_checker::verdict::programs::{bounded, run};
 use paramcheck_checker::verifiers::Verifier;
-use paramcheck_checker::{Finding, Proof};
+use paramcheck_checker::{Declined, Finding, Integers, Proof, Request, commands};
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::encoded::{Wanted, search_limits};
+use paramcheck_rewriting_strategy::instances::encoded::{Violated, Wanted, search_limits};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::protocol::ground::Ground;
+use paramcheck_rewriting_strategy::protocol::not_built;
+use paramcheck_rewriting_unfolding::net::Net;
 
+use super::bounded::tasks;
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
 use super::model::RewritingModel;
 use super::{counterexample, warnings};
@@ -52,18 +57,24 @@ impl Foreign<'_> {
         let selected = self.model.selection(budget)?;
         let (property, goal) = model.get(id)?;
         let describe = |finding| {
-            let scope = relevant_scope(model.scope(), property);
+            let mut scope = relevant_scope(model.scope(), property);
+            scope.max_steps = self.options.max_steps;
+            if let Goal::Temporal(temporal) = goal {
+                scope.settings.fairness = model.stated_fairness(temporal);
+            }
             // A proof is not a verdict yet, so it must not be recorded.
             let detached = Budget { progress: Progress::default(), ..budget.clone() };
             Ok(to_result(finding, property, scope, &detached, |_| {
                 Err(Bug::new("a counterexample has no instance"))
             }))
         };
-        let Goal::Safety(violation) = goal else {
+        // The default strategy leaves cycles to explicit search, since a program has to remember a second state.
+        if matches!(goal, Goal::Temporal(_)) && self.options.max_work.is_some() {
             return describe(Finding::unsupported(
-                "only the engine `explicit` can check this kind of property",
+                "this engine checks temporal properties only if it is selected",
             ));
-        };
+        }
+
         let mut instances = selected.all(&model.core.system, model.subject().signature([goal]));
         let mut proofs = Vec::new();
         while let Some(next) = instances.next(budget).transpose() {
@@ -83,12 +94,15 @@ impl Foreign<'_> {
             if !encoded.has_initial_state() {
                 continue;
             }
-            let finding = encoded.run_verifier(
-                &self.verifier,
-                &model.core.source.name,
-                Wanted { property, violation },
-                budget,
-            );
+            let finding = match goal {
+                Goal::Safety(violation) if self.options.max_steps.is_none() => encoded.run_verifier(
+                    &self.verifier,
+                    &model.core.source.name,
+                    Wanted { property, violation },
+                    budget,
+                ),
+                _ => self.by_commands(&unfolded, &property.name, goal, budget).or_else(Declined::finding)?,
+            };
             let finding =
                 finding.map(|found| Ok(counterexample::result(model, property, goal, found, budget)?.result));
             if let Ok(Status::Violated(mut result)) = finding.status {
@@ -104,7 +118,44 @@ impl Foreign<'_> {
 
         let proof = proofs.into_iter().reduce(joined);
         let proof = proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
-        describe(Finding { warning: warnings::vacuous_instance(model, starts), ..proof })
+        describe(Finding {
+            warning: warnings::vacuous_instance(model, starts),
+            ..bounded(proof, self.options.max_steps)
+        })
+    }
+
+    /// Decides a property that needs an automaton or a bound, one obligation at a time.
+    fn by_commands(
+        &self,
+        net: &Net,
+        name: &str,
+        goal: &Goal,
+        budget: &Budget,
+    ) -> Result<Finding<Violated>, Declined> {
+        let model = self.model;
+        let instance = &model.subject().instance(net, budget).map_err(not_built)?;
+        let ground = &Ground::new(instance, tasks(model, instance, goal)?.into_iter().collect(), budget)
+            .map_err(not_built)?;
+        let mut proof = self.verifier.proved();
+        for id in ground.tasks.indices() {
+            let request = Request {
+                property: Some(id),
+                name,
+                integers: Integers::Bounded,
+                max_steps: self.options.max_steps,
+            };
+            let finding = run(
+                &self.verifier,
+                &model.core.source.name,
+                &commands::program(Box::new(ground), request, budget)?,
+                budget,
+            );
+            if !finding.is_proved() {
+                return Ok(finding);
+            }
+            proof = joined(proof, finding);
+        }
+        Ok(proof)
     }
 }
 

@@ -187,7 +187,7 @@ fn search_obligation(
     Checked { status, states: report.states, has_fault }
 }
 
-fn recheck(
+pub(super) fn recheck(
     interpreter: &Interpreter<'_>,
     system: &ProtocolSystem,
     run: &paramcheck_explicit::result::Run,

@@ -5,10 +5,12 @@ use itertools::Itertools;
 use paramcheck_backends::writers::{Legend, promela, smv};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::export;
+use paramcheck_checker::{Integers, Request, export};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
+use paramcheck_program::Structure;
 use paramcheck_program::program::Program;
+use paramcheck_program::query::Query;
 use paramcheck_program::triple::TripleId;
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::{Lts, Transition};
@@ -16,13 +18,15 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
-use paramcheck_rewriting_protocol::temporal::Label;
+use paramcheck_rewriting_protocol::temporal::{Demand, Label, Obligation};
+use paramcheck_rewriting_strategy::protocol::ground::{Ground, Task};
 use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
-use paramcheck_rewriting_strategy::subject::Invalid;
+use paramcheck_rewriting_strategy::subject::{Invalid, obligations};
 use paramcheck_rewriting_successors::ground;
 use paramcheck_rewriting_successors::triples::Triples;
 use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_temporal::formula::Formula;
 
 use super::net::not_safety;
 use super::{FAULT_CAVEAT, product};
@@ -79,14 +83,25 @@ pub(super) fn emit(
         return product::emit(model, &unfolded.tree, format, about, budget);
     }
 
-    let (commands, labels) = ground::commands(instance, budget).map_err(not_built)?;
-    let mut triples = Triples::new(instance, &commands, &labels, budget).map_err(not_built)?;
     let mut notes =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
     let needs_fault = omits_fault(model, format, about);
     if needs_fault {
         notes += FAULT_CAVEAT;
     }
+    if let Some(id) = temporal(model, format, about) {
+        let (mut structure, query) = with_automaton(model, instance, id, budget)?;
+        structure.notes.insert_str(0, &notes);
+        let program = Program { model: name, structure: &structure, query: &query, schedule: Schedule::Any };
+        let mut bytes = export::program(format, &program, about.engine, budget)?;
+        if format == "aiger" && needs_fault {
+            bytes.extend(format!("c\n{notes}").bytes());
+        }
+        return Ok(bytes);
+    }
+
+    let (commands, labels) = ground::commands(instance, budget).map_err(not_built)?;
+    let mut triples = Triples::new(instance, &commands, &labels, budget).map_err(not_built)?;
     triples.structure.notes.insert_str(0, &notes);
 
     // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
@@ -225,4 +240,43 @@ fn origins(
         None => RENUMBERING.to_owned(),
     };
     structure.triples.indices().map(origin).collect()
+}
+
+/// Returns the selected property if it is the only one, is temporal, and goes into a program. Bounds on infinite types
+/// would cut off the runs that it is about.
+pub(super) fn temporal(model: &RewritingModel, format: &str, about: &About<'_>) -> Option<PropertyId> {
+    let &[id] = about.properties else { return None };
+    let is_temporal = matches!(model.get(id), Ok((_, Goal::Temporal(_))));
+    (is_temporal && export::is_program(format) && !model.protocol.has_passive_types()).then_some(id)
+}
+
+/// Builds the program for the conjunction of a temporal property's obligations.
+fn with_automaton(
+    model: &RewritingModel,
+    instance: &Instance<'_>,
+    id: PropertyId,
+    budget: &Budget,
+) -> Result<(Structure, Query), Failure> {
+    let (property, Goal::Temporal(temporal)) = model.get(id)? else {
+        unreachable!("the property is temporal")
+    };
+    let mut formulas = Vec::new();
+    for obligation in
+        obligations(instance, temporal).map_err(|invalid| model.failure(invalid))?.map_err(not_built)?
+    {
+        let Demand::Formula(formula) = obligation.demand else { return Err(not_safety(property)) };
+        formulas.push(formula);
+    }
+
+    let all = Obligation { component: None, demand: Demand::Formula(Formula::And(formulas)) };
+    let tasks = [Task::Temporal(all, model.subject().assumption(temporal))].into_iter().collect();
+    let ground = &Ground::new(instance, tasks, budget).map_err(not_built)?;
+    let request = Request {
+        property: Some(PropertyId::new(0)),
+        name: &property.name,
+        integers: Integers::Bounded,
+        max_steps: None,
+    };
+    let program = paramcheck_checker::commands::program(Box::new(ground), request, budget)?;
+    Ok((program.structure, program.query))
 }
