@@ -27,6 +27,9 @@ pub mod promela;
 pub mod smv;
 mod terms;
 
+/// The maximum number of values that a generated program lists.
+const MAX_LISTED: usize = 1 << 20;
+
 /// The reason why a program cannot be written.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotWritable {
@@ -36,6 +39,9 @@ pub enum NotWritable {
     /// A number may be too large for the target.
     #[error("numbers may overflow 32 bits")]
     Narrow,
+    /// The target lists the initial values of a variable.
+    #[error("a variable has more than {MAX_LISTED} initial values")]
+    InitialValues,
     /// Spin's fairness applies only to processes.
     #[error("Spin does not support fairness between agents within one process")]
     OneProcess,
@@ -57,6 +63,14 @@ impl From<Stop> for NotWritable {
     fn from(stop: Stop) -> Self {
         NotWritable::Stopped(stop)
     }
+}
+
+/// Checks that the initial values of each variable can be listed.
+fn check_initial_values(structure: &Structure) -> Result<(), NotWritable> {
+    if structure.variables.iter().any(|variable| variable.initial.len() > MAX_LISTED) {
+        return Err(NotWritable::InitialValues);
+    }
+    Ok(())
 }
 
 /// Bounds on all numbers that a structure and its `queries` hold or compute.

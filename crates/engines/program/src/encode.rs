@@ -25,7 +25,7 @@ use crate::evolution::State;
 use crate::expression::define::Definitions;
 use crate::expression::logic::{all, any, not};
 use crate::expression::terms::{FALSE, TRUE, is, number, variable};
-use crate::expression::{DefinitionId, Expression, Reference, Variable, VariableId};
+use crate::expression::{DefinitionId, Expression, Intervals, Reference, Variable, VariableId};
 use crate::replay::Replayed;
 use crate::triple::{Action, Counter, Location, LocationId, OfferId, Structure, Triple, TripleId};
 
@@ -163,7 +163,8 @@ impl<'a> Encoder<'a> {
         let id = variables.push(own);
         if self.shape == Shape::Lasso {
             let own = variables[id].clone();
-            let copy = Variable { name: format!("saved {}", own.name), initial: vec![own.least], ..own };
+            let copy =
+                Variable { name: format!("saved {}", own.name), initial: Intervals::of([own.least]), ..own };
             self.copies.push((id, variables.push(copy)));
         }
         id
@@ -249,9 +250,10 @@ impl<'a> Encoder<'a> {
             let initial = match &starts[slot] {
                 Values::Sort { sort, is_optional } => {
                     let numbers = self.sorts[*sort].initial(slot, |other| starts[other].sort().is_some());
-                    is_optional.then_some(NONE).into_iter().chain(numbers).collect()
+                    Intervals::of(is_optional.then_some(NONE).into_iter().chain(numbers))
                 }
-                other => self.values(other)?,
+                Values::Range(low, high) => Intervals::new([(*low, *high)]),
+                other => Intervals::of(self.values(other)?),
             };
 
             // NuSMV cannot assign a variable that has a single value.

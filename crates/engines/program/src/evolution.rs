@@ -146,7 +146,11 @@ impl<'a> Evolution<'a> {
         let mut next: Option<Vec<usize>> = has_some.then(|| vec![0; variables.len()]);
         let choices = std::iter::from_fn(move || {
             let numbers = next.take()?;
-            let values = variables.iter().zip(&numbers).map(|(one, number)| one.initial[*number]).collect();
+            let values = variables
+                .iter()
+                .zip(&numbers)
+                .map(|(one, number)| one.initial.get(*number))
+                .collect::<Option<_>>()?;
             // Advance like an odometer, last variable first.
             let mut numbers = numbers;
             for (variable, number) in variables.iter().zip(&mut numbers).rev() {
@@ -165,7 +169,7 @@ impl<'a> Evolution<'a> {
     /// Returns the initial state with these values, after the start triples, if there is one.
     pub fn start(&self, values: Vec<i64>) -> Option<State> {
         let Structure { variables, counters, assumption, .. } = self.structure;
-        let is_initial = |(variable, value): (&Variable, &i64)| variable.initial.binary_search(value).is_ok();
+        let is_initial = |(variable, value): (&Variable, &i64)| variable.initial.contains(*value);
         (values.len() == variables.len() && variables.iter().zip(&values).all(is_initial)).then_some(())?;
         let mut state = State { counters: counters.iter().map(|counter| counter.initial).collect(), values };
         assumption.iter().all(|assumption| self.structure.holds(assumption, &state)).then_some(())?;

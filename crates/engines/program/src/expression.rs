@@ -6,10 +6,12 @@
 
 pub mod bounds;
 pub mod define;
+mod intervals;
 pub mod logic;
 pub mod terms;
 mod tree;
 
+pub use intervals::Intervals;
 use paramcheck_base::index::Idx;
 pub use tree::{Expr, Operator};
 
@@ -36,14 +38,14 @@ pub struct Variable {
     pub least: i64,
     /// The greatest value; at least `least`.
     pub greatest: i64,
-    /// The possible initial values: ascending, nonempty and within the bounds.
-    pub initial: Vec<i64>,
+    /// The possible initial values: nonempty and within the bounds.
+    pub initial: Intervals,
 }
 
 impl Variable {
     /// Creates a shared variable.
     pub fn shared(name: String, (least, greatest): (i64, i64), initial: Vec<i64>) -> Variable {
-        Variable { field: name.clone(), name, agent: None, least, greatest, initial }
+        Variable { field: name.clone(), name, agent: None, least, greatest, initial: Intervals::of(initial) }
     }
 
     /// Whether it stands for a mathematical integer, which only Horn clauses can express.

@@ -12,6 +12,7 @@ use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_program::Structure;
 use paramcheck_program::evolution::{Evolution, State};
+use paramcheck_program::expression::Intervals;
 use paramcheck_program::expression::{DefinitionId, Expression, Operator, Reference};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Term};
@@ -192,11 +193,14 @@ impl<'a> Builder<'a> {
             Some(state) => state.counters,
             None => structure.counters.iter().map(|counter| counter.initial).collect(),
         };
-        let counters = (structure.counters.iter().zip(&first))
-            .map(|(counter, at)| ((0, counter.locations.len() as i64 - 1), vec![at.index() as i64]));
+        let counters = (structure.counters.iter().zip(&first)).map(|(counter, at)| {
+            ((0, counter.locations.len() as i64 - 1), Intervals::of([at.index() as i64]))
+        });
         let variables = structure.variables.iter().map(|it| (it.bounds(), it.initial.clone()));
-        let others =
-            [turns as i64 - 1].into_iter().chain(remembered.iter().map(|_| 1)).map(|it| ((0, it), vec![0]));
+        let others = [turns as i64 - 1]
+            .into_iter()
+            .chain(remembered.iter().map(|_| 1))
+            .map(|it| ((0, it), Intervals::of([0])));
         let mut graph = Graph::default();
         let mut fields = Vec::new();
         let mut fixed = Vec::new();
@@ -207,10 +211,13 @@ impl<'a> Builder<'a> {
                 least,
                 greatest,
             };
-            let only = values.iter().exactly_one().ok();
-            fixed.extend(field.encode(*only.unwrap_or(&least)).map(|bit| only.map(|_| bit)));
+            let only = values.only();
+            fixed.extend(field.encode(only.unwrap_or(least)).map(|bit| only.map(|_| bit)));
             let word = unconstrained(word(&mut graph, &field, Gate::State));
-            initial.push(graph.one_of(&word, values.into_iter().map(i128::from)));
+            let intervals = values.intervals().iter();
+            let cases =
+                intervals.map(|&(low, high)| graph.within(&word, low.into(), high.into())).collect_vec();
+            initial.push(graph.any(cases));
             fields.push(field);
         }
         let targets = structure.triples.iter().flat_map(Triple::targets);

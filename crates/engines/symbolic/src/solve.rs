@@ -6,6 +6,7 @@ use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts, lb
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_program::Structure;
+use paramcheck_program::expression::Intervals;
 use paramcheck_program::expression::{Expression, Variable};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand, Query};
@@ -50,7 +51,7 @@ pub fn solve(
     for (position, range) in ranges.iter().enumerate() {
         let (least, greatest) = range.clone().into_inner();
         let name = position.to_string();
-        let initial = vec![least];
+        let initial = Intervals::of([least]);
         structure.variables.push(Variable {
             name,
             agent: None,

@@ -182,6 +182,7 @@ fn function_stem(word: String) -> String {
 
 impl<'a> Writer<'a> {
     fn new(program: &'a Program<'a>, options: Options, budget: &'a Budget) -> Result<Self, NotWritable> {
+        super::check_initial_values(program.structure)?;
         let structure = program.structure;
         let is_safe = options.liveness == Liveness::Safety || options.shape != Shape::Loop;
         let mode = match (options.target, &program.query.demand) {

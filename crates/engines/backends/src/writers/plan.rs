@@ -74,6 +74,7 @@ impl<'a> Plan<'a> {
         if !is_within(extent(structure, queries)?, (-MAX_NUMBER, MAX_NUMBER)) {
             return Err(NotWritable::Narrow);
         }
+        super::check_initial_values(structure)?;
         // Arrays are initialized in the same phase as nondeterministic values.
         let has_choice = !structure.arrays.is_empty() || structure.has_choice();
         // Without an initial state, the text's assumption excludes every run, wherever the counters are.

@@ -10,6 +10,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_program::evolution::State;
 use paramcheck_program::expression::Expression;
+use paramcheck_program::expression::Intervals;
 use paramcheck_program::triple::{CounterId, Triple, TripleId};
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::Transition;
@@ -217,12 +218,12 @@ impl<'a> Builder<'a, '_, '_> {
         let own = &self.slots.owned[component];
         let choices = own.iter().map(|&slot| match slots.variable(slot) {
             Some(id) => structure.variables[id].initial.clone(),
-            None => vec![structure.counters[CounterId::new(slot)].initial.index() as i64],
+            None => Intervals::of([structure.counters[CounterId::new(slot)].initial.index() as i64]),
         });
         require_few(choices.clone().map(|values| values.len()))?;
         let mut states = Numbering::default();
         let shares = &self.shares[component];
-        for values in choices.multi_cartesian_product() {
+        for values in choices.map(|values| values.iter().collect_vec()).multi_cartesian_product() {
             slots.set(&mut self.state, own, &values);
             if assumptions.iter().all(|assumption| slots.holds(assumption, &self.state)) {
                 states.insert(settled(slots, component, shares, values, &mut self.state));

@@ -35,8 +35,9 @@ impl<'a> Walk<'a> {
     pub fn new(program: &'a Program<'a>, evolution: &'a Evolution<'a>, random: &mut Random) -> Option<Self> {
         (0..MAX_SAMPLES).find_map(|_| {
             let variables = program.structure.variables.iter();
-            let initial: Vec<_> =
-                variables.map(|it| random.choose(&it.initial).copied()).collect::<Option<_>>()?;
+            let initial: Vec<_> = variables
+                .map(|it| it.initial.get(random.below(it.initial.len().max(1) as u64) as usize))
+                .collect::<Option<_>>()?;
             let moment = Moment::new(program, evolution, evolution.start(initial.clone())?, None, 0);
             Some(Walk { program, evolution, moment, initial, steps: Vec::new() })
         })

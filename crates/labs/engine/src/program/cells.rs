@@ -12,7 +12,7 @@ use paramcheck_program::Structure;
 use paramcheck_program::expression::terms::{
     FALSE, TRUE, all, any, at_most, choose, equal, known, not, number, variable, within,
 };
-use paramcheck_program::expression::{Array, Expression, Reference, Variable, VariableId};
+use paramcheck_program::expression::{Array, Expression, Intervals, Reference, Variable, VariableId};
 
 use super::value::{Value, by_cases, by_condition};
 use crate::code;
@@ -258,16 +258,12 @@ fn place(
     let (low, high) = number_bounds(values);
     let undefined = values.is_undefined.then_some(low - 1);
     let is_allowed = |value: i64| values.intervals().iter().any(|(from, to)| (*from..=*to).contains(&value));
-    let mut first: Vec<i64> = match initial {
-        Initial::Undefined => undefined.into_iter().collect(),
+    let first = match initial {
+        Initial::Undefined => Intervals::of(undefined),
         // The assumptions exclude the other values.
-        Initial::OneOf(all) => all.iter().copied().filter(|value| is_allowed(*value)).collect(),
-        Initial::Range(from, to) => {
-            (*from.max(&low)..*to.min(&(high + 1))).filter(|value| is_allowed(*value)).collect()
-        }
+        Initial::OneOf(all) => Intervals::of(all.iter().copied().filter(|value| is_allowed(*value))),
+        Initial::Range(from, to) => Intervals::new(values.within(*from, to - 1).intervals().iter().copied()),
     };
-    first.sort_unstable();
-    first.dedup();
     let least = undefined.unwrap_or(low);
     let agent = agent.map(|agent| agent.index() as u32);
     // Some target languages treat a variable with a single value as a constant.

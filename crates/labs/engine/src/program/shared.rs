@@ -9,7 +9,7 @@ use paramcheck_program::expression::terms::{
     FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, minus, not, number, or, plus, truth,
     variable,
 };
-use paramcheck_program::expression::{Expression, Variable, VariableId};
+use paramcheck_program::expression::{Expression, Intervals, Variable, VariableId};
 
 use super::cells::identifier;
 use crate::Unsupported;
@@ -71,7 +71,7 @@ impl Shared {
                         field: format!("{what} {name}"),
                         least: 0,
                         greatest,
-                        initial: vec![initial],
+                        initial: Intervals::of([initial]),
                     })
                 };
                 let last = holders.len() as i64 - 1;

@@ -131,6 +131,10 @@ impl Evaluator<'_> {
         Ok(value)
     }
 
+    fn values<'c>(&mut self, codes: impl IntoIterator<Item = &'c Code>) -> Result<Vec<Value>, Unsupported> {
+        codes.into_iter().map(|code| self.value(code)).collect()
+    }
+
     fn plain(&mut self, code: &Code) -> Result<Value, Unsupported> {
         Ok(match code {
             Code::Word(word) => Value::word(*word),
@@ -147,7 +151,7 @@ impl Evaluator<'_> {
                 let left = self.value(&operands[0])?;
                 let right = self.value(&operands[1])?;
                 let is_number = left.is_number();
-                let is_true = left.is_true();
+                let is_true = all([not(left.blocked.clone()), left.defined.clone(), left.truth()]);
                 // If the left operand is false, a runtime error in the right operand is ignored.
                 let defined = and(left.defined.clone(), or(right.fault.clone(), right.defined.clone()));
                 let fault = or(left.fault.clone(), and(is_true, right.fault.clone()));
@@ -155,7 +159,7 @@ impl Evaluator<'_> {
                 let number = and(left.truth(), right.truth());
                 Value { defined, fault, blocked, ..Value::condition(number) }
             }
-            Code::Or(operands) => disjunction(&self.value(&operands[0])?, &self.value(&operands[1])?),
+            Code::Or(_) | Code::Exists(_) => disjunction(&self.values(disjuncts(code))?),
             Code::Not(inner) => {
                 let inner = self.value(inner)?;
                 let number = not(inner.truth());
@@ -192,29 +196,14 @@ impl Evaluator<'_> {
                 by_condition(&self.value(&parts[0])?, &self.value(&parts[1])?, &self.value(&parts[2])?)
             }
             Code::Forall(parts) => {
-                let mut sum = Value::condition(TRUE);
-                for part in parts {
-                    let part = self.value(part)?;
-                    let number = and(sum.number.clone(), part.truth());
-                    sum = after(&sum, Value { number, low: 0, high: 1, ..part });
-                }
-                sum
-            }
-            Code::Exists(parts) => {
-                let mut sum = Value::condition(FALSE);
-                for part in parts {
-                    sum = disjunction(&sum, &self.value(part)?);
-                }
-                sum
+                let parts = self.values(parts)?;
+                let number = all(parts.iter().map(Value::truth));
+                Value { number, high: 1, ..in_order(&parts, |part| part.defined.clone()) }
             }
             Code::Count(parts) => {
-                let mut sum = Value::constant(0);
-                for part in parts {
-                    let part = self.value(part)?;
-                    let number = plus(sum.number.clone(), choose(part.truth(), TRUE, FALSE));
-                    sum = Value { number, high: sum.high + 1, ..sum.both(&part) };
-                }
-                self.fit(sum)
+                let parts = self.values(parts)?;
+                let number = parts.iter().map(|part| choose(part.truth(), TRUE, FALSE)).fold(FALSE, plus);
+                self.fit(Value { number, high: parts.len() as i64, ..in_order(&parts, |_| TRUE) })
             }
             Code::AnyOf(ends) => {
                 let low = self.value(&ends[0])?;
@@ -431,20 +420,38 @@ pub(super) fn by_condition(condition: &Value, then: &Value, otherwise: &Value) -
     after(condition, inner)
 }
 
-/// `or`.
-fn disjunction(left: &Value, right: &Value) -> Value {
-    let is_true = left.is_true();
-    let continues = all([not(left.fault.clone()), not(left.blocked.clone()), not(is_true.clone())]);
-    let right_is_true = and(right.defined.clone(), right.truth());
-    let defined = or(
-        and(left.defined.clone(), left.truth()),
-        and(right.defined.clone(), or(right.truth(), left.defined.clone())),
-    );
-    let number = any([and(left.defined.clone(), left.truth()), right_is_true]);
-    Value {
-        defined,
-        fault: or(left.fault.clone(), and(continues.clone(), right.fault.clone())),
-        blocked: or(left.blocked.clone(), and(continues, right.blocked.clone())),
-        ..Value::condition(number)
+/// Returns 0 with the conditions of evaluating `parts` in order, as long as each satisfies `continues`. It is defined if
+/// all parts are.
+///
+/// The conditions nest to the right, so that each part occurs a fixed number of times.
+fn in_order(parts: &[Value], continues: impl Fn(&Value) -> Expression) -> Value {
+    let mut fault = FALSE;
+    let mut blocked = FALSE;
+    for part in parts.iter().rev() {
+        fault = or(part.fault.clone(), all([not(part.blocked.clone()), continues(part), fault]));
+        blocked = or(part.blocked.clone(), all([not(part.fault.clone()), continues(part), blocked]));
     }
+    let defined = all(parts.iter().map(|part| part.defined.clone()));
+    Value { defined, fault, blocked, ..Value::constant(0) }
+}
+
+/// Returns the operands of `exists`, or of a chain of `or`.
+fn disjuncts(code: &Code) -> Vec<&Code> {
+    match code {
+        Code::Exists(parts) => parts.iter().collect(),
+        Code::Or(operands) => {
+            let mut all = disjuncts(&operands[0]);
+            all.push(&operands[1]);
+            all
+        }
+        _ => vec![code],
+    }
+}
+
+/// Returns the disjunction of `parts`. It is true if one of them is, even if others are undefined.
+fn disjunction(parts: &[Value]) -> Value {
+    let is_true = |part: &Value| and(part.defined.clone(), part.truth());
+    let number = any(parts.iter().map(is_true));
+    let evaluated = in_order(parts, |part| not(is_true(part)));
+    Value { defined: or(number.clone(), evaluated.defined), number, high: 1, ..evaluated }
 }

@@ -178,15 +178,11 @@ impl Writer<'_> {
             let _ = writeln!(body, "    {name} = {}; {}", counter.initial.index(), remark(what));
         }
         for (name, variable) in self.variables.iter().zip(&structure.variables) {
-            match variable.initial[..] {
-                [] => {}
-                [only] => {
-                    let _ = writeln!(body, "    {name} = {};", self.width.literal(only));
-                }
-                [first, ..] => {
-                    let values = variable.initial.iter().map(|value| self.width.literal(*value));
-                    let _ = write!(body, "{}", self.one_of(name, first, values));
-                }
+            if let Some(only) = variable.initial.only() {
+                let _ = writeln!(body, "    {name} = {};", self.width.literal(only));
+            } else if let Some(first) = variable.initial.get(0) {
+                let values = variable.initial.iter().map(|value| self.width.literal(value));
+                let _ = write!(body, "{}", self.one_of(name, first, values));
             }
         }
         if self.needs.did {

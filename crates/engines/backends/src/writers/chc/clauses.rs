@@ -79,9 +79,9 @@ impl Writer<'_> {
         }
         for (id, variable) in structure.variables.enumerate() {
             let name = self.variable(id).name();
-            let runs = variable.initial.chunk_by(|before, value| before + 1 == *value);
+            let intervals = variable.initial.intervals().iter();
             let ranges =
-                runs.map(|run| format!("(<= {} {name} {})", integer(run[0]), integer(run[run.len() - 1])));
+                intervals.map(|&(low, high)| format!("(<= {} {name} {})", integer(low), integer(high)));
             parts.push(any_of(&ranges.collect::<Vec<_>>()));
         }
         parts.extend(structure.assumption.iter().map(|assumption| self.condition(assumption)));

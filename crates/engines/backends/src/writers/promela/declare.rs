@@ -36,7 +36,7 @@ impl Writer<'_> {
             }
             let name = &self.terms.variables[id.index()];
             let kind = kind(variable.least, variable.greatest);
-            let first = variable.initial.first().copied().unwrap_or(variable.least);
+            let first = variable.initial.get(0).unwrap_or(variable.least);
             let what = format!("{}, {} to {}", variable.name, variable.least, variable.greatest);
             let _ = writeln!(text, "{kind} {name} = {first};  {}", remark(&what));
         }

@@ -56,12 +56,12 @@ impl Writer<'_> {
             for (id, variable) in structure.variables.enumerate() {
                 let name = &self.terms.variables[id.index()];
                 let is_element = structure.arrays.iter().any(|array| array.position(id).is_some());
-                if is_element && let [only] = variable.initial[..] {
+                if is_element && let Some(only) = variable.initial.only() {
                     let _ = writeln!(text, "       {name} = {only};");
                 }
                 if variable.initial.len() > 1 {
                     text.push_str("       if");
-                    for value in &variable.initial {
+                    for value in variable.initial.iter() {
                         let _ = write!(text, " :: {name} = {value}");
                     }
                     text.push_str(" fi;\n");

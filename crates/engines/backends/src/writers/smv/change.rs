@@ -63,7 +63,7 @@ impl Writer<'_> {
             assign(text, name, &self.terms.initial(id), &cases, name);
         }
         for ((variable, name), own) in structure.variables.iter().zip(&self.terms.variables).zip(variables) {
-            let initial = format!("{{{}}}", itertools::join(&variable.initial, ", "));
+            let initial = format!("{{{}}}", itertools::join(variable.initial.iter(), ", "));
             let cases: Vec<String> = own
                 .into_iter()
                 .map(|(id, position)| {

@@ -306,11 +306,13 @@ impl<'a> Writer<'a> {
             let _ = writeln!(text, "    {};", self.goto(id, counter.initial));
         }
         for (id, variable) in structure.variables.enumerate() {
-            let value = if let [only] = variable.initial[..] {
+            let value = if let Some(only) = variable.initial.only() {
                 literal(only)
             } else {
                 let any = itertools::join(
-                    variable.initial.iter().map(|value| format!("(v == {})", literal(*value))),
+                    variable.initial.intervals().iter().map(|&(low, high)| {
+                        format!("((v >= {}) and (v <= {}))", literal(low), literal(high))
+                    }),
                     " or ",
                 );
                 let _ =

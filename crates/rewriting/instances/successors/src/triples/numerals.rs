@@ -5,6 +5,7 @@
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_program::Structure;
+use paramcheck_program::expression::Intervals;
 use paramcheck_program::expression::logic::{all, any, not};
 use paramcheck_program::expression::terms::{choose, minus, number, plus, variable};
 use paramcheck_program::expression::{Expression, Operator, Reference, VariableId};
@@ -35,9 +36,11 @@ impl Numerals {
 
             let offset =
                 protocol.natural(&protocol.variables[slot.variable].ty).map_or(0, |_| variable.least);
-            for value in variable.initial.iter_mut().chain([&mut variable.least, &mut variable.greatest]) {
-                *value -= offset;
-            }
+            let shifted =
+                variable.initial.intervals().iter().map(|(low, high)| (low - offset, high - offset));
+            variable.initial = Intervals::new(shifted);
+            variable.least -= offset;
+            variable.greatest -= offset;
             if protocol.cells(slot.variable).is_some() {
                 variable.name += ".length";
             }
