@@ -13,6 +13,7 @@ pub mod searches;
 pub mod symbolic;
 pub mod tools;
 pub mod traces;
+pub mod verdicts;
 
 use std::path::Path;
 use std::sync::Arc;

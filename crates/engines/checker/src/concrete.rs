@@ -106,9 +106,6 @@ const MAX_LISTED: usize = 12;
 fn proof(found: crate::Proof, search: String, details: &mut Vec<Detail>) -> Proof {
     match found {
         crate::Proof::Rechecked => Proof::new(search, CheckedBy::ReferenceSemantics),
-        crate::Proof::StatesRechecked => {
-            Proof::new(search + ", states and transitions rechecked", CheckedBy::None)
-        }
         crate::Proof::Explored => Proof::new(search, CheckedBy::None),
         crate::Proof::Values => Proof::new("value analysis", CheckedBy::ReferenceSemantics),
         crate::Proof::Diagram { states, is_rechecked } => {

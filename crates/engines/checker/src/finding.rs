@@ -80,9 +80,6 @@ pub struct Finding<V> {
 pub enum Proof {
     /// An exhaustive search, which was checked against the reference semantics.
     Rechecked,
-    /// An exhaustive search, whose states and transitions were checked against the reference semantics. The search
-    /// for a counterexample among them was not repeated.
-    StatesRechecked,
     /// An exhaustive search, which was not repeated.
     Explored,
     /// The possible values of the variables are an inductive invariant that implies the property.

@@ -177,6 +177,15 @@ impl<'a> Evolution<'a> {
         Some(state)
     }
 
+    /// Returns the locations after the start triples, which must not read variables.
+    pub(crate) fn started_counters(&self) -> Vec<LocationId> {
+        let counters = &self.structure.counters;
+        let mut state =
+            State { counters: counters.iter().map(|counter| counter.initial).collect(), values: Vec::new() };
+        self.settle(&mut state, &mut counters.indices().collect());
+        state.counters
+    }
+
     /// Returns the enabled steps in ascending order, each with the state after the step and any start and
     /// join triples. A step with several outcomes appears once per outcome.
     pub fn successors(&self, state: &State) -> Vec<(TripleId, State)> {

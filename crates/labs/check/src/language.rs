@@ -3,23 +3,22 @@
 //! A model is one concrete system, with values for all its parameters. Besides the declared properties, there
 //! are two built-in ones: `deadlock`, and `fault` for runtime errors.
 
-mod checker;
 mod editor;
 mod emit;
-mod explore;
+mod finite;
 mod load;
 mod pictures;
 mod semantics;
 mod trace;
 mod undefined;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verifiers::{ENGINES, engine_names};
-use paramcheck_checker::{counting, export, option};
+use paramcheck_checker::{export, option};
 use paramcheck_driver::Walk;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
@@ -31,11 +30,9 @@ use paramcheck_labs_model::model::{
     System, {self},
 };
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_labs_model::semantics::undefined::BlockedStep;
 use paramcheck_text::source::SourceFile;
 use semantics::Reference;
-
-use crate::verdict;
-use crate::verdict::verifiers::Translation;
 
 /// The LAbS language.
 pub struct Labs;
@@ -57,7 +54,7 @@ static INFO: Info = Info {
         option("wrap", &[], "Let integers wrap around instead of overflowing"),
     ],
     engines: &ENGINES,
-    reductions: &verdict::REDUCTIONS,
+    reductions: &finite::REDUCTIONS,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     graphs: &[export::TRIPLES_GRAPH, export::LTS_GRAPH],
@@ -103,7 +100,7 @@ enum Meaning {
 }
 
 /// A loaded system. Its initial values fit the integer width, and it calls no C function.
-struct LabsModel {
+pub struct LabsModel {
     source: Arc<SourceFile>,
     system: System,
     rules: Rules,
@@ -111,6 +108,8 @@ struct LabsModel {
     properties: Vec<Property>,
     /// The meaning of each entry of `properties`.
     meanings: Vec<Meaning>,
+    /// A step that an undefined value disables, once a proof has asked for it.
+    blocked: OnceLock<Option<BlockedStep>>,
 }
 
 impl LabsModel {
@@ -119,12 +118,9 @@ impl LabsModel {
         found.ok_or_else(|| Bug::new(format!("the model has no {id:?}")))
     }
 
-    fn scope(&self, max_steps: Option<usize>) -> Scope {
-        Scope { max_steps, ..Scope::new(Extent::System, &self.settings) }
-    }
-
-    fn translation(&self, max_steps: Option<usize>) -> Translation<'_> {
-        Translation { source: &self.source, system: &self.system, rules: self.rules, max_steps }
+    /// Returns the definition of a property, unless it is built in.
+    fn written(&self, id: PropertyId) -> Option<&model::Property> {
+        if let Meaning::Written(written) = &self.meanings[id.index()] { Some(written) } else { None }
     }
 
     fn texts(&self) -> Texts<'_> {
@@ -135,7 +131,11 @@ impl LabsModel {
 impl Model for LabsModel {
     fn summary(&self) -> Summary {
         let mut kinds = self.system.kinds.iter().map(|kind| format!("{} {}", kind.agents.len(), kind.name));
-        Summary { title: kinds.join(", "), scope: self.scope(None), details: Vec::new() }
+        Summary {
+            title: kinds.join(", "),
+            scope: Scope::new(Extent::System, &self.settings),
+            details: Vec::new(),
+        }
     }
 
     fn properties(&self) -> &[Property] {
@@ -155,7 +155,7 @@ impl Model for LabsModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        checker::new(self, engine, options)
+        paramcheck_checker::checker(self, engine, options)
     }
 
     fn explore(
@@ -168,15 +168,14 @@ impl Model for LabsModel {
             let message = "`explore` counts the states of all runs";
             return Err(Failure::invalid(message, "omit --max-steps and --simulate"));
         }
-        let explicit = |options: &Options<'_>| self.enumerate(options, budget);
-        each(counting::state_space(self.agents(), options, explicit, |options| self.count(options, budget))?);
+        each(paramcheck_checker::explore(self, options, budget)?);
         Ok(())
     }
 
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         let reference = Reference::new(self, budget);
         if !reference.may_start() {
-            return Err(self.no_start(verdict::NoStart::NoInitialState).into());
+            return Err(self.no_start(load::NoStart::NoInitialState).into());
         }
         with(&mut Walk::new(reference, budget)?);
         Ok(())

@@ -1,9 +1,7 @@
 //! Model checking of LAbS.
 //!
-//! [`verdict`] runs the engines on a property and checks their evidence. `language` implements the traits of
-//! `paramcheck-interface` on top of it, and converts verdicts to results, traces and pictures.
+//! `language` implements the traits of `paramcheck-interface`, and gives the system to `paramcheck-checker`.
 
 mod language;
-pub mod verdict;
 
-pub use language::Labs;
+pub use language::{Labs, LabsModel};

@@ -13,7 +13,6 @@ mod suite {
     mod picture;
     mod random;
     mod recorded;
-    mod searches;
     mod support;
     mod symbolic;
     mod values;

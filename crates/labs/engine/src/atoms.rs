@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::{FieldId, Layout};
-use paramcheck_labs_model::model::{AgentId, Expr, Modality, Property};
+use paramcheck_labs_model::model::Property;
 use paramcheck_labs_model::number::{Fault, Width};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
@@ -42,14 +42,7 @@ impl Atoms {
         property: &Property,
         budget: &Budget,
     ) -> Result<Atoms, Unsupported> {
-        let conditions: Vec<(&Expr, &[AgentId])> = match &property.modality {
-            Modality::Ltl(temporal) => temporal.atoms().collect(),
-            Modality::Scope { opens, closes, within, .. } => {
-                let conditions = [opens, closes, &property.formula].into_iter().chain(within.first());
-                conditions.map(|condition| (condition, [].as_slice())).collect()
-            }
-            _ => vec![(&property.formula, &[])],
-        };
+        let conditions = property.atoms();
         let width = machine.width();
         let mut compiler = Compiler::new(machine.system, width).within(budget);
         let codes = conditions.into_iter().map(|(condition, bound)| compiler.bound_formula(condition, bound));

@@ -7,10 +7,9 @@
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Phase};
-use paramcheck_explicit::labeled::Labeled;
+use paramcheck_explicit::ltl::is_safety;
 use paramcheck_explicit::result::{Incomplete, Limits, SearchResult};
-use paramcheck_explicit::system::Packed;
-use paramcheck_labs_model::model::{Expr, KindId, Modality, Property, System};
+use paramcheck_labs_model::model::{Expr, KindId, Modality, Property, System, Within};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Rules;
 use search::Found;
@@ -108,14 +107,6 @@ impl<'a> Engine<'a> {
         count::count(&space, &Limits { job: limits.job.map(|job| job.part("count")), ..*limits })
     }
 
-    /// The unreduced state space, for any search of `paramcheck_explicit`. Its atoms are the conditions of `property`.
-    ///
-    /// # Errors
-    /// There is no initial state, or the conditions are too large.
-    pub fn labeled(&self, property: &Property) -> Result<impl Labeled<State = Packed>, Unsupported> {
-        space(&self.machine, self.atoms(property)?, &Limits::new(&self.budget))
-    }
-
     /// Decides a property, for the runs of at most [`Limits::depth`] steps. Bounded runs are not reduced.
     ///
     /// # Errors
@@ -126,11 +117,42 @@ impl<'a> Engine<'a> {
         reductions: Reductions,
         limits: &Limits<'_>,
     ) -> Result<Outcome, Unsupported> {
-        if limits.depth.is_some() && property.modality.is_unbounded() {
+        if limits.depth.is_some() && needs_all_runs(property) {
             return Err(Unsupported::Unbounded);
         }
+        self.reduced(Some(property), reductions, limits)
+    }
+
+    /// Like [`Engine::decide`], but searches for a state without steps in which some agent has not terminated.
+    ///
+    /// # Errors
+    /// There is no initial state.
+    pub fn deadlock(&self, reductions: Reductions, limits: &Limits<'_>) -> Result<Outcome, Unsupported> {
+        self.reduced(None, reductions, limits)
+    }
+
+    /// Whether the value analysis finds no bound for some variable, and integers do not wrap around.
+    pub fn may_grow(&self) -> bool {
+        let width = self.machine.width();
+        let (least, greatest) = width.bounds();
+        !width.wraps()
+            && self
+                .values
+                .iter()
+                .filter_map(Values::bounds)
+                .any(|(low, high)| low == least || high == greatest)
+    }
+
+    /// Decides a property, or else the absence of deadlocks.
+    fn reduced(
+        &self,
+        property: Option<&Property>,
+        reductions: Reductions,
+        limits: &Limits<'_>,
+    ) -> Result<Outcome, Unsupported> {
+        let modality = property.map(|property| &property.modality);
         let counts_steps = limits.depth.is_some()
-            || matches!(&property.modality, Modality::Ltl(temporal) if temporal.counts_steps());
+            || matches!(modality, Some(Modality::Ltl(temporal)) if temporal.counts_steps());
         let unreduced = |limits: &Limits<'_>| self.sliced(property, Reductions::None, limits);
         if counts_steps || reductions == Reductions::None || Messages::new(&self.machine).is_none() {
             return unreduced(limits);
@@ -143,7 +165,7 @@ impl<'a> Engine<'a> {
         };
         // Only the unreduced state space yields shortest counterexamples. If that search hits a limit, keep
         // the one found.
-        let most = if property.modality == Modality::Always { usize::MAX } else { MAX_SHORTENED };
+        let most = if matches!(modality, None | Some(Modality::Always)) { usize::MAX } else { MAX_SHORTENED };
         Ok(match (&found, unreduced(&Limits { max_states: limits.max_states.min(most), ..*limits })) {
             (Outcome::Violated(_), Ok(shorter @ Outcome::Violated(_)))
             | (Outcome::Fault(..), Ok(shorter @ Outcome::Fault(..))) => shorter,
@@ -155,11 +177,11 @@ impl<'a> Engine<'a> {
     /// counterexample cannot be unfolded into a run of the full system.
     fn sliced(
         &self,
-        property: &Property,
+        property: Option<&Property>,
         reductions: Reductions,
         limits: &Limits<'_>,
     ) -> Result<Outcome, Unsupported> {
-        let atoms = self.atoms(property)?;
+        let atoms = property.map_or_else(|| Ok(Atoms::default()), |property| self.atoms(property))?;
         let decide = |machine: &Machine<'_>| {
             let mut space = space(machine, atoms.clone(), limits)?;
             if reductions == Reductions::All
@@ -168,7 +190,12 @@ impl<'a> Engine<'a> {
                 space.reduce(reduction)?;
             }
             let job = limits.job.map(|job| job.part((&machine.kept, reductions, limits.depth)));
-            let found = search::search(&mut space, &atoms, &property.modality, &Limits { job, ..*limits });
+            let found = match property {
+                Some(property) => {
+                    search::search(&mut space, &atoms, &property.modality, &Limits { job, ..*limits })
+                }
+                None => search::deadlock(&space, &Limits { job, ..*limits }),
+            };
             self.outcome(&space, found, limits)
         };
         let Some(kept) = slice::kept(&self.machine, &self.values, &atoms.codes) else {
@@ -200,6 +227,25 @@ impl<'a> Engine<'a> {
             SearchResult::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
             SearchResult::Unknown(incomplete) => Outcome::Unknown(incomplete),
         })
+    }
+}
+
+/// Whether a property is meaningless for runs that are cut off after a bounded number of steps.
+pub fn needs_all_runs(property: &Property) -> bool {
+    match &property.modality {
+        Modality::Fairly | Modality::FairlyInfinite => true,
+        Modality::Ltl(temporal) => !is_safety(&temporal.formula),
+        Modality::Always | Modality::Eventually { .. } | Modality::Scope { .. } => false,
+    }
+}
+
+/// Whether the search for a property in runs of at most `max_steps` steps is about reachability only.
+pub fn is_reachability(property: &Property, max_steps: Option<usize>) -> bool {
+    match &property.modality {
+        // A bounded run cannot stay in a scope forever.
+        Modality::Scope { is_open: true, within: Within::ThereIs, .. } => max_steps.is_some(),
+        Modality::Eventually { .. } => false,
+        _ => !needs_all_runs(property),
     }
 }
 

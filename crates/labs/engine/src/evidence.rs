@@ -1,7 +1,6 @@
 //! Counterexamples: the steps and stores of a run, in the terms of the reference semantics.
 
 use paramcheck_base::index::Idx;
-use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
 
@@ -24,8 +23,8 @@ pub struct Evidence {
     pub steps: Vec<Step>,
     /// For a lasso, the position of the step whose state the last step returns to.
     pub cycle: Option<usize>,
-    /// A final step that causes a runtime error, with that error.
-    pub fault: Option<(Label, Fault)>,
+    /// A final step that causes a runtime error.
+    pub fault: Option<Label>,
     /// The number of states reachable from the last state (inclusive) that were searched. None satisfies the
     /// formula.
     pub searched: Option<u64>,

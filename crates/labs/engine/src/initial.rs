@@ -10,7 +10,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::system::State;
 use paramcheck_labs_model::model::Initial;
-use paramcheck_labs_model::semantics::explore::{Summand, deciding_prefix};
+use paramcheck_labs_model::semantics::initial::{Summand, deciding_prefix};
 
 use crate::Unsupported;
 use crate::code::{Cells, Code};

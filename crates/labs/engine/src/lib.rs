@@ -18,7 +18,6 @@ pub mod program;
 pub mod reduce;
 pub mod simulate;
 mod slice;
-pub mod states;
 mod step;
 mod successors;
 mod tabulate;

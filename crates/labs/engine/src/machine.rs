@@ -14,7 +14,7 @@ use paramcheck_labs_model::model::{self, AgentId, KindId, System, TupleId};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Rules, Schedule};
 
-use super::code::Code;
+use super::code::{Cells, Code};
 use super::compile::{ActionCode, Compiler, MAX_CODE};
 use super::tabulate::Tabulator;
 use super::triples::{Component, ComponentId, LocationId, Structure, TripleId};
@@ -342,6 +342,11 @@ impl<'a> Machine<'a> {
             let mut exits = agent.triples.iter().flat_map(|triple| &triple.exit);
             agent.components.len() > 1 || exits.any(|(_, location)| *location != agent.initial)
         })
+    }
+
+    /// Whether every agent is at its final location.
+    pub(crate) fn is_terminated<C: Cells + ?Sized>(&self, fields: &C) -> bool {
+        self.agents.iter().all(|agent| fields.cell(agent.counter) == 0)
     }
 
     pub(crate) fn width(&self) -> Width {

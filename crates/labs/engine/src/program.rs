@@ -46,7 +46,7 @@ mod value;
 
 use build::Builder;
 use cells::Cells;
-pub use decode::{AgentProgram, AgentRun};
+pub use decode::AgentProgram;
 use query::Needed;
 pub use query::{FAULT, Goal};
 use shared::Shared;

@@ -15,13 +15,15 @@ use paramcheck_labs_model::model::{Modality, Property};
 use paramcheck_labs_model::number::Fault;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_temporal::letter::holds;
+use paramcheck_temporal::evaluate::{Prefix, Word};
+use paramcheck_temporal::formula::{Atom, Formula};
+use paramcheck_temporal::letter::{Letter, holds, words};
 pub use walk::End;
 use walk::Walker;
 
 use super::Unsupported;
 use super::atoms::{Atoms, CONDITION};
-use super::engine::Engine;
+use super::engine::{Engine, needs_all_runs};
 use super::evidence::{Evidence, Step, store_of};
 use super::machine::{MAX_CHEAP_FORMULA, Machine};
 use super::monitors::{Phase, Scope};
@@ -43,6 +45,8 @@ pub struct Judged {
     pub steps: u64,
     /// The reason why the run ends.
     pub end: End,
+    /// Whether the run is stuck although some agent has not terminated.
+    pub is_deadlock: bool,
     /// For each property, the number of steps after which it is known to be violated, if it is.
     pub violated: Vec<Option<u64>>,
     /// The first runtime error in a formula: the number of steps, the position of the property, and the
@@ -85,7 +89,15 @@ enum Standing {
 
 impl Judge {
     /// The standing after the state at position `step`. `end` is given in a second call for the last state.
-    fn next(&self, phase: Phase, step: u64, end: Option<&End>, fields: &[i64]) -> Result<Standing, Fault> {
+    /// For an LTL formula, `word` collects the letters of the run.
+    fn next(
+        &self,
+        phase: Phase,
+        step: u64,
+        end: Option<&End>,
+        fields: &[i64],
+        word: &mut Vec<Letter>,
+    ) -> Result<Standing, Fault> {
         let letter = || {
             let mut letter = [0];
             self.atoms.evaluate(fields, &mut letter).map(|()| letter)
@@ -94,6 +106,15 @@ impl Judge {
         let open = Standing::Open(phase);
         let violated = Standing::Violated(step);
         Ok(match (&self.modality, end) {
+            (Modality::Ltl(_), None) => {
+                let mut letter = vec![0; words(self.atoms.codes.len())];
+                self.atoms.evaluate(fields, &mut letter)?;
+                word.push(letter);
+                open
+            }
+            (Modality::Ltl(temporal), Some(end)) => {
+                bad_prefix(&temporal.formula, word, *end == End::Stuck).map_or(open, Standing::Violated)
+            }
             // A run that ends in a runtime error is checked only up to that error.
             (_, Some(End::Fault(..))) => open,
             (Modality::Always, None) if !condition()? => violated,
@@ -111,6 +132,22 @@ impl Judge {
             _ => open,
         })
     }
+}
+
+/// Returns the least number of steps after which a run with the letters `word` is known to violate `formula`.
+fn bad_prefix(formula: &Formula<Atom>, word: &[Letter], is_stuck: bool) -> Option<u64> {
+    let last = word.len() - 1;
+    let is_lost = |steps: usize| {
+        let prefix = Prefix { letters: word[..=steps].to_vec(), step_atoms: vec![0; word[0].len()] };
+        prefix.value(formula) == Some(false)
+    };
+    if is_lost(last) {
+        return Some(Vec::from_iter(0..last).partition_point(|steps| !is_lost(*steps)) as u64);
+    }
+
+    let whole =
+        Word { letters: word.to_vec(), back: last, is_step: (0..=last).map(|at| at < last).collect() };
+    (is_stuck && !whole.satisfies(formula)).then_some(last as u64)
 }
 
 impl<'a> Engine<'a> {
@@ -137,7 +174,7 @@ impl<'a> Engine<'a> {
     }
 
     fn judge(&self, property: &Property) -> Result<Judge, Unsupported> {
-        if property.modality.is_unbounded() {
+        if needs_all_runs(property) {
             return Err(Unsupported::Unbounded);
         }
         Ok(Judge { atoms: self.atoms(property)?, modality: property.modality.clone() })
@@ -150,19 +187,40 @@ impl Simulator<'_, '_> {
     /// # Errors
     /// No initial state was found, or a limit was reached.
     pub fn judge(&self, number: u64) -> Result<Judged, Unsupported> {
+        self.judge_within(number, &self.budget)
+    }
+
+    /// Like [`Simulator::judge`], for a run that is needed as evidence even if the budget is exhausted.
+    ///
+    /// # Errors
+    /// As for [`Simulator::judge`].
+    pub fn judge_again(&self, number: u64) -> Result<Judged, Unsupported> {
+        self.judge_within(number, self.budget_for_evidence())
+    }
+
+    fn budget_for_evidence(&self) -> &Budget {
+        match self.budget.check() {
+            Ok(()) => &self.budget,
+            Err(_) => self.late.get_or_init(|| self.budget.for_evidence()),
+        }
+    }
+
+    fn judge_within(&self, number: u64, budget: &Budget) -> Result<Judged, Unsupported> {
         let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
+        let mut words = vec![Vec::new(); self.judges.len()];
         let mut steps = 0;
         let mut without_value = None;
         let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
             for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
                 let Standing::Open(phase) = *standing else { continue };
-                *standing = judge.next(phase, step, end, fields).unwrap_or_else(|fault| {
-                    without_value.get_or_insert((step, property, fault));
-                    Standing::Settled
-                });
+                *standing =
+                    judge.next(phase, step, end, fields, &mut words[property]).unwrap_or_else(|fault| {
+                        without_value.get_or_insert((step, property, fault));
+                        Standing::Settled
+                    });
             }
         };
-        let (end, last) = self.walk(number, self.steps, &self.budget, &mut |step, _, fields| {
+        let (end, last) = self.walk(number, self.steps, budget, &mut |step, _, fields| {
             steps = step;
             look(step, None, fields);
         })?;
@@ -171,33 +229,23 @@ impl Simulator<'_, '_> {
             Standing::Violated(step) => Some(*step),
             Standing::Open(_) | Standing::Settled => None,
         });
-        Ok(Judged { steps, end, violated: violated.collect(), without_value })
+        let is_deadlock = end == End::Stuck && !self.machine.is_terminated(last.fields.as_slice());
+        Ok(Judged { steps, end, is_deadlock, violated: violated.collect(), without_value })
     }
 
-    /// Reproduces the run with this `number` and records its steps.
+    /// Reproduces at most `steps` steps of the run with this `number`, and records them.
     ///
     /// # Errors
     /// As for [`Simulator::judge`], or the stores are too large to keep.
-    pub fn record(&self, number: u64) -> Result<(Evidence, End), Unsupported> {
-        self.record_first(number, self.steps)
-    }
-
-    /// Like [`Simulator::record`], but stops after `steps` steps.
-    ///
-    /// # Errors
-    /// As for [`Simulator::judge`], or the stores are too large to keep.
-    pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unsupported> {
+    pub fn record(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unsupported> {
         let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
-        let budget = match self.budget.check() {
-            Ok(()) => &self.budget,
-            Err(_) => self.late.get_or_init(|| self.budget.for_evidence()),
-        };
+        let budget = self.budget_for_evidence();
         let mut evidence = Evidence::default();
         let (end, _) = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
             evidence.steps.push(Step { label, store: store_of(self.machine, fields) });
         })?;
-        if let End::Fault(label, fault) = &end {
-            evidence.fault = Some((label.clone(), *fault));
+        if let End::Fault(label, _) = &end {
+            evidence.fault = Some(label.clone());
         }
         if end == End::Bound && steps > most { Err(Unsupported::TooLarge) } else { Ok((evidence, end)) }
     }

@@ -55,7 +55,7 @@ pub enum Unsupported {
     #[error("a scope that may stay open can only be translated with --max-steps")]
     StaysOpen,
     /// Programs have no temporal formulas.
-    #[error("`ltl` properties cannot be translated for other verifiers")]
+    #[error("`ltl` properties cannot be translated to this format")]
     Temporal,
     /// Scopes have no formula in MCL.
     #[error(

@@ -586,13 +586,6 @@ pub enum Modality {
     },
 }
 
-impl Modality {
-    /// Whether the modality is meaningless for runs that are cut off after a bounded number of steps.
-    pub fn is_unbounded(&self) -> bool {
-        matches!(self, Modality::Fairly | Modality::FairlyInfinite | Modality::Ltl(_))
-    }
-}
-
 /// A pattern that must hold within a scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Within {

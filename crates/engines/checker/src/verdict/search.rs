@@ -123,8 +123,13 @@ impl Searches<'_> {
         let begin = Instant::now();
         let fault = match self.fault.take() {
             Some(fault) => fault,
-            None if self.space.risk() == Risk::Overflow => self.search_for_overflow(finding.states)?,
-            None => self.search_for_faults(self.limits.max_states)?,
+            None => match self.space.risk() {
+                Risk::Overflow => {
+                    self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
+                }
+                Risk::Growth => self.search_beyond(MIN_OVERFLOW_STATES, Assumption::NoLaterError)?,
+                Risk::None | Risk::Any => self.search_for_faults(self.limits.max_states)?,
+            },
         };
         finding = finding.unless_faulty(self.fault.insert(fault));
 
@@ -143,22 +148,25 @@ impl Searches<'_> {
         Ok(finding.recorded(&self.model.properties()[id.index()].name, self.limits.budget))
     }
 
-    /// Searches well beyond the `states` of a proof. If that finds neither an overflow nor the last state, it assumes that there is none.
-    fn search_for_overflow(&mut self, states: usize) -> Result<Finding<Trace>, Failure> {
-        let finding = self.search_for_faults(MIN_OVERFLOW_STATES.max(2 * states))?;
+    /// Searches a system whose variables grow. If that finds neither a runtime error nor the last state, it makes an assumption.
+    fn search_beyond(
+        &mut self,
+        max_states: usize,
+        assumption: Assumption,
+    ) -> Result<Finding<Trace>, Failure> {
+        let finding = self.search_for_faults(max_states)?;
         if finding.reason() != Some(Reason::StateLimit) {
             return Ok(finding);
         }
-        Ok(Finding {
-            status: Ok(Status::Proved(Proof::Explored)),
-            assumption: Some(Assumption::NoOverflow),
-            ..finding
-        })
+        Ok(Finding { status: Ok(Status::Proved(Proof::Explored)), assumption: Some(assumption), ..finding })
     }
 
     /// Returns the finding for the property about runtime errors.
     fn fault_finding(&mut self) -> Result<Finding<Trace>, Failure> {
         Ok(match &self.fault {
+            Some(fault) if fault.assumption == Some(Assumption::NoLaterError) => {
+                Finding::unknown(not_searched())
+            }
             Some(fault) if fault.assumption.is_some() => Finding::unknown(open_overflow()),
             Some(fault) => fault.clone(),
             None => {

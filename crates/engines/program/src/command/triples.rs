@@ -1,7 +1,7 @@
-//! Reads triples without data as guarded commands.
+//! Reads triples as guarded commands.
 //!
-//! Slot `i` is counter `i`, and command `i` is the `i`th of the [steps](Structure::steps). Under round-robin, one more slot
-//! holds the turn.
+//! Slot `i` is counter `i`, and the variables follow the counters. Command `i` is the `i`th of the [steps](Structure::steps).
+//! Under round-robin, one more slot holds the turn.
 
 use std::ops::Range;
 
@@ -15,7 +15,7 @@ use super::{Command, Commands, Effect, Linked, NONE, Values, conditional};
 use crate::evolution::Evolution;
 use crate::expression::logic::{all, any, branch};
 use crate::expression::terms::{TRUE, at_most, equal, is, number, plus, variable};
-use crate::expression::{Definition, Expression, Reference, VariableId};
+use crate::expression::{Assignment, Definition, Expression, Reference, VariableId};
 use crate::triple::{CounterId, LocationId, Structure, Triple};
 
 fn slot(counter: CounterId) -> VariableId {
@@ -35,8 +35,53 @@ fn exit(triple: &Triple) -> Vec<Effect> {
         .collect()
 }
 
+/// Returns the command that creates the initial states.
+fn initial(structure: &Structure) -> Command {
+    let mut values = Vec::new();
+    for location in Evolution::new(structure).started_counters() {
+        values.push(Values::Listed(vec![location.index() as i64]));
+    }
+    for own in &structure.variables {
+        values.push(match own.initial.intervals() {
+            &[(low, high)] if low < high => Values::Range(low, high),
+            _ => Values::Listed(own.initial.iter().collect()),
+        });
+    }
+    Command::initial(values, &structure.assumption.as_ref().map_or(TRUE, |own| structure.on_slots(own)))
+}
+
+impl Structure {
+    /// Rewrites an expression for the commands of [`Commands::of_triples`].
+    pub fn on_slots(&self, expression: &Expression) -> Expression {
+        expression.substituted(&mut |atom| match atom {
+            Reference::Variable(id) => variable(self.slot(*id)),
+            Reference::At(counter, locations) => is_at(*counter, locations.iter().copied()),
+            Reference::Element(array, index) => {
+                let array = &self.arrays[*array];
+                element(self.slot(array.first), &self.on_slots(index), 0..array.count)
+            }
+            Reference::Defined(_) | Reference::Truth(_) => Expression::Atom(atom.clone()),
+        })
+    }
+
+    fn slot(&self, variable: VariableId) -> VariableId {
+        VariableId::new(self.counters.len() + variable.index())
+    }
+}
+
+/// Reads the slot at the distance `index` from `first`, by binary search in `range`.
+fn element(first: VariableId, index: &Expression, range: Range<usize>) -> Expression {
+    if range.len() == 1 {
+        return variable(VariableId::new(first.index() + range.start));
+    }
+    let middle = range.start.midpoint(range.end);
+    let is_upper = at_most(number(middle as i64), index.clone());
+    branch(is_upper, element(first, index, middle..range.end), element(first, index, range.start..middle))
+}
+
 impl Commands {
-    /// Converts a structure without variables and cases. Of the schedules, only round-robin changes states and steps.
+    /// Converts a structure without cases, whose assignments are in range wherever their guards hold. Only its steps may have data.
+    /// Of the schedules, only round-robin changes states and steps.
     ///
     /// # Errors
     /// The budget is exhausted.
@@ -65,28 +110,34 @@ impl Commands {
         let mut commands = Vec::new();
         for (_, triple) in structure.steps() {
             pace()?;
+            let mut effects = exit(triple);
+            for Assignment { variable, value } in &triple.assignments {
+                effects.push(Effect::Set(structure.slot(*variable), structure.on_slots(value)));
+            }
+            let guard = all([entry(triple), structure.on_slots(&triple.guard)]);
             commands.push(Command {
                 joins: linked.enabled_by(triple, &mut pace)?,
-                ..Command::new(entry(triple), exit(triple))
+                ..Command::new(guard, effects)
             });
         }
 
-        let Some(start) = Evolution::new(structure).start(Vec::new()) else {
-            unreachable!("there are no variables")
-        };
-        let start =
-            start.counters.iter().map(|location| Values::Listed(vec![location.index() as i64])).collect();
-        let slots = structure
-            .counters
+        let counters =
+            structure.counters.iter().map(|counter| Values::Range(0, counter.locations.len() as i64 - 1));
+        let slots = counters
+            .chain(structure.variables.iter().map(|own| Values::Range(own.least, own.greatest)))
+            .collect();
+        let definitions = structure
+            .definitions
             .iter()
-            .map(|counter| Values::Range(0, counter.locations.len() as i64 - 1))
+            .map(|own| Definition { value: structure.on_slots(&own.value), ..own.clone() })
             .collect();
         let is_terminated =
             all(structure.agents.iter().map(|agent| is_at(agent.counter, structure.finals(agent.counter))));
         let mut system = Commands {
+            definitions,
             joins,
             is_terminated,
-            ..Commands::new(slots, Command::initial(start, &TRUE), commands)
+            ..Commands::new(slots, initial(structure), commands)
         };
         if schedule == Schedule::RoundRobin {
             system.take_turns(structure);

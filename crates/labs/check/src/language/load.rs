@@ -1,7 +1,7 @@
 //! Loading of LAbS models, and definition of additional properties.
 
 use std::borrow::Cow;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use paramcheck_base::index::Idx;
 use paramcheck_driver::Declaration;
@@ -14,7 +14,7 @@ use paramcheck_labs_model::codes::meaning::{DUPLICATE, MISPLACED, NO_INITIAL_STA
 use paramcheck_labs_model::model::{
     Modality, System, Within, {self},
 };
-use paramcheck_labs_model::number::Width;
+use paramcheck_labs_model::number::{Fault, Width};
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs_model::{lower, parser};
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
@@ -22,10 +22,26 @@ use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::{LabsModel, Meaning};
-use crate::verdict::{DEADLOCK, NoStart};
 
 /// The default name of a property that is declared without a name.
 const UNNAMED: &str = "Property";
+
+/// The reason why a system has no initial state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum NoStart {
+    /// The assumptions are unsatisfiable.
+    #[error("no values satisfy all assumptions")]
+    NoInitialState,
+    /// An assumption causes a runtime error.
+    #[error("an assumption causes a runtime error: {0}")]
+    Assumption(Fault),
+    /// This cell has this initial value, which does not fit the integer width.
+    #[error("the initial value {1} is out of range")]
+    OutOfRange(usize, i64),
+    /// This many random samples all violate an assumption.
+    #[error("none of {0} random samples satisfies all assumptions")]
+    NotFound(usize),
+}
 
 pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
     let parsed = parser::parse(&source.text);
@@ -90,13 +106,24 @@ fn rules(settings: &Settings) -> Result<Rules, Diagnostic> {
 }
 
 impl LabsModel {
-    fn new(source: Arc<SourceFile>, system: System, settings: Settings) -> Result<Self, Diagnostic> {
+    /// Creates the model of a system that was lowered from `source`.
+    ///
+    /// # Errors
+    /// The settings are invalid, an initial value is out of range, or a C function is called.
+    pub fn new(source: Arc<SourceFile>, system: System, settings: Settings) -> Result<Self, Diagnostic> {
         if let Some((name, span)) = system.foreign() {
             return Err(foreign_call(name, span));
         }
         let rules = rules(&settings)?;
-        let mut model =
-            LabsModel { source, system, rules, settings, properties: Vec::new(), meanings: Vec::new() };
+        let mut model = LabsModel {
+            source,
+            system,
+            rules,
+            settings,
+            properties: Vec::new(),
+            meanings: Vec::new(),
+            blocked: OnceLock::new(),
+        };
         match model.system.fitted(rules.width) {
             Ok(Cow::Owned(wrapped)) => model.system = wrapped,
             Ok(Cow::Borrowed(_)) => {}
@@ -112,7 +139,7 @@ impl LabsModel {
             model.add(property, Meaning::Written(Box::new(written)));
         }
         let formula = "no step is enabled, and some agent has not terminated";
-        model.add(Property::new(DEADLOCK, Kind::Error, formula, Inclusion::OnRequest), Meaning::Deadlock);
+        model.add(Property::new("deadlock", Kind::Error, formula, Inclusion::OnRequest), Meaning::Deadlock);
         Ok(model)
     }
 

@@ -1,28 +1,32 @@
 //! The reference semantics of LAbS, on process terms.
 
+mod evidence;
+mod observable;
+
 use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
+pub(super) use evidence::{Culprit, too_long};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     Change, Enabled, End, Event, Halt, PropertyId, Run, Semantics, Start, Step, Trace, Truth, Value,
 };
 use paramcheck_labs_model::model::{Initial, Modality, Property, System};
-use paramcheck_labs_model::semantics::evaluate;
-use paramcheck_labs_model::semantics::explore::{holds_in, initial_values};
-use paramcheck_labs_model::semantics::judge::{Judgment, judge};
-use paramcheck_labs_model::semantics::run::{
-    Ending, MAX_OUTCOMES, NoRun, replay_all, {self},
-};
+use paramcheck_labs_model::semantics::evaluate::{self, holds_in};
+use paramcheck_labs_model::semantics::initial::initial_values;
+use paramcheck_labs_model::semantics::judge::{Judgment, is_fair, judge};
 use paramcheck_labs_model::semantics::step::{Label, Outcome, State, Stepper};
+use paramcheck_temporal::system as temporal;
 use paramcheck_text::source::Span;
 
 use super::pictures::Atlas;
 use super::trace::{Recorder, Slot, formula_fault};
 use super::{LabsModel, Meaning};
 
+/// The maximum number of outcomes that a replay tries for one agent in one state.
+const MAX_OUTCOMES: usize = 1 << 20;
 /// The maximum number of outcomes per agent that the simulator offers in a state. Replay tries
 /// [`MAX_OUTCOMES`].
 const MAX_LISTED: usize = 2_000;
@@ -57,6 +61,10 @@ pub(super) struct Reference<'a> {
     stepper: RefCell<Stepper<'a>>,
     /// The latest result of [`Reference::successors`].
     cached: Option<Rc<Successors>>,
+    /// The size of the closed set in which the run that was judged last ends.
+    closed: Option<usize>,
+    /// The runtime error that is being confirmed.
+    culprit: Option<Culprit>,
     atlas: OnceCell<Atlas>,
     budget: Budget,
 }
@@ -66,9 +74,11 @@ impl<'a> Reference<'a> {
         let stepper = RefCell::new(Stepper::limited(&model.system, model.rules, MAX_OUTCOMES).within(budget));
         Reference {
             model,
-            recorder: Recorder::new(model, None),
+            recorder: Recorder::new(model),
             stepper,
             cached: None,
+            closed: None,
+            culprit: None,
             atlas: OnceCell::new(),
             budget: budget.clone(),
         }
@@ -152,49 +162,59 @@ impl<'a> Reference<'a> {
     /// Describes the first runtime error that the formulas of `property` cause in `state`.
     fn fault_of(&self, property: &Property, state: &State) -> Option<String> {
         let LabsModel { system, rules, .. } = self.model;
-        let halt = match &property.modality {
-            Modality::Ltl(temporal) => temporal.letter(system, state, rules).err(),
-            _ => property
-                .formulas()
-                .find_map(|formula| holds_in(system, formula, &state.store.cells, rules).err()),
+        let Err(evaluate::Halt::Fault(fault)) = property.letter(system, &state.store, rules) else {
+            return None;
         };
-        let evaluate::Halt::Fault(fault) = halt? else { return None };
         Some(formula_fault(fault, &property.name))
     }
 
     fn judge_written(
-        &self,
+        &mut self,
         property: &Property,
         run: &Run<State, Transition>,
         budget: &Budget,
     ) -> Result<Truth, Halt> {
-        let LabsModel { system, rules, .. } = self.model;
-        let store =
-            |step: &Transition| Some((step.label.clone(), (*step.outcome).as_ref().ok()?.store.clone()));
-        let steps = run.steps.iter().map_while(store).collect();
-        let stores = run::Run { initial: run.initial.store.cells.clone(), steps };
-        let ending = match run.end {
-            End::Open | End::Fault { .. } => Ending::Open,
-            End::Deadlock | End::Terminated => Ending::Stuck,
-            End::Loop { from } => Ending::BackTo(from),
-        };
-        let too_expensive = || Truth::Undecided("the property is too expensive to evaluate".to_owned());
-        let mut replayed = match replay_all(system, *rules, &stores, &ending, budget) {
-            Ok(replayed) => replayed,
-            Err(NoRun::Stopped(stop)) => return Err(stop.into()),
-            Err(NoRun::TooMuch) => return Ok(too_expensive()),
-            Err(NoRun::Ending) => return Ok(Truth::NotViolated("the cycle is not fair".to_owned())),
-            Err(NoRun::Initial | NoRun::Step(_)) => {
-                return Err(Halt::Rejected("the trace is not a run of the model".to_owned()));
+        let labels = run.steps.iter().map(|step| Some(&step.label)).chain([None]);
+        let mut positions: Vec<_> = states(run).zip(labels).collect();
+        let end = match run.end {
+            End::Open | End::Fault { .. } => temporal::End::Open,
+            End::Deadlock | End::Terminated => temporal::End::Stops,
+            End::Loop { from } => {
+                positions.pop();
+                temporal::End::Loop(from)
             }
         };
-        Ok(match judge(system, *rules, property, &mut replayed, &ending, self.recorder.max_steps, budget) {
-            Ok(Judgment::Violated(_)) => Truth::Violated,
+        let run = temporal::Run { positions, end };
+
+        let stepper = self.stepper.get_mut();
+        let too_expensive = || Truth::Undecided("the property is too expensive to evaluate".to_owned());
+        match is_fair(stepper, &run) {
+            Ok(true) => {}
+            Ok(false) => return Ok(Truth::NotViolated("the cycle is not fair".to_owned())),
+            Err(Stop::Work) => return Ok(too_expensive()),
+            Err(stop) => return Err(stop.into()),
+        }
+
+        let judgment = judge(stepper, property, &run, self.recorder.max_steps, budget);
+        if stepper.stop().is_some() {
+            // The search for a closed set has used up the budget, but the steps of the run must still be described.
+            stepper.set_budget(&Budget::unlimited());
+        }
+        Ok(match judgment {
+            Ok(Judgment::Violated(closed)) => {
+                self.closed = closed;
+                Truth::Violated
+            }
             Ok(Judgment::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
             Ok(Judgment::TooMuch) => too_expensive(),
             Err(_) => Truth::NotViolated("the formula causes a runtime error".to_owned()),
         })
     }
+}
+
+/// Returns the initial state of a run, and the state after each step.
+fn states(run: &Run<State, Transition>) -> impl Iterator<Item = &State> {
+    std::iter::once(&run.initial).chain(run.steps.iter().map_while(|step| (*step.outcome).as_ref().ok()))
 }
 
 impl Semantics for Reference<'_> {

@@ -4,21 +4,16 @@
 //! It does not record process terms, so replay follows every term that matches.
 
 use itertools::Itertools;
-use paramcheck_base::limits::Budget;
-use paramcheck_driver::replay;
-use paramcheck_interface::{Change, End, Event, Form, Participant, Property, Step, Trace, Value, Variable};
+use paramcheck_interface::{Change, Event, Form, Participant, Trace, Value, Variable};
 use paramcheck_labs_model::model::{AgentId, System, TupleId};
 use paramcheck_labs_model::number::Fault;
-use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::{Label, Schedule};
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_labs_model::vocabulary;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
-use super::semantics::Reference;
 use super::{INFO, LabsModel};
-use crate::verdict::{FaultyRun, ReplayedRun};
 
 /// The text for an undefined value.
 pub(super) const UNDEFINED: &str = "undef";
@@ -84,7 +79,7 @@ pub(super) struct Recorder<'a> {
 }
 
 impl<'a> Recorder<'a> {
-    pub(super) fn new(model: &'a LabsModel, max_steps: Option<usize>) -> Self {
+    pub(super) fn new(model: &'a LabsModel) -> Self {
         let system = &model.system;
         let mut slots = Vec::from_iter((model.rules.schedule != Schedule::Free).then_some(Slot::Turn));
         slots.extend((0..system.environment.iter().map(|variable| variable.size()).sum()).map(Slot::Cell));
@@ -99,7 +94,7 @@ impl<'a> Recorder<'a> {
                     .extend([Slot::Confirm, Slot::Propagate, Slot::Timestamp].map(|slot| slot(agent, tuple)));
             }
         }
-        Recorder { model, slots, max_steps }
+        Recorder { model, slots, max_steps: None }
     }
 
     pub(super) fn header(&self) -> Trace {
@@ -152,45 +147,6 @@ impl<'a> Recorder<'a> {
         let others = receivers.into_iter().map(|agent| Participant { agent, action: String::new() });
         let participants = std::iter::once(Participant { agent: name, action }).chain(others).collect();
         Event { label: text, participants, form, span, ..Event::default() }
-    }
-
-    /// The trace of a counterexample to `property`.
-    pub(super) fn trace(&self, run: &ReplayedRun, property: &Property, budget: &Budget) -> Trace {
-        let steps = itertools::izip!(&run.labels, &run.places, run.stores.iter().tuple_windows());
-        let steps = steps.map(|(label, span, (from, to))| Step {
-            event: self.event(label, *span, from, to),
-            changes: self.changes(from, to).collect(),
-        });
-        let mut trace = Trace {
-            property: Some(property.clone()),
-            initial: self.values(&run.stores[0]),
-            steps: steps.collect(),
-            ..self.header()
-        };
-        match run.ending {
-            Ending::Open | Ending::Fault(..) => {}
-            Ending::BackTo(from) => trace.end = End::Loop { from },
-            Ending::Stuck if property.name == crate::verdict::DEADLOCK => trace.end = End::Deadlock,
-            // A store does not show whether all agents have terminated, so replay the trace to inspect their
-            // terms.
-            Ending::Stuck => {
-                let budget = budget.for_evidence();
-                trace.end = End::Terminated;
-                if replay(&mut Reference::new(self.model, &budget), &trace, &budget).is_err() {
-                    trace.end = End::Deadlock;
-                }
-            }
-        }
-        trace
-    }
-
-    /// The trace of a run that ends in a runtime error and thus violates `property`.
-    pub(super) fn faulty_trace(&self, faulty: &FaultyRun, property: &Property, budget: &Budget) -> Trace {
-        let message = match (&faulty.run.ending, &faulty.property) {
-            (Ending::Fault(label, _), _) => self.model.step_fault(faulty.fault, label, faulty.place),
-            (_, name) => formula_fault(faulty.fault, name.as_deref().unwrap_or_default()),
-        };
-        Trace { end: End::Fault { message }, ..self.trace(&faulty.run, property, budget) }
     }
 }
 

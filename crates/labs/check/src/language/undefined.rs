@@ -1,19 +1,20 @@
 //! The warnings and remarks that point out undefined values behind a verdict, whichever engine has found it.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Decided, Verdict};
+use paramcheck_checker::Finding;
+use paramcheck_interface::Trace;
 use paramcheck_labs_model::codes::meaning::ALWAYS_UNDEFINED;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::evaluate::UndefinedVariable;
+use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_labs_model::semantics::undefined::{BlockedStep, blocked_step, undefined_condition};
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::LabsModel;
-use crate::verdict::Violation;
 
 /// Returns the remark that `property` is undefined, rather than false, on its counterexample.
-pub(super) fn remark(model: &LabsModel, property: &Property, violation: &Violation) -> Option<String> {
-    let found = undefined_condition(&model.system, model.rules, property, &violation.run.stores)?;
+pub(super) fn remark(model: &LabsModel, property: &Property, stores: &[&Store]) -> Option<String> {
+    let found = undefined_condition(&model.system, model.rules, property, stores)?;
     let subject = if found.is_count { "the count" } else { "the condition" };
     let place = match found.steps {
         0 => "in the initial state".to_owned(),
@@ -23,31 +24,22 @@ pub(super) fn remark(model: &LabsModel, property: &Property, violation: &Violati
     Some(format!("{subject} is undefined {place}, where {cause}; an undefined condition does not hold"))
 }
 
-/// Annotates the proofs among `results` if an undefined value keeps a step from ever being taken.
-pub(super) fn annotate_proofs(model: &LabsModel, results: &mut [Decided], budget: &Budget) {
-    let proofs: Vec<_> =
-        results.iter_mut().flatten().filter(|result| result.verdict() == Verdict::Proved).collect();
-    if proofs.is_empty() {
-        return;
-    }
-    let Some(BlockedStep { span, variable, is_exhaustive }) =
-        blocked_step(&model.system, model.rules, &budget.for_evidence())
-    else {
-        return;
-    };
+/// Annotates a proof if an undefined value keeps a step from ever being taken.
+pub(super) fn annotate_proof(model: &LabsModel, proof: &mut Finding<Trace>, budget: &Budget) {
+    let blocked =
+        model.blocked.get_or_init(|| blocked_step(&model.system, model.rules, &budget.for_evidence()));
+    let Some(BlockedStep { span, variable, is_exhaustive }) = *blocked else { return };
+
     let cause = cause(&model.system, variable);
-    for result in proofs {
-        if is_exhaustive {
-            let message = "this step is never enabled, because it reads an undefined value";
-            let warning = Diagnostic::new(&ALWAYS_UNDEFINED, message, span, &cause);
-            result
-                .warnings
-                .push(warning.help("give the variable a value first: the properties may hold vacuously"));
-        } else {
-            // The step may only be waiting for a value, which is common and must not fail `--deny warnings`.
-            let (line, _) = model.source.line_column(span.start);
-            result.remarks.push(format!("a step in line {line} is disabled in all sampled states: {cause}"));
-        }
+    if is_exhaustive {
+        let message = "this step is never enabled, because it reads an undefined value";
+        let warning = Diagnostic::new(&ALWAYS_UNDEFINED, message, span, &cause);
+        proof.warning =
+            Some(warning.help("give the variable a value first: the properties may hold vacuously"));
+    } else {
+        // The step may only be waiting for a value, which is common and must not fail `--deny warnings`.
+        let (line, _) = model.source.line_column(span.start);
+        proof.remarks.push(format!("a step in line {line} is disabled in all sampled states: {cause}"));
     }
 }
 

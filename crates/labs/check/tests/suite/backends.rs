@@ -5,20 +5,18 @@ use std::time::Duration;
 
 use paramcheck_backends::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::Status;
-use paramcheck_interface::{Options, Reason};
-use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
-use paramcheck_labs_check::verdict::{Goal, decide};
-use paramcheck_labs_model::model::{Modality, Property, System};
+use paramcheck_checker::verdict::checker_with;
+use paramcheck_interface::{CheckResult, End, Options, Reason, Status};
+use paramcheck_labs_model::model::{Modality, Property};
 use paramcheck_labs_model::semantics::step::Rules;
-use paramcheck_labs_model::{Parameters, load};
 use paramcheck_program::program::Program;
 use paramcheck_test_support::dialogue::{Function, said_within};
 use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Limits;
-use paramcheck_text::source::SourceFile;
+use paramcheck_test_support::verdicts::{id, reason};
 
 use crate::suite::labs::known::{each_run, holds, rules, stores};
+use crate::suite::support::{Findings, Specimen};
 
 /// A back end and the limits under which it runs.
 struct Tool {
@@ -49,23 +47,22 @@ impl Tool {
         said_within(self.backend, program, self.limits).0
     }
 
+    /// Returns the result for each property, and then that for runtime errors.
     fn ask(
         &self,
-        system: &System,
+        system: &Specimen,
         properties: &[Property],
         rules: Rules,
         max_steps: Option<usize>,
-    ) -> Replies {
+    ) -> Vec<CheckResult> {
+        let model = &system.model(rules);
+        let names = properties.iter().map(|property| property.name.as_str()).chain(["fault"]);
+        let ids: Vec<_> = names.map(|name| id(model, name)).collect();
+
         let backend = Function(&|program, _| self.result(program));
-        let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
-        translation
-            .run_verifier(
-                &backend.verifier(),
-                &Vec::from_iter(properties.iter().map(Into::into)),
-                None,
-                &Budget::unlimited(),
-            )
-            .unwrap()
+        let mut checker =
+            checker_with(model, backend.verifier(), &Options { max_steps, ..Options::default() });
+        checker.decide(&ids, &Budget::unlimited()).unwrap().into_iter().map(Result::unwrap).collect()
     }
 }
 
@@ -79,25 +76,27 @@ struct Count {
 
 /// Compares the verdicts of a back end on the properties of a system with the expected ones.
 fn compare(
-    (what, system, properties): (&str, &System, &[Property]),
+    (what, system, properties): (&str, &Specimen, &[Property]),
     tool: &Tool,
     rules: Rules,
     steps: Option<usize>,
     expected: impl Fn(&Property) -> Option<bool>,
     count: &mut Count,
 ) {
-    for (property, result) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
+    for (property, result) in properties.iter().zip(tool.ask(system, properties, rules, steps)) {
         let what = format!("{:?} on {what}, {}, {rules:?}, {steps:?}", tool.backend, property.name);
-        match (result.status.as_ref().unwrap(), expected(property)) {
-            (Status::Violated(_), Some(false)) => count.violated += 1,
-            (Status::Proved(_), Some(true)) => count.proved += 1,
-            (Status::Unknown(why), _) if why.reason == Reason::EngineFailed => panic!("{what}: {}", why.text),
+        match (&result.status, expected(property)) {
+            (Status::Violated { .. }, Some(false)) => count.violated += 1,
+            (Status::Proved { .. }, Some(true)) => count.proved += 1,
+            (Status::Unknown { unknown: why }, _) if why.reason == Reason::EngineFailed => {
+                panic!("{what}: {}", why.text)
+            }
             // Bounded runs are never proved.
-            (Status::Unknown(why), Some(holds)) if why.reason == Reason::Bounded => {
+            (Status::Unknown { unknown: why }, Some(holds)) if why.reason == Reason::Bounded => {
                 assert!(holds, "{what}: not found");
                 count.proved += 1;
             }
-            (Status::Unknown(_), _) => count.none += 1,
+            (Status::Unknown { .. }, _) => count.none += 1,
             (status, expected) => panic!("{what}: {status:?}, expected {expected:?}"),
         }
     }
@@ -169,15 +168,16 @@ fn compare_bounded_runs(backend: &'static dyn Backend) {
             let asked: Vec<Property> = system.properties.iter().filter(is_bounded).cloned().collect();
             let rules = rules(run)[0];
             let options = Options { max_steps: Some(STEPS), ..Options::default() };
-            let goals: Vec<Goal<'_>> = asked.iter().map(Goal::Property).collect();
-            let own = decide(system, &goals, rules, &options, &Budget::unlimited()).unwrap();
+            let model = &system.model(rules);
+            let ids: Vec<_> = asked.iter().map(|property| id(model, &property.name)).collect();
+            let own = Findings::new(model, &ids, &options, &Budget::unlimited()).unwrap();
             let expected = |property: &Property| {
                 let position = asked.iter().position(|other| other.name == property.name)?;
-                match own.results[position].status.as_ref().unwrap() {
-                    Status::Violated(_) => Some(false),
-                    Status::Proved(_) => Some(true),
-                    Status::Unknown(_) if own.fault.is_none() => Some(true),
-                    Status::Unknown(_) => None,
+                match own.results[position].status {
+                    Status::Violated { .. } => Some(false),
+                    Status::Proved { .. } => Some(true),
+                    Status::Unknown { .. } if own.fault.is_none() => Some(true),
+                    Status::Unknown { .. } => None,
                 }
             };
             compare((what, system, &asked), &tool, rules, Some(STEPS), expected, &mut count);
@@ -193,13 +193,16 @@ fn faults_are_found() {
     let text = "system { environment = a[2]: 0  spawn = A: 2 }
         agent A { interface = i: 0  Behavior = a[i] <-- 1; (i < 5 -> i <- i + 1); Behavior }
         check { P = always forall A x, i of x < 9 }";
-    let system = load(text, &Parameters::new()).system.unwrap();
+    let system = Specimen::new(text);
     let backends: [&'static dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for backend in backends {
         let tool = Tool::complete(backend);
         let replies = tool.ask(&system, &system.properties, Rules::default(), None);
-        let Some(found) = replies.fault.violation() else { panic!("{replies:?}") };
-        assert_eq!(found.fault.to_string(), "array index out of range");
-        assert!(matches!(replies.properties[0].status, Ok(Status::Unknown(_))));
+        let end = &replies[1].trace().unwrap().end;
+        assert!(
+            matches!(end, End::Fault { message } if message.starts_with("index out of range")),
+            "{end:?}"
+        );
+        assert!(reason(&replies[0]).is_some());
     }
 }

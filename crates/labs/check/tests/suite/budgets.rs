@@ -5,15 +5,12 @@
 use paramcheck_base::limits::{Budget, STACK_BYTES, Stop};
 use paramcheck_driver::with_simulator;
 use paramcheck_explicit::result::Limits;
-use paramcheck_interface::{End, Settings};
+use paramcheck_interface::{About, End, Halt, Settings};
 use paramcheck_labs_engine as packed;
-use paramcheck_labs_engine::states::states;
 use paramcheck_labs_engine::triples::encode;
 use paramcheck_labs_model::Parameters;
 use paramcheck_labs_model::model::System;
-use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, replay_all};
 use paramcheck_labs_model::semantics::step::{Rules, Stepper};
-use paramcheck_reference::Incomplete;
 use paramcheck_test_support::{corpus, load};
 
 use crate::suite::support::ALL;
@@ -43,8 +40,8 @@ fn listing_the_steps_of_one_state_stops() {
         stepper.successors(&state);
         assert_eq!(stepper.stop(), Some(Stop::Work), "{name}");
         assert!(stepper.is_cut() && stepper.tried() < 1_000, "{name}");
-        let lts = states(&system, Rules::default(), usize::MAX, &Budget::unlimited().with_work(20)).unwrap();
-        assert_eq!(lts.incomplete, Some(Incomplete::Stopped(Stop::Work)), "{name}");
+        let model = load(ALL, name, &text(name), &Settings::default());
+        assert!(model.emit("lts", &About::default(), &Budget::unlimited().with_work(20)).is_err(), "{name}");
     }
 }
 
@@ -62,11 +59,16 @@ fn successors_listed_until_the_budget_ends_are_not_inserted() {
 #[test]
 fn a_stopped_replay_confirms_no_deadlock() {
     for name in MANY_STEPS {
-        let system = labs(name);
-        let run = Run { initial: first_values(&system), steps: Vec::new() };
-        let replayed =
-            replay_all(&system, Rules::default(), &run, &Ending::Stuck, &Budget::unlimited().with_work(0));
-        assert_eq!(replayed.err(), Some(NoRun::Stopped(Stop::Work)), "{name}");
+        let model = load(ALL, name, &text(name), &Settings::default());
+        let budget = Budget::unlimited();
+        let end = with_simulator(&*model, &budget, |simulator| {
+            while simulator.values().is_none() {
+                simulator.take(0)?;
+            }
+            budget.switch.stop(Stop::Time);
+            simulator.end()
+        });
+        assert_eq!(end, Ok(Err(Halt::Stopped(Stop::Time))), "{name}");
     }
 }
 

@@ -2,6 +2,7 @@
 //! reference semantics. The output for CADP is well formed.
 
 use insta::assert_snapshot;
+use itertools::Itertools;
 use paramcheck_backends::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_backends::writers::chc::{Encoding, Options as Clauses, chc};
 use paramcheck_backends::writers::promela::promela;
@@ -9,9 +10,8 @@ use paramcheck_backends::writers::smv::smv;
 use paramcheck_base::limits::Budget;
 use paramcheck_labs_engine::program::{AgentProgram, Goal, cadp, program};
 use paramcheck_labs_model::model::System;
-use paramcheck_labs_model::number::Fault;
-use paramcheck_labs_model::semantics::run::{Ending, Run, replay_all};
-use paramcheck_labs_model::semantics::step::{Rules, Schedule as Turns};
+use paramcheck_labs_model::semantics::evaluate::holds_in;
+use paramcheck_labs_model::semantics::step::{Rules, Schedule as Turns, Stepper};
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_program::evolution::State;
 use paramcheck_program::program::Program;
@@ -81,26 +81,35 @@ fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, printed
     // A program without variables prints no values.
     let plain = || own.store(system, &State::default());
     let initial = shown.next().unwrap_or_else(plain).cells;
-    let mut run = Run { initial, steps: Vec::new() };
-    let mut endings = vec![Ending::Open];
-    let taken = printed.lines().filter_map(|line| line.split_once(". [")?.1.split_once(']'));
-    for (number, _) in taken {
+    assert!(initial.iter().zip_eq(&system.initial).all(|(value, allowed)| allowed.has(*value)), "{what}");
+    for assumption in &system.assumptions {
+        assert_eq!(holds_in(system, &assumption.formula, &initial, &rules), Ok(true), "{what}");
+    }
+
+    let mut stepper = Stepper::new(system, rules);
+    let mut states = vec![stepper.initial(initial)];
+    let mut length = 0;
+    for (number, _) in printed.lines().filter_map(|line| line.split_once(". [")?.1.split_once(']')) {
         let (label, is_fault) = own.meaning(triple(number.parse().unwrap())).unwrap();
-        if is_fault {
-            let all = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
-            endings = all.into_iter().map(|fault| Ending::Fault(label.clone(), fault)).collect();
-            break;
+        let store = (!is_fault).then(|| shown.next().unwrap_or_else(plain));
+        let mut outcomes = Vec::new();
+        for state in &states {
+            outcomes.extend(stepper.outcomes(state, label, &|next| {
+                next.as_ref().ok().map(|next| &next.store) == store.as_ref()
+            }));
         }
-        run.steps.push((label.clone(), shown.next().unwrap_or_else(plain)));
+        assert!(!outcomes.is_empty(), "{what}: no run\n{printed}");
+        if is_fault {
+            return length;
+        }
+        states = outcomes.into_iter().flatten().unique().collect();
+        length += 1;
     }
-    if endings == [Ending::Open] && (printed.contains("stuck after") || printed.contains("terminated after"))
-    {
-        endings = vec![Ending::Stuck];
+
+    if printed.contains("stuck after") || printed.contains("terminated after") {
+        assert!(states.iter().any(|state| stepper.successors(state).is_empty()), "{what}: no end\n{printed}");
     }
-    let replayed =
-        endings.iter().any(|ending| replay_all(system, rules, &run, ending, &Budget::unlimited()).is_ok());
-    assert!(replayed, "{what}: no run\n{printed}");
-    run.steps.len()
+    length
 }
 
 /// Compiles all programs with strict gcc options, and runs them with tcc, which is faster.

@@ -1,4 +1,4 @@
-//! Differential tests of the packed engine against the reference semantics, on random systems of agents.
+//! The stores, bounded runs and random runs of the packed engine, against the reference semantics on random systems.
 
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::result::Limits;
@@ -6,16 +6,16 @@ use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_engine::simulate::End;
-use paramcheck_labs_model::model::{Expr, Modality, Property, System};
+use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::number::Width;
-use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
-use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore, holds_in};
+use paramcheck_labs_model::semantics::evaluate::holds_in;
+use paramcheck_labs_model::semantics::initial::NoValues;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics, State, Stepper};
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::diagnostic::Diagnostic;
 
-use crate::suite::support::random;
+use crate::suite::support::{Space, random};
 
 /// The state limit of the reference semantics. Larger systems are skipped.
 const MAX_STATES: usize = 1_500;
@@ -44,10 +44,7 @@ fn rules(seed: u64) -> Rules {
 #[test]
 fn engine_and_rules_agree_on_random_systems() {
     let mut compared = 0;
-    let mut violated = 0;
-    let mut held = 0;
     let mut faults = 0;
-    let mut nearby = 0;
     let seeds = seeds(60, 60);
     for seed in seeds.clone() {
         let text = random::system(seed);
@@ -58,9 +55,9 @@ fn engine_and_rules_agree_on_random_systems() {
         assert!(errors.is_empty(), "{what}{errors:?}");
         let system = loaded.system.expect("the model is valid");
         let rules = rules(seed);
-        let space = match explore(&system, rules, MAX_STATES, &Budget::unlimited(), |_| false) {
+        let space = match Space::new(&system, rules, MAX_STATES, |_| false) {
             Ok(space) => space,
-            Err(NoSpace::TooMany) => continue,
+            Err(NoValues::TooMany) => continue,
             Err(error) => {
                 let engine = Engine::new(&system, rules, &Budget::unlimited()).expect("it fits");
                 let counts = engine.explore(None, &Limits::new(&Budget::unlimited()));
@@ -72,103 +69,28 @@ fn engine_and_rules_agree_on_random_systems() {
         let budget = Budget::unlimited();
         let limits = Limits { threads: 1 + (seed % 2) as usize, ..Limits::new(&budget) };
         let counts = engine.explore(None, &limits);
-        if space.initial == 0 {
+        if space.graph.initial == 0 {
             assert_eq!(counts, Err(Unsupported::NoInitialState), "{what}");
             continue;
         }
         let counts = counts.unwrap_or_else(|error| panic!("{what}{error}"));
-        assert_eq!(counts.initial, space.initial as u64, "{what}: initial");
-        assert_eq!(counts.stores, space.stores() as u64, "{what}: stores");
-        assert_eq!(counts.fault.is_some(), space.fault.is_some(), "{what}: fault");
+        assert_eq!(counts.initial, space.graph.initial as u64, "{what}: initial");
+        assert_eq!(counts.stores, space.stores().len() as u64, "{what}: stores");
+        assert_eq!(counts.fault.is_some(), space.has_fault, "{what}: fault");
         // A state whose only step causes a runtime error is not stuck.
-        if space.fault.is_none() {
-            assert_eq!(counts.stuck_stores, space.stuck_stores() as u64, "{what}: stuck stores");
+        if !space.has_fault {
+            assert_eq!(counts.stuck_stores, space.stuck.len() as u64, "{what}: stuck stores");
         }
         compared += 1;
-        faults += u64::from(space.fault.is_some());
+        faults += u64::from(space.has_fault);
         for property in &system.properties {
             let what = format!("{what}{}", property.name);
-            let expected = decide(&system, &space, property, &rules);
-            for reductions in [Reductions::None, Reductions::All] {
-                let what = format!("{what}, {reductions:?}");
-                let outcome = engine.decide(property, reductions, &limits);
-                let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));
-                match (&expected, &outcome) {
-                    (Ok(ReferenceResult::Holds), Outcome::Holds(_)) => held += 1,
-                    (Ok(ReferenceResult::Violated(state)), Outcome::Violated(evidence)) => {
-                        if property.modality == Modality::Always {
-                            assert_eq!(evidence.len(), space.depth(*state), "{what}: shortest");
-                        }
-                        let everywhere = property.modality == Modality::FairlyInfinite;
-                        if (everywhere || property.modality == Modality::Fairly) && space.fault.is_none() {
-                            let nearest = nearest(&system, &space, property, everywhere, &rules);
-                            assert_eq!(Some(evidence.len()), nearest, "{what}: nearest");
-                            nearby += 1;
-                        }
-                        violated += 1;
-                    }
-                    // The formula causes a runtime error in some state. It may be violated elsewhere, or
-                    // never be evaluated there.
-                    (Err(_), Outcome::Violated(_) | Outcome::Fault(..)) => {}
-                    (Err(_), Outcome::Holds(_)) if !sees_all(property) => {}
-                    (_, Outcome::Fault(..)) if space.fault.is_some() => {}
-                    (Ok(ReferenceResult::Holds), Outcome::Violated(_)) if space.fault.is_some() => {}
-                    (Ok(ReferenceResult::Violated(_)), Outcome::Holds(_)) if space.fault.is_some() => {
-                        panic!("{what}: it holds")
-                    }
-                    _ => panic!("{what}: {expected:?}, {outcome:?}"),
-                }
-                if let Outcome::Violated(evidence) | Outcome::Fault(_, evidence) = &outcome {
-                    assert_replays(&what, &system, rules, property, evidence, &outcome);
-                }
-            }
             assert_bounded(&what, &system, &engine, property, &space, rules);
         }
         assert_simulates(&what, &system, &engine, rules, seed);
     }
     assert_enough!(compared * 3 > seeds.count(), "{compared} compared");
-    assert_enough!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
-    assert_enough!(nearby * 4 > compared, "{nearby} paths into closed sets");
-}
-
-/// Returns the distance to a state from which the formula is unreachable. Unless `everywhere`, paths must
-/// avoid the formula.
-fn nearest(
-    system: &System,
-    space: &Space,
-    property: &Property,
-    everywhere: bool,
-    rules: &Rules,
-) -> Option<usize> {
-    let holds = |state: &State| is_true(system, &property.formula, state, rules);
-    let holds: Vec<bool> = space.states.iter().map(holds).collect();
-    let mut can = holds.clone();
-    loop {
-        let leads = |state: &usize| !can[*state] && space.transitions[*state].iter().any(|(_, to)| can[*to]);
-        let more: Vec<usize> = (0..can.len()).filter(leads).collect();
-        if more.is_empty() {
-            break;
-        }
-        more.into_iter().for_each(|state| can[state] = true);
-    }
-    let mut level: Vec<usize> = (0..space.initial).collect();
-    let mut known = vec![false; can.len()];
-    for steps in 0.. {
-        level.retain(|state| (everywhere || !holds[*state]) && !std::mem::replace(&mut known[*state], true));
-        if level.is_empty() {
-            return None;
-        }
-        if level.iter().any(|state| !can[*state]) {
-            return Some(steps);
-        }
-        level = level.iter().flat_map(|state| space.transitions[*state].iter().map(|(_, to)| *to)).collect();
-    }
-    None
-}
-
-/// Whether proving the property evaluates it in all reachable states.
-fn sees_all(property: &Property) -> bool {
-    matches!(property.modality, Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. })
+    assert_enough!(faults > 0, "{faults} with a runtime error");
 }
 
 /// Replays a trace with the reference semantics, and returns the possible states after each step.
@@ -190,11 +112,12 @@ fn replay<'a>(
         assert!(!next.is_empty(), "{what}: step {number} of {evidence:?}");
         all.push(next);
     }
-    if let Some((label, fault)) = &evidence.fault {
+    if let Some(label) = &evidence.fault {
         let last = all.last().expect("states");
-        let leaves =
-            last.iter().any(|state| stepper.successors(state).contains(&(label.clone(), Err(*fault))));
-        assert!(leaves, "{what}: no runtime error at {label:?}, {fault}");
+        let leaves = last.iter().any(|state| {
+            stepper.successors(state).iter().any(|(own, outcome)| own == label && outcome.is_err())
+        });
+        assert!(leaves, "{what}: no runtime error at {label:?}");
     }
     (stepper, all)
 }
@@ -217,55 +140,6 @@ fn follow(
         }
     }
     next
-}
-
-fn is_true(system: &System, formula: &Expr, state: &State, rules: &Rules) -> bool {
-    holds_in(system, formula, &state.store.cells, rules) == Ok(true)
-}
-
-fn assert_replays(
-    what: &str,
-    system: &System,
-    rules: Rules,
-    property: &Property,
-    evidence: &Evidence,
-    outcome: &Outcome,
-) {
-    let (stepper, runs) = replay(what, system, rules, evidence);
-    if !matches!(outcome, Outcome::Violated(_)) {
-        return;
-    }
-    let last = runs.last().expect("states");
-    let holds = |state: &State| is_true(system, &property.formula, state, &rules);
-    match &property.modality {
-        Modality::Always => assert!(!holds(&last[0]), "{what}: the formula holds"),
-        Modality::Eventually { .. } => {
-            assert!(
-                runs.iter().all(|states| !holds(&states[0])),
-                "{what}: the formula holds along the trace"
-            );
-            assert_is_maximal(what, stepper, evidence, last);
-        }
-        Modality::Fairly | Modality::FairlyInfinite => {
-            assert!(!holds(&last[0]) && evidence.searched.is_some(), "{what}: the formula holds");
-        }
-        Modality::Scope { .. } | Modality::Ltl(_) => {}
-    }
-}
-
-/// Asserts that the run either ends or can repeat its cycle.
-fn assert_is_maximal(what: &str, mut stepper: Stepper<'_>, evidence: &Evidence, last: &[State]) {
-    let Some(from) = evidence.cycle else {
-        assert!(last.iter().any(|state| stepper.successors(state).is_empty()), "{what}: it does not end");
-        return;
-    };
-    let mut states = last.to_vec();
-    for _ in 0..4 {
-        for step in &evidence.steps[from + 1..] {
-            states = follow(&mut stepper, &states, step);
-            assert!(!states.is_empty(), "{what}: the cycle does not close");
-        }
-    }
 }
 
 /// Checks bounded verification against its definition.
@@ -291,31 +165,32 @@ fn assert_bounded(
         assert!(evidence.len() as u64 <= STEPS, "{what}");
     }
     let truths: Result<Vec<bool>, _> = space
+        .graph
         .states
         .iter()
         .map(|state| holds_in(system, &property.formula, &state.store.cells, &rules))
         .collect();
-    let (Ok(holds), None) = (truths, &space.fault) else { return };
+    let (Ok(holds), false) = (truths, space.has_fault) else { return };
     let is_scope = matches!(property.modality, Modality::Scope { .. });
     if is_scope {
         return;
     }
     // Search all bounded runs for a violation.
-    let mut open: Vec<(usize, u64)> = (0..space.initial).map(|state| (state, 0)).collect();
+    let mut open: Vec<(usize, u64)> = (0..space.graph.initial).map(|state| (state, 0)).collect();
     let mut seen = std::collections::BTreeSet::new();
     let mut is_violated = false;
     while let Some((state, length)) = open.pop() {
         if !seen.insert((state, length)) {
             continue;
         }
-        let is_end = length == STEPS || space.transitions[state].is_empty();
+        let is_end = length == STEPS || space.graph.transitions[state].is_empty();
         is_violated |= match property.modality {
             Modality::Always => !holds[state],
             _ => is_end && !holds[state],
         };
         let is_over = matches!(property.modality, Modality::Eventually { is_finally: false }) && holds[state];
         if !is_end && !is_over {
-            open.extend(space.transitions[state].iter().map(|(_, to)| (*to, length + 1)));
+            open.extend(space.graph.transitions[state].iter().map(|(_, to)| (*to, length + 1)));
         }
     }
     assert_eq!(matches!(outcome, Outcome::Violated(_)), is_violated, "{what}: within {STEPS}: {outcome:?}");
@@ -331,7 +206,7 @@ fn assert_simulates(what: &str, system: &System, engine: &Engine<'_>, rules: Rul
     };
     for number in 0..3 {
         let judged = simulator.judge(number).unwrap_or_else(|error| panic!("{what}: {error}"));
-        let (evidence, end) = simulator.record(number).unwrap_or_else(|error| panic!("{what}: {error}"));
+        let (evidence, end) = simulator.record(number, 20).unwrap_or_else(|error| panic!("{what}: {error}"));
         assert_eq!((evidence.steps.len() as u64, &end), (judged.steps + 1, &judged.end), "{what}");
         let (mut stepper, states) = replay(what, system, rules, &evidence);
         let last = states.last().expect("states");

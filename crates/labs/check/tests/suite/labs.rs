@@ -3,15 +3,13 @@
 use std::time::Duration;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Finding, Proof, Status};
-use paramcheck_interface::{Options, Reason, Unknown};
-use paramcheck_labs_check::verdict::simulate::simulate;
-use paramcheck_labs_check::verdict::{self as verdict, ClosedSet, Findings, Goal, NoStart, Violation};
-use paramcheck_labs_model::model::System;
+use paramcheck_interface::{CheckResult, End, Options, Reason, Verdict};
 use paramcheck_labs_model::number::Width;
-use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules};
-use paramcheck_labs_model::{Parameters, load};
+use paramcheck_test_support::symbolic::{counts, method};
+use paramcheck_test_support::verdicts::{is_rechecked, reason, steps};
+
+use crate::suite::support::{Specimen, closed_set, decide, decide_within};
 
 mod deadlock;
 mod engine;
@@ -19,38 +17,13 @@ mod forged;
 pub(super) mod known;
 mod programs;
 mod reference;
+mod rules;
 
-/// Decides all properties of a system.
-fn decide_within(
-    system: &System,
-    rules: Rules,
-    options: &Options<'_>,
-    budget: &Budget,
-) -> Result<Findings, NoStart> {
-    let goals: Vec<Goal<'_>> = system.properties.iter().map(Goal::from).collect();
-    verdict::decide(system, &goals, rules, options, budget)
-}
-
-fn decide(system: &System, rules: Rules, options: &Options<'_>) -> Result<Findings, NoStart> {
-    decide_within(system, rules, options, &Budget::unlimited())
-}
-
-/// The verdict of a result whose evidence has passed the recheck.
-#[track_caller]
-fn checked(finding: &Finding<Violation>) -> &Status<Proof, Violation, Unknown> {
-    finding.status.as_ref().unwrap()
-}
-
-fn reason(finding: &Finding<Violation>) -> Option<Reason> {
-    match checked(finding) {
-        Status::Unknown(unknown) => Some(unknown.reason),
-        Status::Proved(_) | Status::Violated(_) => None,
-    }
-}
-
-/// A system without parameters.
-fn small(text: &str) -> System {
-    load(text, &Parameters::new()).system.unwrap()
+/// The length of a run to a runtime error, and the description of that error.
+fn fault(result: &CheckResult) -> (usize, &str) {
+    let trace = result.trace().unwrap();
+    let End::Fault { message } = &trace.end else { panic!("{trace:?}") };
+    (trace.steps.len(), message)
 }
 
 #[test]
@@ -59,20 +32,17 @@ fn a_runtime_error_prevents_proofs() {
         agent A { interface = x: 0; y: 1  Behavior = x <- 1; y <- 0; x <- x / y; Nil }
         check { Fine = always forall A a, y of a < 2  Wrong = always forall A a, x of a = 0
                 Other = always forall A a, x of a / y of a < 9 }";
-    let system = small(text);
+    let system = Specimen::new(text);
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    let fault = decision.fault.unwrap();
-    assert_eq!((fault.run.labels.len(), fault.property), (2, None));
-    assert!(text[fault.place.unwrap().start..].starts_with("x <- x / y"));
+    assert_eq!(fault(&decision.fault.unwrap()), (2, "division by zero in the step of A 0: x <- x / y"));
     let [fine, wrong, other] = decision.results.as_slice() else { panic!() };
     assert_eq!(reason(fine), Some(Reason::RuntimeError));
-    assert!(matches!(checked(wrong), Status::Violated(violation) if violation.run.labels.len() == 1));
+    assert_eq!(steps(wrong), Some(1));
     assert_eq!(reason(other), Some(Reason::RuntimeError));
     // A formula that cannot be evaluated is also a runtime error.
-    let system = small(&text.replace("x <- x / y; ", ""));
+    let system = Specimen::new(&text.replace("x <- x / y; ", ""));
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    let fault = decision.fault.unwrap();
-    assert_eq!((fault.run.labels.len(), fault.property.as_deref()), (2, Some("Other")));
+    assert_eq!(fault(&decision.fault.unwrap()), (2, "division by zero in the property `Other`"));
     assert_eq!(reason(&decision.results[0]), Some(Reason::RuntimeError));
 }
 
@@ -81,30 +51,30 @@ fn initial_values_are_numbers_of_the_run() {
     let text = "system { environment = e: 40000  spawn = A: 1 } agent A { interface = x: 32766..32770  Behavior = Skip }
         check { Positive = always e > 0  Large = always forall A a, x of a > 0
                 Smallest = always forall A a, x of a >= -32768 }";
-    let system = small(text);
+    let system = Specimen::new(text);
     let results = |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
     let width = |bits| Width::new(bits).unwrap();
-    assert_eq!(results(width(16)).unwrap_err(), NoStart::OutOfRange(0, 40_000));
+    assert_eq!(results(width(16)).unwrap_err().to_string(), "the initial value 40000 of `e` is out of range");
     let proved = |width| -> Vec<bool> {
         let results = results(width).unwrap().results;
-        results.iter().map(|one| matches!(checked(one), Status::Proved(_))).collect()
+        results.iter().map(|one| one.verdict() == Verdict::Proved).collect()
     };
     assert_eq!(proved(width(32)), [true; 3]);
     // 40000 wraps around to -25536, 32768 to -32768.
     assert_eq!(proved(width(16).wrapping()), [false, false, true]);
     // The range is larger than the integer type, so each representable number is one initial value.
-    let system = small(
+    let system = Specimen::new(
         "system { spawn = A: 1 } agent A { interface = x: 0..1000  Behavior = Skip }
         check { All = always forall A a, x of a >= 0 }",
     );
     let rules = Rules { width: width(8).wrapping(), ..Rules::default() };
-    let counted = verdict::count(&system, rules, &Options::default(), &Budget::unlimited()).unwrap();
-    assert_eq!(counted.counts.unwrap().initial, 256);
+    let [.., initial] = counts(&system.model(rules), &Options::default()).unwrap();
+    assert_eq!(initial.unwrap(), "256");
 }
 
 #[test]
 fn limits_and_bounds_leave_no_proof() {
-    let system = small(
+    let system = Specimen::new(
         "system { spawn = A: 1 }
         agent A { interface = x: 0; y: 0  Behavior = x < 9 -> x, y <- x + 1, y + 1; Behavior }
         check { Small = always forall A a, x of a = y of a  Nine = finally forall A a, x of a = 9 }",
@@ -118,9 +88,9 @@ fn limits_and_bounds_leave_no_proof() {
     let short = with(1_000, Some(3));
     assert_eq!(reason(&short.results[0]), Some(Reason::Bounded));
     // The goal is not reached within three steps.
-    assert!(matches!(checked(&short.results[1]), Status::Violated(one) if one.run.labels.len() == 3));
+    assert_eq!(steps(&short.results[1]), Some(3));
     let long = with(1_000, Some(20));
-    assert!(long.results.iter().all(|one| matches!(checked(one), Status::Proved(_))), "{:?}", long.results);
+    assert!(long.results.iter().all(|one| one.verdict() == Verdict::Proved), "{:?}", long.results);
 }
 
 /// The result for the only property of a model. A violation has the kind of end, the length of the trace, and
@@ -129,21 +99,21 @@ fn limits_and_bounds_leave_no_proof() {
 enum Found {
     Holds,
     Open(Reason),
-    Violated(Ending, usize, Option<usize>),
+    Violated(End, usize, Option<usize>),
 }
 
 fn found(text: &str, max_states: usize, max_steps: Option<usize>) -> Found {
-    let system = small(text);
+    let system = Specimen::new(text);
     let options = Options { max_states: Some(max_states), max_steps, ..Options::default() };
     let decision = decide(&system, Rules::default(), &options).unwrap();
     let [result] = decision.results.as_slice() else { panic!("one property") };
-    match checked(result) {
-        Status::Proved(_) => Found::Holds,
-        Status::Unknown(reason) => Found::Open(reason.reason),
-        Status::Violated(one) => {
-            let closed = one.closed.map(|closed| closed.states);
-            Found::Violated(one.run.ending.clone(), one.run.labels.len(), closed)
-        }
+    match result.trace() {
+        Some(trace) => Found::Violated(
+            trace.end.clone(),
+            trace.steps.len(),
+            closed_set(result).map(|(states, _)| states),
+        ),
+        None => reason(result).map_or(Found::Holds, Found::Open),
     }
 }
 
@@ -161,39 +131,38 @@ const TURNS: &str = "x <- 1; (x <- 2; x <- 3; Turn)\nTurn = x <- 2; x <- 3; Turn
 #[test]
 fn violations_come_with_runs() {
     let of = |behavior, property: &str| found(&counting(behavior, property), 1_000, None);
-    assert_eq!(of(STOPS, "always forall A a, x of a < 2"), Found::Violated(Ending::Open, 2, None));
-    assert_eq!(of(STOPS, "finally forall A a, x of a = 5"), Found::Violated(Ending::Stuck, 2, None));
+    assert_eq!(of(STOPS, "always forall A a, x of a < 2"), Found::Violated(End::Deadlock, 2, None));
+    assert_eq!(of(STOPS, "finally forall A a, x of a = 5"), Found::Violated(End::Deadlock, 2, None));
     let endless = of(TURNS, "finally forall A a, x of a = 5");
-    assert!(matches!(endless, Found::Violated(Ending::BackTo(_), 5, None)), "{endless:?}");
+    assert!(matches!(endless, Found::Violated(End::Loop { .. }, 5, None)), "{endless:?}");
     assert_eq!(of(TURNS, "finally forall A a, x of a = 3"), Found::Holds);
     let never = of(TURNS, "fairly forall A a, x of a = 5");
-    assert!(matches!(never, Found::Violated(Ending::Open, 0..=3, Some(2..))), "{never:?}");
+    assert!(matches!(never, Found::Violated(End::Open, 0..=3, Some(2..))), "{never:?}");
     let again = of(TURNS, "fairly_inf forall A a, x of a = 1");
-    assert!(matches!(again, Found::Violated(Ending::Open, 2, Some(2..=3))), "{again:?}");
+    assert!(matches!(again, Found::Violated(End::Open, 2, Some(2..=3))), "{again:?}");
     assert_eq!(of(TURNS, "fairly_inf forall A a, x of a = 2"), Found::Holds);
 }
 
 /// An agent that repeatedly counts `x` up to 400, and increments `y` after each round.
 const LONG: &str = "(x < 400 -> x <- x + 1; Behavior) ++ (x = 400 -> (x, y <- 0, (y + 1) % 300; Behavior))";
 
-fn status(behavior: &str, property: &str) -> Status<Proof, Violation, Unknown> {
+fn status(behavior: &str, property: &str) -> CheckResult {
     let text = counting(behavior, property).replace("x: 0", "x: 0; y: 0");
-    let system = small(&text);
+    let system = Specimen::new(&text);
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    checked(&decision.results[0]).clone()
+    decision.results[0].clone()
 }
 
 #[test]
 fn closed_sets_are_near_and_rechecked() {
-    let closed = |behavior: &str, property: &str| match status(behavior, property) {
-        Status::Violated(violation) => (violation.run.labels.len(), violation.closed.unwrap()),
-        other => panic!("{other:?}"),
+    let closed = |behavior: &str, property: &str| {
+        let result = status(behavior, property);
+        (steps(&result).unwrap(), closed_set(&result).unwrap())
     };
-    let set = |states, is_rechecked| ClosedSet { states, is_rechecked };
     // Two paths lead to the same values, and only one of them can continue.
     let ways = "(x <- 1; x <- 2) ++ (x <- 1; Nil)";
-    assert_eq!(closed(ways, "fairly_inf forall A a, x of a = 2"), (1, set(1, true)));
-    assert_eq!(closed(ways, "fairly forall A a, x of a = 2"), (1, set(1, true)));
+    assert_eq!(closed(ways, "fairly_inf forall A a, x of a = 2"), (1, (1, true)));
+    assert_eq!(closed(ways, "fairly forall A a, x of a = 2"), (1, (1, true)));
     // A long path leads into one closed set and a short path into another. Their order in the text must not
     // matter.
     let far = "(x <- 1; x <- 2; x <- 3; x <- 4; Nil)";
@@ -202,52 +171,58 @@ fn closed_sets_are_near_and_rechecked() {
     let wanted = "fairly_inf forall A a, x of a = 9";
     for behavior in [format!("{far} ++ {near} ++ {back}"), format!("{near} ++ {back} ++ {far}")] {
         let (steps, set) = closed(&behavior, wanted);
-        assert!(steps == 1 && set.is_rechecked && [4, 5].contains(&set.states), "{steps} {set:?}");
+        assert!(steps == 1 && matches!(set, (4 | 5, true)), "{steps} {set:?}");
     }
     let deep = format!("{back} ++ (x <- 1; x <- 2; ((x <- 9; {far}) ++ {near}))");
-    assert_eq!(closed(&deep, wanted), (3, set(5, true)));
+    assert_eq!(closed(&deep, wanted), (3, (5, true)));
     // The set is too large to recheck, and the result records that.
     let (_, much) = closed(LONG, "fairly_inf forall A a, x of a = 401 and y of a = 7");
-    assert!(!much.is_rechecked && much.states > 100_000, "{much:?}");
+    assert!(matches!(much, (100_001.., false)), "{much:?}");
     // The search omits irrelevant variables, but the reference semantics does not.
-    assert_eq!(closed(LONG, "fairly_inf forall A a, x of a = 401").1, set(401, false));
+    assert_eq!(closed(LONG, "fairly_inf forall A a, x of a = 401").1, (401, false));
+}
+
+/// The kind of the proof of a property.
+fn proof(behavior: &str, property: &str) -> &'static str {
+    let result = status(behavior, property);
+    match method(&result) {
+        "value analysis" => "values",
+        _ if is_rechecked(&result) => "rechecked",
+        _ => "explored",
+    }
 }
 
 #[test]
 fn proofs_are_rechecked_where_states_are_few() {
-    let proof = |behavior: &str, property: &str| match status(behavior, property) {
-        Status::Proved(proof) => proof,
-        other => panic!("{other:?}"),
-    };
     let few = "x < 3 -> x <- x + 1; Behavior";
     for property in ["finally x of 0 = 2", "fairly x of 0 = 3", "fairly_inf x of 0 = 3"] {
-        assert!(matches!(proof(few, property), Proof::Rechecked), "{property}");
+        assert_eq!(proof(few, property), "rechecked", "{property}");
     }
-    assert!(matches!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored));
-    assert!(matches!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked));
+    assert_eq!(proof(LONG, "fairly_inf x of 0 = 3"), "explored");
+    assert_eq!(proof(LONG, "finally x of 0 = 3"), "rechecked");
     let values = "always x of 0 <= 400 and y of 0 < 300";
     let related = "always x of 0 != 401 or y of 0 = 7";
-    assert_eq!(proof(LONG, values), Proof::Values);
-    assert_eq!(proof(LONG, related), Proof::Values);
+    assert_eq!(proof(LONG, values), "values");
+    assert_eq!(proof(LONG, related), "values");
     let together = "x, y <- 1 - x, 1 - y; Behavior";
-    assert!(matches!(proof(together, "always x of 0 = y of 0"), Proof::Rechecked));
+    assert_eq!(proof(together, "always x of 0 = y of 0"), "rechecked");
 }
 
 #[test]
 fn value_analysis_proves_no_system_with_possible_runtime_errors() {
     // Judging by the possible values alone, the step might divide by 0.
     let safe = "(x = 0 -> (x, y <- 1, 1; Behavior)) ++ (x = 1 -> (x <- x / y; y <- 1; Behavior))";
-    assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked)));
+    assert_eq!(proof(safe, "always x of 0 < 2"), "rechecked");
     let faulty = "x <- 1; x <- x / y";
-    assert!(matches!(
-        status(faulty, "always x of 0 < 2"),
-        Status::Unknown(Unknown { reason: Reason::RuntimeError, .. })
-    ));
+    assert_eq!(reason(&status(faulty, "always x of 0 < 2")), Some(Reason::RuntimeError));
     // A system without an initial state yields no proof.
     let text = counting("Nil", "always x of 0 = 0") + " assume { Q = x of 0 = 1 }";
-    let system = small(&text);
+    let system = Specimen::new(&text);
     let decision = decide(&system, Rules::default(), &Options::default());
-    assert_eq!(decision.err(), Some(NoStart::NoInitialState));
+    assert_eq!(
+        decision.unwrap_err().to_string(),
+        "there is no initial state: no values satisfy all assumptions"
+    );
 }
 
 #[test]
@@ -257,14 +232,14 @@ fn scopes_are_violated_with_runs() {
     };
     let one = "always forall A a, x of a = 1";
     let closed = scope(TURNS, "between (forall A a, x of a = 1) and", one);
-    assert_eq!(closed, Found::Violated(Ending::Open, 3, None));
+    assert_eq!(closed, Found::Violated(End::Open, 3, None));
     let open = scope(TURNS, "from (forall A a, x of a = 1) until", one);
-    assert_eq!(open, Found::Violated(Ending::Open, 2, None));
+    assert_eq!(open, Found::Violated(End::Open, 2, None));
     let owing =
         "from (forall A a, x of a = 1) until (forall A a, x of a = 7), thereIs forall A a, x of a = 9";
     let endless = found(&counting(TURNS, owing), 1_000, None);
-    assert!(matches!(endless, Found::Violated(Ending::BackTo(_), _, None)), "{endless:?}");
-    assert!(matches!(found(&counting(STOPS, owing), 1_000, None), Found::Violated(Ending::Stuck, _, None)));
+    assert!(matches!(endless, Found::Violated(End::Loop { .. }, _, None)), "{endless:?}");
+    assert!(matches!(found(&counting(STOPS, owing), 1_000, None), Found::Violated(End::Deadlock, _, None)));
 }
 
 #[test]
@@ -293,18 +268,13 @@ fn fair_runs_leave_no_agent_out() {
             agent Clock {{ Behavior = door <-- 1 - door; Behavior }}
             agent Worker {{ Behavior = {worker} -> done <-- 1 }} check {{ P = {property} }}"
         );
-        let system = small(&text);
+        let system = Specimen::new(&text);
         let rules = Rules { fairness, ..Rules::default() };
         let decision = decide(&system, rules, &Options::default()).unwrap();
         let result = &decision.results[0];
-        match checked(result) {
-            Status::Proved(_) => true,
-            Status::Violated(violation) => {
-                assert!(matches!(violation.run.ending, Ending::BackTo(_)), "{text}");
-                false
-            }
-            Status::Unknown(reason) => panic!("{reason:?}"),
-        }
+        assert_eq!(reason(result), None, "{text}");
+        assert!(result.trace().is_none_or(|trace| matches!(trace.end, End::Loop { .. })), "{text}");
+        result.verdict() == Verdict::Proved
     };
     let scope = "from (done = 0) until (done = 2), thereIs done = 1";
     for property in ["finally done = 1", "eventually done = 1", scope] {
@@ -327,7 +297,7 @@ fn a_lasso_closes_on_an_identical_process() {
     {
         let text = counting(behavior, "finally x of 0 = 1");
         let endless = found(&text, 1_000, None);
-        assert!(matches!(endless, Found::Violated(Ending::BackTo(_), 1.., None)), "{behavior}: {endless:?}");
+        assert!(matches!(endless, Found::Violated(End::Loop { .. }, 1.., None)), "{behavior}: {endless:?}");
     }
 }
 
@@ -353,14 +323,14 @@ fn a_step_with_very_many_choices_ends_at_the_limit_of_time() {
             "from (forall A a, x of a = 0) until (forall A a, x of a = 1), thereIs forall A a, x of a = 1",
         ])
     {
-        let system = small(&counting(&step, property));
+        let system = Specimen::new(&counting(&step, property));
         for max_steps in [None, Some(3)] {
             let budget = Budget::for_duration(Duration::from_millis(50));
             let options = Options { max_steps, ..Options::default() };
             let decision = decide_within(&system, Rules::default(), &options, &budget).unwrap();
-            let status = checked(&decision.results[0]);
-            let is_late = matches!(status, Status::Unknown(Unknown { reason: Reason::TimeLimit, .. }));
-            assert!(is_late, "{property}, {max_steps:?}: {status:?}");
+            let is_rejected = max_steps.is_some() && property.starts_with("fairly");
+            let expected = if is_rejected { Reason::Unsupported } else { Reason::TimeLimit };
+            assert_eq!(reason(&decision.results[0]), Some(expected), "{property}, {max_steps:?}");
         }
     }
 }
@@ -368,18 +338,14 @@ fn a_step_with_very_many_choices_ends_at_the_limit_of_time() {
 #[test]
 fn a_hard_query_leaves_time_to_the_others() {
     let step = format!("x <- 0 * ({}); Nil", ["[0..30000]"; 8].join(" - "));
-    let system = small(&format!(
+    let system = Specimen::new(&format!(
         "system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {step} }}
         check {{ Hard = fairly x of 0 = 1  Easy = always x of 0 = 1 }}"
     ));
     let budget = Budget::for_duration(Duration::from_millis(500));
     let decision = decide_within(&system, Rules::default(), &Options::default(), &budget).unwrap();
     let [hard, easy] = decision.results.as_slice() else { panic!() };
-    assert!(matches!(checked(hard), Status::Unknown(Unknown { reason: Reason::TimeLimit, .. })), "{hard:?}");
-    assert!(
-        matches!(checked(easy), Status::Violated(violation) if violation.run.labels.is_empty()),
-        "{easy:?}"
-    );
+    assert_eq!((reason(hard), steps(easy)), (Some(Reason::TimeLimit), Some(0)));
     // The hard property gets the remaining time, and each property has its own timing.
     assert!(hard.elapsed > easy.elapsed);
 }
@@ -396,31 +362,29 @@ fn a_system_that_does_not_fit_has_no_result() {
 
 #[test]
 fn the_seed_determines_a_simulation() {
-    let system = small(
+    let system = Specimen::new(
         "system { spawn = A: 2 } agent A { interface = x: 0  Behavior = (x <- 1; Nil) ++ (x <- 2; Nil) }
         check { Ones = finally forall A a, x of a = 1  Small = always forall A a, x of a < 3 }",
     );
     let runs = |seed, threads| {
-        let options = Options { simulate: Some(200), seed, threads, ..Options::default() };
-        simulate(&system, &system.properties, Rules::default(), 5, &options, &Budget::unlimited()).unwrap()
+        let options =
+            Options { simulate: Some(200), max_steps: Some(5), seed, threads, ..Options::default() };
+        decide(&system, Rules::default(), &options).unwrap().results
     };
     let one = runs(1, 1);
     let again = runs(1, 3);
     let other = runs(2, 1);
-    assert_eq!(one.properties[0].held, again.properties[0].held);
-    assert_ne!(one.properties[0].held, other.properties[0].held);
+    let held = |results: &[CheckResult]| results[0].details[0].value["held"].as_u64().unwrap();
+    assert_eq!((held(&one), one[0].trace()), (held(&again), again[0].trace()));
+    assert_ne!((held(&one), one[0].trace()), (held(&other), other[0].trace()));
     // The property holds in one of four runs on average.
-    let held = one.properties[0].held.iter().filter(|held| **held).count();
-    assert!((20..=80).contains(&held), "{held}");
-    assert!(matches!(
-        (&one.properties[0].status, &one.properties[1].status),
-        (Ok(Status::Violated(_)), Ok(Status::Unknown(_)))
-    ));
+    assert!((20..=80).contains(&held(&one)), "{one:?}");
+    assert_eq!([one[0].verdict(), one[1].verdict()], [Verdict::Violated, Verdict::Unknown]);
 }
 
 #[test]
 fn scoped_properties_have_the_expected_counterexamples() {
-    let system = small(
+    let system = Specimen::new(
         "system { environment = o: 0; c: 0; r: 0  spawn = A: 1 }
         agent A { Behavior = o <-- 1; ((r <-- 1; c <-- 1; Nil) ++ (c <-- 1; Nil) ++ Stay)  Stay = Skip; Stay }
         check { There = between (o = 1) and (c = 1), thereIs r = 1
@@ -429,10 +393,7 @@ fn scoped_properties_have_the_expected_counterexamples() {
                 Never = from (o = 1) until (c = 1), always r = 0 }",
     );
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    let shown = |number: usize| match checked(&decision.results[number]) {
-        Status::Violated(violation) => Some(violation.run.labels.len()),
-        Status::Proved(_) | Status::Unknown(_) => None,
-    };
+    let shown = |number: usize| steps(&decision.results[number]);
     assert_eq!((shown(0), shown(1), shown(2), shown(3)), (Some(2), Some(2), None, Some(2)));
-    assert!(matches!(checked(&decision.results[2]), Status::Proved(_)));
+    assert!(decision.results[2].verdict() == Verdict::Proved);
 }

@@ -1,17 +1,15 @@
 //! Tests that every verdict on random LAbS systems passes its recheck against the reference semantics.
 
-use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Proof, Status};
-use paramcheck_interface::Options;
-use paramcheck_labs_check::verdict::{Findings, Goal, NoStart};
+use paramcheck_interface::{Failure, Options, Verdict};
 use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
-use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
+use paramcheck_test_support::symbolic::method;
+use paramcheck_test_support::verdicts::is_rechecked;
 
-use crate::suite::support::random;
+use crate::suite::support::{Specimen, closed_set, decide, random};
 
 fn rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0xaaaa);
@@ -24,16 +22,6 @@ fn rules(seed: u64) -> Rules {
     let width = Width::new(8).expect("a width");
     let width = if chance.below(3) == 0 { width.wrapping() } else { width };
     Rules { semantics, schedule, fairness, is_sync: chance.below(4) == 0, width }
-}
-
-fn decide(
-    system: &System,
-    properties: &[Property],
-    rules: Rules,
-    options: &Options<'_>,
-) -> Result<Findings, NoStart> {
-    let goals: Vec<Goal<'_>> = properties.iter().map(Goal::from).collect();
-    paramcheck_labs_check::verdict::decide(system, &goals, rules, options, &Budget::unlimited())
 }
 
 /// The properties of a system, and each formula with every other modality.
@@ -59,23 +47,19 @@ fn no_result_is_at_odds_with_its_recheck() {
     for seed in seeds(10, 10) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
-        let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
+        let mut system = Specimen::new(&text);
         let options = Options { max_states: Some(count(500, 2_000) as usize), ..Options::default() };
-        let properties = properties(&system);
-        let decision = match decide(&system, &properties, rules(seed), &options) {
+        system.system.properties = properties(&system);
+        let decision = match decide(&system, rules(seed), &options) {
             Ok(decision) => decision,
-            Err(NoStart::NoInitialState | NoStart::Assumption(_) | NoStart::OutOfRange(..)) => continue,
+            Err(Failure::Input(_)) => continue,
             Err(reason) => panic!("{what}{reason}"),
         };
-        for (property, finding) in properties.iter().zip(decision.results) {
-            match finding.status.unwrap_or_else(|bug| panic!("{what}{}: {bug:?}", property.name)) {
-                Status::Proved(Proof::Rechecked) => proved += 1,
-                Status::Proved(Proof::Values) => values += 1,
-                Status::Violated(violation) => {
-                    closed += usize::from(violation.closed.is_some_and(|closed| closed.is_rechecked));
-                }
-                Status::Proved(_) | Status::Unknown(_) => {}
+        for result in &decision.results {
+            if is_rechecked(result) {
+                *if method(result) == "value analysis" { &mut values } else { &mut proved } += 1;
             }
+            closed += usize::from(matches!(closed_set(result), Some((_, true))));
         }
     }
     assert_enough!(proved > 10 && values > 0 && closed > 1, "{proved} {values} {closed}");
@@ -116,24 +100,25 @@ fn with_pairs(seed: u64) -> String {
 /// Compares the verdicts of each pair of properties. `agreed` counts the pairs that are false, and those that are true.
 fn compare_pairs(label: &str, text: &str, rules: Rules, agreed: &mut [usize; 2]) {
     let what = format!("{label}, {rules:?}\n{text}");
-    let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
-    let system = loaded(text);
+
+    let system = Specimen::new(text);
     for property in &system.properties {
         if let Modality::Ltl(temporal) = &property.modality {
-            let printed = loaded(&format!("{text} check {{ Printed = ltl {} }}", temporal.text));
+            let printed = Specimen::new(&format!("{text} check {{ Printed = ltl {} }}", temporal.text));
             assert_eq!(printed.properties.last().unwrap().modality, property.modality, "{what}");
         }
     }
 
     let options = Options { max_states: Some(5_000), ..Options::default() };
-    let Ok(decision) = decide(&system, &system.properties, rules, &options) else { return };
+    let decision = match decide(&system, rules, &options) {
+        Err(Failure::Input(_)) => return,
+        decided => decided.expect(&what),
+    };
     for (number, pair) in decision.results.chunks(2).enumerate() {
-        let holds = [&pair[0], &pair[1]].map(|result| {
-            match result.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
-                Status::Proved(_) => Some(true),
-                Status::Violated(_) => Some(false),
-                Status::Unknown(_) => None,
-            }
+        let holds = [&pair[0], &pair[1]].map(|result| match result.verdict() {
+            Verdict::Proved => Some(true),
+            Verdict::Violated => Some(false),
+            Verdict::Unknown => None,
         });
         if let [Some(one), Some(other)] = holds {
             assert_eq!(one, other, "{what}pair {number}");

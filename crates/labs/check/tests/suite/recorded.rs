@@ -1,22 +1,19 @@
 //! The verdict of another verifier is recorded before its next query, so that the supervisor can print it.
 
-use paramcheck_labs_check::verdict as labs;
+use paramcheck_checker::verdict::checker_with;
+use paramcheck_driver::defaults;
+use paramcheck_interface::Options;
 use paramcheck_test_support::dialogue::assert_recorded;
-use paramcheck_text::source::SourceFile;
+
+use crate::suite::support::Specimen;
 
 #[test]
 fn verdicts_on_labs_are_recorded() {
     let text = "system { spawn = A: 1 }\nagent A { interface = x: 0\nBehavior = x <- 1; Behavior }\n\
                 check { P = always forall A a, x of a < 2\nQ = always forall A a, x of a = 0\n\
                 R = always forall A a, x of a = 0 }\n";
-    let system =
-        &paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::default()).system.unwrap();
-    let source = &SourceFile::new("model", text);
-    let rules = <_>::default();
-    let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
+    let model = &Specimen::new(text).model(<_>::default());
     assert_recorded(["P", "Q"], |verifier, budget| {
-        translation
-            .run_verifier(verifier, &Vec::from_iter(system.properties.iter().map(Into::into)), None, budget)
-            .unwrap();
+        checker_with(model, verifier, &Options::default()).decide(&defaults(model), budget).unwrap();
     });
 }

@@ -4,13 +4,12 @@ use paramcheck_base::limits::Budget;
 use paramcheck_labs_engine::engine::Engine;
 use paramcheck_labs_model::model::{Expr, System};
 use paramcheck_labs_model::semantics::domain::Domain;
-use paramcheck_labs_model::semantics::explore::{Space, explore};
 use paramcheck_labs_model::semantics::inductive::{Rejection, implies};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::{Parameters, load};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use crate::suite::support::random;
+use crate::suite::support::{Space, random};
 
 /// The state limit of the reference semantics.
 const MAX_STATES: usize = 300;
@@ -45,7 +44,7 @@ fn assert_rejected_without_values(
 ) -> usize {
     let mut rejected = 0;
     for cell in 0..sets.len() {
-        let reached = space.states.iter().map(|state| state.store.cells[cell]);
+        let reached = space.graph.states.iter().map(|state| state.store.cells[cell]);
         let Some(value) = reached.max() else { continue };
         let mut planted = sets.to_vec();
         let one = Domain::new(value.map(|value| (value, value)), value.is_none());
@@ -76,10 +75,10 @@ fn values_are_inductive_and_wrong_ones_are_rejected() {
             }
             Err(wrong) => panic!("{what}the analysis is wrong, or its check: {wrong:?}"),
         }
-        let found = explore(&system, rules, MAX_STATES, &Budget::unlimited(), |_| false);
+        let found = Space::new(&system, rules, MAX_STATES, |_| false);
         let Ok(space) = found else { continue };
-        assert!(space.fault.is_none(), "{what}a run causes a runtime error");
-        for state in &space.states {
+        assert!(!space.has_fault, "{what}a run causes a runtime error");
+        for state in &space.graph.states {
             let outside = state.store.cells.iter().zip(&sets).position(|(value, set)| !set.has(*value));
             assert_eq!(outside, None, "{what}{state:?}");
         }

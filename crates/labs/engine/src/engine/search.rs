@@ -14,7 +14,7 @@ use paramcheck_labs_model::number;
 use paramcheck_temporal::letter::holds;
 use paramcheck_temporal::system::End;
 
-use crate::atoms::{Atoms, CONDITION};
+use crate::atoms::{Atoms, CONDITION, PackedCells};
 use crate::monitors::{DEAD, Deadline, FAULTY, Invariant, Scope, Starves};
 use crate::successors::{Space, id_of};
 
@@ -125,9 +125,29 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
 
 fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
     let goal = Goal::new(|state, _| Some(condition(space, state) != Ok(true)));
-    let mut reached = breadth_first(space, &[goal.weighing(atoms.size() / PARTS_PER_WEIGHT)], limits);
+    reach(space, goal.weighing(atoms.size() / PARTS_PER_WEIGHT), limits, |run| refuted(space, run))
+}
+
+/// Searches for a nearest state without steps in which some agent has not terminated.
+pub(super) fn deadlock(space: &Space<'_>, limits: &Limits<'_>) -> Found {
+    let machine = space.machine;
+    let goal = Goal::of_dead(|state: &Packed| {
+        !machine.is_terminated(&PackedCells { layout: &machine.layout, words: state.words() })
+    });
+    let report = reach(space, goal, limits, |run| SearchResult::Violated(Run { end: End::Stops, ..run }));
+    Found { report, closed: None }
+}
+
+/// Searches for a nearest state that satisfies `goal`. `verdict` judges the run to it.
+fn reach(
+    space: &Space<'_>,
+    goal: Goal<'_, Packed>,
+    limits: &Limits<'_>,
+    verdict: impl FnOnce(Run) -> SearchResult,
+) -> Report {
+    let mut reached = breadth_first(space, &[goal], limits);
     let result = match (reached.goals[0].run.take(), reached.fault.take(), reached.incomplete) {
-        (Some(run), ..) => refuted(space, run),
+        (Some(run), ..) => verdict(run),
         (None, Some(fault), _) => SearchResult::Fault(fault),
         (None, None, Some(incomplete)) => SearchResult::Unknown(incomplete),
         (None, None, None) => SearchResult::Holds,

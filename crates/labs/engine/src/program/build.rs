@@ -83,6 +83,7 @@ impl Builder<'_, '_> {
         let EncodedGoal { mut demand, assigned } = match goal {
             Goal::Fault => encoder.fault(),
             Goal::Formulas(property) => encoder.formulas(&mut compiler, property)?,
+            Goal::Atoms(property) => encoder.atoms(&mut compiler, property)?,
             Goal::Deadlock => encoder.deadlock(),
             Goal::Property(property) => encoder.property(&mut compiler, property)?,
         };
@@ -108,7 +109,7 @@ impl Builder<'_, '_> {
         let name = match goal {
             Goal::Fault | Goal::Formulas(_) => FAULT.to_owned(),
             Goal::Deadlock => "deadlock".to_owned(),
-            Goal::Property(property) => property.name.clone(),
+            Goal::Property(property) | Goal::Atoms(property) => property.name.clone(),
         };
         let mut expressions = Vec::new();
         demand.each_expression(&mut |expression| expressions.push(expression));
@@ -119,7 +120,6 @@ impl Builder<'_, '_> {
         Ok(AgentProgram {
             structure,
             query,
-            may_fault,
             may_fault_initially,
             meanings,
             cells,

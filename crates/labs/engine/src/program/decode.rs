@@ -2,18 +2,18 @@
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_labs_model::model::System;
-use paramcheck_labs_model::semantics::run::Run;
 use paramcheck_labs_model::semantics::step::Label;
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_program::Structure;
 use paramcheck_program::evolution::{Evolution, State};
-use paramcheck_program::expression::VariableId;
-use paramcheck_program::query::{Demand, Query};
+use paramcheck_program::expression::{Expression, VariableId};
+use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_program::replay::Replayed;
 use paramcheck_program::triple::TripleId;
 
 use super::cells::Cells;
 use super::shared::Shared;
+use crate::evidence::{Evidence, Step};
 
 /// The step of the system that a triple represents.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,8 +29,7 @@ pub struct AgentProgram {
     pub structure: Structure,
     /// The query to decide.
     pub query: Query,
-    /// Whether a fault may be reachable, according to static analysis.
-    pub may_fault: bool,
+
     /// Whether an assumption may cause a runtime error. The program omits such initial values.
     pub may_fault_initially: bool,
     pub(super) meanings: IndexVec<TripleId, Option<Meaning>>,
@@ -39,17 +38,6 @@ pub struct AgentProgram {
     pub(super) fault: Option<VariableId>,
     /// Whether messages are sent within the step that causes them.
     pub(super) is_sync: bool,
-}
-
-/// A run of a program, mapped back to the system.
-#[derive(Clone, Debug)]
-pub struct AgentRun {
-    /// Its steps.
-    pub run: Run,
-    /// The final step that causes a runtime error, if any.
-    pub fault: Option<Label>,
-    /// For an infinite run, the number of steps before the loop.
-    pub loop_start: Option<usize>,
 }
 
 impl AgentProgram {
@@ -69,14 +57,14 @@ impl AgentProgram {
     }
 
     /// Maps a run of this program back to a run of `system`.
-    pub fn run(&self, system: &System, replayed: &Replayed) -> Option<AgentRun> {
+    pub fn run(&self, system: &System, replayed: &Replayed) -> Option<Evidence> {
         // The goal may become unreachable before a step is complete.
         let replayed = match self.query.demand {
             Demand::Recoverable { .. } if self.is_sync => &self.completed(system, replayed.clone())?,
             _ => replayed,
         };
         let first = replayed.states.first()?;
-        let mut run = Run { initial: self.cells.decode(&first.values), steps: Vec::new() };
+        let mut run = vec![Step { label: None, store: self.store(system, first) }];
         let mut fault = None;
         let mut loop_start = None;
         // The states between the messages of a step are not states of the system. A loop that starts at such
@@ -88,7 +76,7 @@ impl AgentProgram {
         for (number, position) in (0..steps).chain(again).enumerate() {
             let is_inside = replayed.loop_start.is_some_and(|start| position >= start);
             if is_inside && open.is_none() && loop_start.is_none() {
-                loop_start = Some(run.steps.len());
+                loop_start = Some(run.len() - 1);
             }
             if number >= steps && open.is_none() {
                 break;
@@ -111,9 +99,18 @@ impl AgentProgram {
                 continue;
             }
             open = None;
-            run.steps.push((label, store));
+            run.push(Step { label: Some(label), store });
         }
-        Some(AgentRun { run, fault, loop_start })
+        Some(Evidence { steps: run, cycle: loop_start, fault, searched: None })
+    }
+
+    /// Returns the conditions that the query lists, which for [`Goal::Atoms`](super::Goal::Atoms) are the atoms.
+    pub fn atoms(&self) -> Vec<&Expression> {
+        let Condition::And(parts) = self.query.demand.condition() else { return Vec::new() };
+        parts
+            .iter()
+            .filter_map(|part| if let Condition::Holds(atom) = part { Some(atom) } else { None })
+            .collect()
     }
 
     /// The step of the system that a triple stands for, and whether it causes a runtime error. Joins have none.

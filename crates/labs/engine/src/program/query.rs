@@ -4,7 +4,7 @@ use paramcheck_labs_model::model::{Expr, Modality, Property, Within};
 use paramcheck_program::Structure;
 use paramcheck_program::expression::define::Definitions;
 use paramcheck_program::expression::terms::{
-    FALSE, TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
+     TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or, variable,
 };
 use paramcheck_program::expression::{Expression, Variable, VariableId};
 use paramcheck_program::query::{Condition, Demand};
@@ -12,6 +12,7 @@ use paramcheck_program::query::{Condition, Demand};
 use super::act::of_store;
 use super::cells::Cells;
 use super::shared::is_set;
+use super::value::Value;
 use crate::Unsupported;
 use crate::compile::Compiler;
 use crate::machine::Machine;
@@ -24,6 +25,8 @@ pub enum Goal<'a> {
     Property(&'a Property),
     /// Whether a formula of a property causes a runtime error in some reachable state.
     Formulas(&'a Property),
+    /// Nothing. The query only lists the atoms of a property; see [`AgentProgram::atoms`](super::AgentProgram::atoms).
+    Atoms(&'a Property),
     /// Whether a deadlock is reachable.
     Deadlock,
     /// Whether a runtime error is reachable.
@@ -99,6 +102,36 @@ impl GoalEncoder<'_, '_> {
         Ok(self.definitions.shared(value.is_true())?)
     }
 
+    /// Evaluates the atoms of a property.
+    fn values(
+        &mut self,
+        compiler: &mut Compiler<'_>,
+        property: &Property,
+    ) -> Result<Vec<Value>, Unsupported> {
+        let mut values = Vec::new();
+        for (condition, bound) in property.atoms() {
+            let code = compiler.bound_formula(condition, bound);
+            compiler.check(Unsupported::Formula)?;
+            values.push(of_store(&code, self.cells, self.machine.width(), self.definitions)?);
+        }
+        Ok(values)
+    }
+
+    /// Lists the atoms of a property.
+    pub(super) fn atoms(
+        &mut self,
+        compiler: &mut Compiler<'_>,
+        property: &Property,
+    ) -> Result<EncodedGoal, Unsupported> {
+        let mut atoms = Vec::new();
+        for (number, value) in self.values(compiler, property)?.iter().enumerate() {
+            atoms.push(Condition::Holds(
+                self.definitions.named(&format!("condition_{number}"), value.is_true())?,
+            ));
+        }
+        Ok(EncodedGoal { demand: Demand::Never(Condition::And(atoms)), assigned: Vec::new() })
+    }
+
     /// Encodes the absence of runtime errors.
     pub(super) fn fault(&self) -> EncodedGoal {
         EncodedGoal { demand: Demand::Never(Condition::Holds(self.is_fault.clone())), assigned: Vec::new() }
@@ -110,15 +143,7 @@ impl GoalEncoder<'_, '_> {
         compiler: &mut Compiler<'_>,
         property: &Property,
     ) -> Result<EncodedGoal, Unsupported> {
-        if matches!(property.modality, Modality::Ltl(_)) {
-            return Err(Unsupported::Temporal);
-        }
-        let mut fails = FALSE;
-        for formula in property.formulas() {
-            let code = compiler.formula(formula);
-            compiler.check(Unsupported::Formula)?;
-            fails = or(fails, of_store(&code, self.cells, self.machine.width(), self.definitions)?.fault);
-        }
+        let fails = any(self.values(compiler, property)?.into_iter().map(|value| value.fault));
         let demand = Demand::Never(Condition::Holds(and(self.is_state.clone(), fails)));
         Ok(EncodedGoal { demand, assigned: Vec::new() })
     }

@@ -52,7 +52,7 @@ pub(crate) fn unfold(
     }
     let mut leaves = None;
     if let Some((action, fault)) = faulty {
-        leaves = Some((space.label(unfolding.matching(action, &Err(fault))?.0), fault));
+        leaves = Some(space.label(unfolding.matching(action, &Err(fault))?.0));
     }
     let steps = unfolding.path.iter().map(|(action, state)| Step {
         label: action.map(|action| space.label(action)),

@@ -11,6 +11,7 @@ use paramcheck_base::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::domain::Domain;
+use super::step::Rules;
 use crate::ast::Operator;
 use crate::model::{AgentId, AgentRef, Expr, NameId, System};
 use crate::number::{Fault, Width, apply};
@@ -357,4 +358,12 @@ fn or(left: Value, right: Value) -> Value {
         return Some(1);
     }
     left.zip(right).map(|_| 0)
+}
+
+/// Whether `formula` is true for the values in `cells`.
+///
+/// # Errors
+/// Evaluation halts; see [`Halt`].
+pub fn holds_in(system: &System, formula: &Expr, cells: &[Value], rules: &Rules) -> Result<bool, Halt> {
+    Evaluator::new(system, cells, rules.width).is_true(formula, &mut Choices::default())
 }

@@ -17,7 +17,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use super::control::{Control, Cut, Edge, TermId};
 use super::domain::Domain;
 use super::evaluate::{Choices, Evaluator, Halt, Value};
-use super::explore::initial_values;
+use super::initial::initial_values;
 use super::step::{Rules, Stepper};
 use super::store::Store;
 use crate::ast::Operator;

@@ -4,14 +4,17 @@
 //! The input is a run that has been replayed on the reference semantics, and the output is a [`Judgment`].
 //! Only `fairly` and `fairly_inf` require a search, of the states that are reachable from the end of the run.
 
-use paramcheck_base::limits::Budget;
+use std::collections::BTreeSet;
 
-use super::evaluate::Halt;
-use super::explore::holds_in;
-use super::run::{Closure, Ending, Replayed};
-use super::step::Rules;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_reference::graph::Graph;
+use paramcheck_reference::starved;
+use paramcheck_temporal::system::{End, Run};
+
+use super::evaluate::{Halt, holds_in};
+use super::step::{Fairness, Label, State, Stepper};
 use super::store::Store;
-use crate::model::{Expr, Modality, Property, System, Within};
+use crate::model::{Expr, Modality, Property, Within};
 
 /// The maximum number of states to search from the end of a run.
 pub const MAX_CLOSURE_STATES: usize = 100_000;
@@ -30,29 +33,33 @@ pub enum Judgment {
     TooMuch,
 }
 
-/// Decides whether the run `replayed` violates `property`. With `max_steps`, the property applies to runs of
+/// Decides whether a fair run violates `property`. With `max_steps`, the property applies to runs of
 /// at most that many steps. `budget` limits the search from the end of the run.
 ///
 /// # Errors
 /// Evaluating a formula fails in some state of the run.
 pub fn judge(
-    system: &System,
-    rules: Rules,
+    stepper: &mut Stepper<'_>,
     property: &Property,
-    replayed: &mut Replayed<'_>,
-    ending: &Ending,
+    run: &Run<&State, &Label>,
     max_steps: Option<usize>,
     budget: &Budget,
 ) -> Result<Judgment, Halt> {
+    let system = stepper.system();
+    let rules = stepper.rules();
+    let mut states: Vec<&State> = run.positions.iter().map(|(state, _)| *state).collect();
+    if let End::Loop(from) = run.end {
+        states.push(states[from]);
+    }
+
     let truths = |formula: &Expr| -> Result<Vec<bool>, Halt> {
-        let stores = replayed.states.iter().map(|state| &state.store.cells);
-        stores.map(|cells| holds_in(system, formula, cells, &rules)).collect()
+        states.iter().map(|state| holds_in(system, formula, &state.store.cells, &rules)).collect()
     };
     let holds = truths(&property.formula)?;
     let never = holds.iter().all(|holds| !holds);
     let holds_at_end = holds[holds.len() - 1];
     let is_long = max_steps.is_some_and(|limit| holds.len() > limit);
-    let is_over = matches!(ending, Ending::Stuck | Ending::BackTo(_)) || is_long;
+    let is_over = run.end != End::Open || is_long;
     let continues = "the run can continue, and the formula may hold later";
     let met = "the formula holds in some state of the run";
     Ok(match &property.modality {
@@ -70,26 +77,25 @@ pub fn judge(
         }
         Modality::Fairly if !never => Judgment::Nothing(met),
         Modality::Fairly | Modality::FairlyInfinite => {
-            let lacks =
-                |store: &Store| holds_in(system, &property.formula, &store.cells, &rules) == Ok(false);
-            let limit = MAX_CLOSURE_STATES.min(MAX_CLOSURE_SIZE / Store::size(system).max(1));
-            match replayed.closure(limit, budget, lacks) {
-                Closure::Closed(states) => Judgment::Violated(Some(states)),
-                Closure::Other => Judgment::Nothing(
-                    "a state that satisfies the formula is reachable from the end of the run",
-                ),
-                Closure::TooMuch => Judgment::TooMuch,
+            closure(stepper, states[states.len() - 1], &property.formula, budget)
+        }
+        Modality::Ltl(temporal) => {
+            let alphabet = property.alphabet();
+            let mut positions = Vec::new();
+            for (state, step) in &run.positions {
+                positions
+                    .push((property.letter(system, &state.store, &rules)?, step.map(|_| alphabet.empty())));
+            }
+            match alphabet.value(&temporal.formula, &Run { positions, end: run.end }) {
+                Some(false) => Judgment::Violated(None),
+                _ => Judgment::Nothing("the run satisfies the formula, or may do so if it continues"),
             }
         }
-        Modality::Ltl(temporal) => match temporal.is_violated(system, &replayed.states, ending, &rules)? {
-            true => Judgment::Violated(None),
-            false => Judgment::Nothing("the run satisfies the formula, or may do so if it continues"),
-        },
         Modality::Scope { is_open, opens, closes, within } => {
             // A scope may open late in a cycle and extend into its next round, so two more rounds are added.
             let truths = |formula: &Expr| {
                 let values = truths(formula)?;
-                let round = if let Ending::BackTo(step) = ending { &values[step + 1..] } else { &[] };
+                let round = if let End::Loop(step) = run.end { &values[step + 1..] } else { &[] };
                 Ok::<_, Halt>([&values, round, round].concat())
             };
             let first = within.first().map(&truths).transpose()?;
@@ -101,13 +107,56 @@ pub fn judge(
                 holds,
                 first,
             };
-            if scopes.is_violated(*is_open, ending) {
+            if scopes.is_violated(*is_open, run.end) {
                 Judgment::Violated(None)
             } else {
                 Judgment::Nothing("every scope in the run satisfies the property")
             }
         }
     })
+}
+
+/// Whether a run is fair to every agent.
+///
+/// # Errors
+/// The steps of a state on its cycle cannot all be listed.
+pub fn is_fair(stepper: &mut Stepper<'_>, run: &Run<&State, &Label>) -> Result<bool, Stop> {
+    let fairness = stepper.rules().fairness;
+    let (End::Loop(from), Fairness::Weak | Fairness::Strong) = (run.end, fairness) else { return Ok(true) };
+
+    let mut enabled = Vec::new();
+    let mut acting = BTreeSet::new();
+    for (state, step) in &run.positions[from..] {
+        enabled.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
+        stepper.check_complete()?;
+        stepper.check_work()?;
+        acting.extend(step.map(Label::agent));
+    }
+    Ok(starved(fairness, &enabled, &acting).is_none())
+}
+
+/// Judges the claim that `formula` is false in all states that are reachable from `from`.
+fn closure(stepper: &mut Stepper<'_>, from: &State, formula: &Expr, budget: &Budget) -> Judgment {
+    let system = stepper.system();
+    let rules = stepper.rules();
+    let limit = MAX_CLOSURE_STATES.min(MAX_CLOSURE_SIZE / Store::size(system).max(1));
+
+    let mut pace = budget.pace();
+    let graph = Graph::explore([from.clone()], limit, |state, each| {
+        if holds_in(system, formula, &state.store.cells, &rules) != Ok(false) {
+            return Err(Judgment::Nothing(
+                "a state that satisfies the formula is reachable from the end of the run",
+            ));
+        }
+        for next in stepper.successors(state).into_iter().filter_map(|(_, outcome)| outcome.ok()) {
+            each((), next);
+        }
+        pace().and(stepper.check_complete()).map_err(|_| Judgment::TooMuch)
+    });
+    graph.map_or_else(
+        |cut| cut.into_error(Judgment::TooMuch),
+        |graph| Judgment::Violated(Some(graph.states.len())),
+    )
 }
 
 /// The truth values of a scope property's formulas in each state of a run.
@@ -121,7 +170,7 @@ struct Scopes {
 }
 
 impl Scopes {
-    fn is_violated(&self, is_open: bool, ending: &Ending) -> bool {
+    fn is_violated(&self, is_open: bool, ending: End) -> bool {
         let length = self.holds.len();
         let mut from = 0;
         while let Some(begin) = (from..length).find(|at| self.opens[*at] && !self.closes[*at]) {
@@ -130,9 +179,9 @@ impl Scopes {
                 Some(end) => from = end + 1,
                 None => {
                     let is_forever = match ending {
-                        Ending::Stuck => true,
-                        Ending::BackTo(step) => !self.closes[*step..].contains(&true),
-                        Ending::Open | Ending::Fault(..) => false,
+                        End::Stops => true,
+                        End::Loop(step) => !self.closes[step..].contains(&true),
+                        End::Open => false,
                     };
                     // A violation of `always` or `precedes` is final, however the run continues.
                     let is_lost = self.is_universal || self.first.is_some();

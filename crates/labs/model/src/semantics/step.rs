@@ -93,6 +93,10 @@ const MAX_KEPT: usize = 1 << 24;
 /// The maximum number of values created for the successors of one state, including discarded outcomes.
 const MAX_CREATED: usize = 1 << 28;
 
+/// The maximum number of values that a replay creates for all outcomes together. This takes a few seconds.
+const MAX_REPLAYED: u64 = 1 << 30;
+/// The cost of one unit of work on terms, in values created. Terms are kept until the end of a replay.
+const TERM_COST: u64 = 1 << 9;
 /// The number of outcomes tried between two budget checks.
 const TRIES_PER_CHECK: u64 = 16;
 /// The state size, in values, above which the budget is checked for every outcome and every message.
@@ -189,9 +193,22 @@ impl<'a> Stepper<'a> {
         self.tried
     }
 
-    /// Returns the work spent on terms so far; see [`Control::work`].
-    pub(super) fn control_work(&self) -> u64 {
-        self.control.work()
+    /// Checks that the latest listing has all outcomes.
+    ///
+    /// # Errors
+    /// The limit that cut it.
+    pub fn check_complete(&self) -> Result<(), Stop> {
+        if self.is_last_cut() { Err(self.stop().unwrap_or(Stop::Work)) } else { Ok(()) }
+    }
+
+    /// Checks the work in all states so far against the limit for a replay.
+    ///
+    /// # Errors
+    /// The limit is exceeded.
+    pub fn check_work(&self) -> Result<(), Stop> {
+        let outcomes = self.tried.saturating_mul(self.cost() as u64);
+        let terms = self.control.work().saturating_mul(TERM_COST);
+        if outcomes.saturating_add(terms) > MAX_REPLAYED { Err(Stop::Work) } else { Ok(()) }
     }
 
     /// Returns the process terms and their steps.
@@ -211,7 +228,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Estimates the number of values created for one outcome. Each synchronous message copies the state.
-    pub(super) fn cost(&self) -> usize {
+    fn cost(&self) -> usize {
         let sends = self.rules.is_sync && !self.system.tuples.is_empty();
         self.size().saturating_mul(if sends { self.system.agents.len().max(1) } else { 1 })
     }
@@ -283,7 +300,7 @@ impl<'a> Stepper<'a> {
 
     /// Returns outcomes of the step `label` that satisfy `wanted`, at most one per action. No other step is
     /// computed, so this works even if the state has too many successors to list.
-    pub(super) fn outcomes(&mut self, state: &State, label: &Label, wanted: Wanted<'_>) -> Vec<Outcome> {
+    pub fn outcomes(&mut self, state: &State, label: &Label, wanted: Wanted<'_>) -> Vec<Outcome> {
         self.begin();
         match label {
             Label::Act(agent) if self.scheduled(state).contains(agent) => {

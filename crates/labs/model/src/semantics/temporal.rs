@@ -1,60 +1,80 @@
-//! Evaluates LTL formulas in a state and on a run, directly by their definition.
+//! The atoms of properties, and the meaning of a scope in LTL.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
+use paramcheck_temporal::formula::{Atom, Binary, Formula};
 use paramcheck_temporal::letter::Letter;
-use paramcheck_temporal::system::{End, Kind, Run};
+use paramcheck_temporal::system::Kind;
 
 use super::evaluate::{Choices, Evaluator, Halt};
-use super::run::Ending;
-use super::step::{Rules, State};
-use crate::model::{System, Temporal};
+use super::step::Rules;
+use super::store::Store;
+use crate::model::{AgentId, Expr, Modality, Property, System, Within};
 
-impl Temporal {
-    /// Returns the set of atoms that are true in `state`.
+impl Property {
+    /// Returns the condition of each atom, and the agents that are bound to its variables. A scope has the conditions
+    /// that open and close it, the property's formula, and the left operand of `precedes`.
+    pub fn atoms(&self) -> Vec<(&Expr, &[AgentId])> {
+        match &self.modality {
+            Modality::Ltl(temporal) => temporal.atoms().collect(),
+            Modality::Scope { opens, closes, within, .. } => {
+                let conditions = [opens, closes, &self.formula].into_iter().chain(within.first());
+                conditions.map(|condition| (condition, [].as_slice())).collect()
+            }
+            _ => vec![(&self.formula, &[])],
+        }
+    }
+
+    /// Returns the set of atoms that are true in `store`.
     ///
     /// # Errors
     /// Evaluating an atom fails.
-    pub fn letter(&self, system: &System, state: &State, rules: &Rules) -> Result<Letter, Halt> {
+    pub fn letter(&self, system: &System, store: &Store, rules: &Rules) -> Result<Letter, Halt> {
         let mut values = Vec::new();
         for (condition, bound) in self.atoms() {
-            let mut evaluator = Evaluator::new(system, &state.store.cells, rules.width);
+            let mut evaluator = Evaluator::new(system, &store.cells, rules.width);
             evaluator.bound = bound.to_vec();
             values.push(evaluator.is_true(condition, &mut Choices::default())?);
         }
         Ok(letter(values.into_iter()))
     }
 
-    /// Returns the formula's alphabet, in which every atom is a state predicate.
-    pub(super) fn alphabet(&self) -> Alphabet {
-        Alphabet::new(&vec![Kind::State; self.atoms().count()])
+    /// Returns the alphabet, in which every atom is a state predicate.
+    pub fn alphabet(&self) -> Alphabet {
+        Alphabet::new(&vec![Kind::State; self.atoms().len()])
     }
 
-    /// Whether the run through `states` violates the formula. An open run must violate it for every
-    /// continuation.
-    pub(super) fn is_violated(
-        &self,
-        system: &System,
-        states: &[State],
-        ending: &Ending,
-        rules: &Rules,
-    ) -> Result<bool, Halt> {
-        let alphabet = self.alphabet();
-        let mut positions = Vec::new();
-        for (at, state) in states.iter().enumerate() {
-            positions.push((
-                self.letter(system, state, rules)?,
-                (at + 1 < states.len()).then(|| alphabet.empty()),
-            ));
+    /// Returns the equivalent formula of LTL over the atoms. `fairly` and `fairly_inf` have none.
+    pub fn to_ltl(&self) -> Option<Formula<Atom>> {
+        match &self.modality {
+            Modality::Always => Some(Formula::Atom(Atom(0)).globally()),
+            Modality::Eventually { .. } => Some(Formula::Atom(Atom(0)).finally()),
+            Modality::Scope { is_open, within, .. } => Some(scope(*is_open, within)),
+            Modality::Ltl(temporal) => Some(temporal.formula.clone()),
+            Modality::Fairly | Modality::FairlyInfinite => None,
         }
-        let end = match ending {
-            Ending::Stuck => End::Stops,
-            Ending::BackTo(step) => {
-                // The last state repeats the first state of the cycle.
-                positions.pop();
-                End::Loop(*step)
-            }
-            Ending::Open | Ending::Fault(..) => End::Open,
-        };
-        Ok(alphabet.value(&self.formula, &Run { positions, end }) == Some(false))
     }
+}
+
+/// Returns the formula for a scope. If `is_open`, it also applies to a scope that never closes.
+fn scope(is_open: bool, within: &Within) -> Formula<Atom> {
+    let [opens, closes, holds, first] = [0, 1, 2, 3].map(|atom| Formula::Atom(Atom(atom)));
+    let until = |operator, left, right| Formula::Binary(operator, Box::new(left), Box::new(right));
+    let stays = || closes.clone().negated();
+
+    let pattern = match within {
+        Within::Always => until(Binary::WeakUntil, holds, closes.clone()),
+        Within::Precedes(_) => {
+            until(Binary::WeakUntil, holds.negated(), Formula::Or(vec![first, closes.clone()]))
+        }
+        Within::ThereIs => {
+            let operator = if is_open { Binary::Until } else { Binary::WeakUntil };
+            until(operator, stays(), Formula::And(vec![holds, stays()]))
+        }
+    };
+    let pattern = if is_open { pattern } else { Formula::Or(vec![stays().globally(), pattern]) };
+
+    // Only the first opening of a run, and the first after each closing, begins a scope.
+    let begins = Formula::And(vec![opens, stays()]);
+    let next_scope = until(Binary::WeakUntil, begins.clone().negated(), Formula::And(vec![begins, pattern]));
+    Formula::And(vec![next_scope.clone(), Formula::Or(vec![stays(), next_scope]).globally()])
 }

@@ -12,7 +12,7 @@ use rustc_hash::FxHashSet;
 
 use super::control::Edge;
 use super::evaluate::{Choices, Evaluator, UndefinedVariable};
-use super::explore::first_initial_values;
+use super::initial::first_initial_values;
 use super::step::{Rules, State, Stepper};
 use super::store::Store;
 use crate::model::{AgentId, Initial, Modality, Property, System};
@@ -40,7 +40,7 @@ pub fn undefined_condition(
     system: &System,
     rules: Rules,
     property: &Property,
-    stores: &[Store],
+    stores: &[&Store],
 ) -> Option<UndefinedCondition> {
     let conditions: Vec<(_, &[AgentId])> = match &property.modality {
         Modality::Ltl(temporal) => temporal.atoms().collect(),

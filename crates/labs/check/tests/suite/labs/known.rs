@@ -6,11 +6,12 @@ use itertools::Itertools;
 use paramcheck_expected::Case;
 use paramcheck_interface as interface;
 use paramcheck_interface::Verdict;
-use paramcheck_labs_model::load;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_test_support::corpus::Entry;
 use paramcheck_test_support::{corpus, root, scale};
+
+use crate::suite::support::Specimen;
 
 /// The path of the folder `examples` or `points`.
 pub(crate) fn folder(name: &str) -> PathBuf {
@@ -58,15 +59,14 @@ pub(crate) fn until<'a>(case: &Case, system: &'a System) -> Option<&'a Property>
 }
 
 /// The system of an entry, with the properties that its case declares.
-pub(crate) fn system(entry: &Entry) -> System {
+pub(crate) fn system(entry: &Entry) -> Specimen {
     let configuration = &entry.case.configuration;
     let checks = configuration.properties.iter().map(|text| format!("\ncheck {{ {text} }}\n")).join("");
-    let loaded = load(&format!("{}{checks}", entry.source.text), &configuration.settings.parameters);
-    loaded.system.unwrap_or_else(|| panic!("{}: {:?}", entry.name(), loaded.diagnostics))
+    Specimen::with_parameters(&format!("{}{checks}", entry.source.text), &configuration.settings.parameters)
 }
 
 /// Passes the cases of the folder `name` to `compare`, each with a label and its system. Returns their number.
-pub(crate) fn each_run(name: &str, mut compare: impl FnMut(&str, &System, &Case)) -> usize {
+pub(crate) fn each_run(name: &str, mut compare: impl FnMut(&str, &Specimen, &Case)) -> usize {
     let mut entries = corpus::entries(&format!("tests/cases/labs/{name}"));
     entries.retain(|entry| scale::is_long() || stores(&entry.case) <= MAX_SHORT_STORES);
     for entry in &entries {

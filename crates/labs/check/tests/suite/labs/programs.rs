@@ -12,17 +12,16 @@ use paramcheck_labs_engine::program::{AgentProgram, Goal, program};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::number::Width;
-use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
-use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore};
+use paramcheck_labs_model::semantics::initial::NoValues;
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::semantics::store::Store;
-use paramcheck_labs_model::{Parameters, load};
 use paramcheck_program::evolution::{Evolution, State};
 use paramcheck_program::query::{Condition, Demand, Moment};
 use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_test_support::verdicts::reference;
 
 use super::known;
-use crate::suite::support::random;
+use crate::suite::support::{Space, Specimen, random};
 
 /// The state limit of the reference semantics. Larger systems are skipped.
 const MOST_STATES: usize = 1_000;
@@ -168,25 +167,24 @@ struct Count {
 }
 
 /// Compares the programs of a system with its reference state space.
-fn compare(what: &str, system: &System, rules: Rules, space: &Space, count: &mut Count) {
+fn compare(what: &str, system: &Specimen, rules: Rules, space: &Space, count: &mut Count) {
     let Some(own) = try_program(what, system, rules, Goal::Fault, None) else { return };
     let Some(all) = graph(&own) else { return };
     let (found, is_fault) = stores(&own, &all, system, &rules);
-    assert_eq!(is_fault, space.fault.is_some(), "{what}: fault");
+    assert_eq!(is_fault, space.has_fault, "{what}: fault");
     assert_eq!(all.is_violated(&own), is_fault, "{what}: the question of a fault");
-    let expected: BTreeSet<Store> = space.states.iter().map(|state| state.store.clone()).collect();
+    let expected = space.stores();
     assert!(found == expected, "{what}: {} stores, by the rules {}", found.len(), expected.len());
     count.stores += found.len();
     count.faults += usize::from(is_fault);
     for property in &system.properties {
         let what = format!("{what}: {}", property.name);
-        if let (Some(own), Ok(expected)) =
-            (try_program(&what, system, rules, Goal::Property(property), None), decide(system, space, property, &rules))
-            && let Some(all) = graph(&own)
+        if let Some(own) = try_program(&what, system, rules, Goal::Property(property), None)
+&& let Some(all) = graph(&own)
             // Properties are not evaluated beyond a runtime error.
-            && space.fault.is_none()
+            && !space.has_fault && space.graph.states.iter().all(|state| property.letter(system, &state.store, &rules).is_ok())
         {
-            let is_violated = matches!(expected, ReferenceResult::Violated(_));
+            let is_violated = reference(&system.model(rules), &property.name).trace().is_some();
             assert_eq!(all.is_violated(&own), is_violated, "{what}: {:?}", own.query.demand);
             count.violated += usize::from(is_violated);
             count.held += usize::from(!is_violated);
@@ -208,7 +206,7 @@ fn bounded(
 ) {
     let Some(own) = try_program(what, system, rules, Goal::Property(property), Some(steps)) else { return };
     let Some(all) = graph(&own) else { return };
-    if space.fault.is_some() {
+    if space.has_fault {
         return;
     }
     let engine = Engine::new(system, rules, &Budget::unlimited()).expect("it fits");
@@ -248,10 +246,10 @@ fn programs_and_rules_agree_on_random_systems() {
         let text = random::system(seed);
         let rules = random_rules(seed);
         let what = format!("seed {seed}, {rules:?}\n{text}");
-        let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
-        match explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false) {
+        let system = Specimen::new(&text);
+        match Space::new(&system, rules, MOST_STATES, |_| false) {
             Ok(space) => compare(&what, &system, rules, &space, &mut count),
-            Err(NoSpace::TooMany | NoSpace::Fault(_)) => {}
+            Err(NoValues::TooMany | NoValues::Fault(_)) => {}
             Err(error) => panic!("{what}: {error:?}"),
         }
     }
@@ -271,8 +269,8 @@ fn programs_and_rules_agree_on_the_known_models() {
     for folder in ["points", "examples"] {
         known::each_run(folder, |what, system, run| {
             for rules in known::rules(run) {
-                if let Ok(space) = explore(system, rules, MOST_STATES, &Budget::unlimited(), |_| false)
-                    && space.initial > 0
+                if let Ok(space) = Space::new(system, rules, MOST_STATES, |_| false)
+                    && space.graph.initial > 0
                 {
                     compare(what, system, rules, &space, &mut count);
                     compared += 1;

@@ -2,34 +2,36 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_expected::{Case, Expectation};
-use paramcheck_labs_model::model::System;
-use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
-use paramcheck_labs_model::semantics::explore::{explore, holds_in, initial_values};
+use paramcheck_labs_model::semantics::evaluate::holds_in;
+use paramcheck_labs_model::semantics::initial::initial_values;
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_test_support::corpus;
+use paramcheck_test_support::verdicts::{by_reference, id, steps};
 
 use super::known;
 use super::known::{each_run, rules};
+use crate::suite::support::{Space, Specimen};
 
-fn compare(what: &str, system: &System, case: &Case, rules: Rules) {
+fn compare(what: &str, system: &Specimen, case: &Case, rules: Rules) {
     let until = known::until(case, system);
     let ends = |store: &Store| {
         until.is_some_and(|it| holds_in(system, &it.formula, &store.cells, &rules) == Ok(true))
     };
-    let space = explore(system, rules, 2_000_000, &Budget::unlimited(), ends).unwrap();
-    assert_eq!(space.fault, None, "{what}");
+    let space = Space::new(system, rules, 2_000_000, ends).unwrap();
+    assert!(!space.has_fault, "{what}");
     known::assert_counts(
         what,
         case,
-        [space.initial, space.stores(), space.stuck_stores()].map(|it| it as u64),
+        [space.graph.initial, space.stores().len(), space.stuck.len()].map(|it| it as u64),
     );
-    for Expectation { property: name, outcome, .. } in &case.results {
-        let property = system.properties.iter().find(|property| property.name == *name).unwrap();
-        let found = match decide(system, &space, property, &rules).unwrap() {
-            ReferenceResult::Violated(state) => ("violated", outcome.steps.map(|_| space.depth(state))),
-            result => (if result == ReferenceResult::Holds { "proved" } else { "unknown" }, None),
-        };
+
+    // An infinite system is explored beyond the states at which its property is settled.
+    let model = &system.model(rules);
+    let ids: Vec<_> = case.results.iter().map(|result| id(model, &result.property)).collect();
+    let results = by_reference(model, &ids, 1_000 + 20 * space.graph.states.len());
+    for (result, Expectation { property: name, outcome, .. }) in results.iter().zip(&case.results) {
+        let found = (result.verdict().name(), outcome.steps.and(steps(result)));
         assert_eq!(found, (outcome.verdict.name(), outcome.steps), "{what}: {name}");
     }
 }

@@ -1,73 +1,16 @@
-//! Builds the full state space: all reachable states and the transitions between them.
-
-use std::ops::Deref;
+//! Lists the initial values that satisfy the assumptions of a system.
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_reference::graph::Graph;
-use rustc_hash::FxHashSet;
 
-use super::evaluate::{Choices, Evaluator, Halt, Value};
-use super::step::{Label, Rules, State, Stepper};
-use super::store::Store;
+use super::evaluate::{Choices, Evaluator, Halt, Value, holds_in};
+use super::step::Rules;
 use crate::ast::Operator;
 use crate::model::{Expr, System};
 use crate::number::Fault;
 
-/// The reachable state space of a system.
-#[derive(Clone, Debug)]
-pub struct Space {
-    graph: Graph<State, Label>,
-    /// The first step found that causes a runtime error.
-    pub fault: Option<FaultyStep>,
-    /// The states in which some step causes a runtime error.
-    pub faulty: FxHashSet<usize>,
-}
-
-/// A step that causes a runtime error.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FaultyStep {
-    /// The index of the source state.
-    pub state: usize,
-    /// The label of the step.
-    pub label: Label,
-    /// The runtime error.
-    pub fault: Fault,
-}
-
-impl Deref for Space {
-    type Target = Graph<State, Label>;
-
-    fn deref(&self) -> &Self::Target {
-        &self.graph
-    }
-}
-
-impl Space {
-    /// Returns the number of distinct stores.
-    pub fn stores(&self) -> usize {
-        self.states.iter().map(|state| &state.store).collect::<FxHashSet<&Store>>().len()
-    }
-
-    /// Returns the number of distinct stores among the states without successors.
-    pub fn stuck_stores(&self) -> usize {
-        let stuck = (0..self.states.len()).filter(|state| self.is_stuck(*state));
-        stuck.map(|state| &self.states[state].store).collect::<FxHashSet<&Store>>().len()
-    }
-
-    /// Whether `state` has neither a successor nor a step that causes a runtime error.
-    pub(super) fn is_stuck(&self, state: usize) -> bool {
-        self.transitions[state].is_empty() && !self.faulty.contains(&state)
-    }
-
-    /// Returns the length of a shortest path to `state`.
-    pub fn depth(&self, state: usize) -> usize {
-        self.path_to(state).len()
-    }
-}
-
-/// The reason why the state space could not be built.
+/// The reason why the initial values could not be listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NoSpace {
+pub enum NoValues {
     /// The state limit was exceeded.
     TooMany,
     /// The budget is exhausted.
@@ -88,9 +31,9 @@ pub fn initial_values(
     rules: &Rules,
     max: usize,
     budget: &Budget,
-) -> Result<Vec<Vec<Value>>, NoSpace> {
+) -> Result<Vec<Vec<Value>>, NoValues> {
     let all = first_initial_values(system, rules, max.saturating_add(1), budget)?;
-    if all.len() > max { Err(NoSpace::TooMany) } else { Ok(all) }
+    if all.len() > max { Err(NoValues::TooMany) } else { Ok(all) }
 }
 
 /// Like [`initial_values`], but stops after `count` valuations. `count` must be at least 1.
@@ -99,16 +42,16 @@ pub(super) fn first_initial_values(
     rules: &Rules,
     count: usize,
     budget: &Budget,
-) -> Result<Vec<Vec<Value>>, NoSpace> {
+) -> Result<Vec<Vec<Value>>, NoValues> {
     let mut all = Vec::new();
     let mut numbers = vec![0u64; system.initial.len()];
     loop {
-        budget.check().map_err(NoSpace::Stopped)?;
+        budget.check().map_err(NoValues::Stopped)?;
         let cells: Vec<Value> =
             system.initial.iter().zip(&numbers).map(|(initial, number)| initial.value(*number)).collect();
         let mut holds = true;
         for assumption in &system.assumptions {
-            holds = holds && holds_in(system, &assumption.formula, &cells, rules).map_err(no_space)?;
+            holds = holds && holds_in(system, &assumption.formula, &cells, rules).map_err(no_values)?;
         }
         if holds {
             all.push(cells);
@@ -210,75 +153,9 @@ pub fn deciding_prefix(mut summands: Vec<Summand>, mut is_allowed: impl FnMut(i6
     last.map(|summand| summand.prefix)
 }
 
-fn no_space(halt: Halt) -> NoSpace {
+fn no_values(halt: Halt) -> NoValues {
     match halt {
-        Halt::Fault(fault) => NoSpace::Fault(fault),
-        Halt::Foreign | Halt::NoChoice => NoSpace::Foreign,
+        Halt::Fault(fault) => NoValues::Fault(fault),
+        Halt::Foreign | Halt::NoChoice => NoValues::Foreign,
     }
-}
-
-/// Whether `formula` is true for the values in `cells`.
-///
-/// # Errors
-/// Evaluation halts; see [`Halt`].
-pub fn holds_in(system: &System, formula: &Expr, cells: &[Value], rules: &Rules) -> Result<bool, Halt> {
-    Evaluator::new(system, cells, rules.width).is_true(formula, &mut Choices::default())
-}
-
-/// Explores the state space breadth-first. States whose store satisfies `ends` are not expanded.
-///
-/// # Errors
-/// There are more than `max_states` states, an assumption cannot be evaluated, or a limit is reached.
-pub fn explore(
-    system: &System,
-    rules: Rules,
-    max_states: usize,
-    budget: &Budget,
-    ends: impl Fn(&Store) -> bool,
-) -> Result<Space, NoSpace> {
-    explore_by(&mut Stepper::new(system, rules), max_states, budget, ends)
-}
-
-/// Like [`explore`], but uses `stepper`, whose limit on outcomes also applies.
-///
-/// # Errors
-/// There are more than `max_states` states, an assumption cannot be evaluated, or a limit is reached.
-pub fn explore_by(
-    stepper: &mut Stepper<'_>,
-    max_states: usize,
-    budget: &Budget,
-    ends: impl Fn(&Store) -> bool,
-) -> Result<Space, NoSpace> {
-    stepper.set_budget(budget);
-    let system = stepper.system();
-    let rules = stepper.rules();
-    let mut initial = Vec::new();
-    let mut pace = budget.pace();
-    for cells in initial_values(system, &rules, max_states, budget)? {
-        pace().map_err(NoSpace::Stopped)?;
-        initial.push(stepper.initial(cells));
-    }
-    let mut fault = None;
-    let mut faulty = FxHashSet::default();
-    let mut number = 0;
-    let graph = Graph::explore(initial, max_states, |state, each| {
-        budget.check().map_err(NoSpace::Stopped)?;
-        let successors = if ends(&state.store) { Vec::new() } else { stepper.successors(state) };
-        if stepper.is_cut() {
-            return Err(stepper.stop().map_or(NoSpace::TooMany, NoSpace::Stopped));
-        }
-        for (label, outcome) in successors {
-            budget.check().map_err(NoSpace::Stopped)?;
-            match outcome {
-                Ok(next) => each(label, next),
-                Err(found) => {
-                    fault.get_or_insert(FaultyStep { state: number, label, fault: found });
-                    faulty.insert(number);
-                }
-            }
-        }
-        number += 1;
-        Ok(())
-    });
-    Ok(Space { graph: graph.map_err(|cut| cut.into_error(NoSpace::TooMany))?, fault, faulty })
 }
