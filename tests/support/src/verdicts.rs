@@ -51,3 +51,9 @@ pub fn is_rechecked(result: &CheckResult) -> bool {
 pub fn count(result: &CheckResult, key: &str) -> Option<u64> {
     result.details.iter().find(|detail| detail.key == key)?.value.as_u64()
 }
+
+/// Like [`by_reference`], for all properties.
+pub fn all_by_reference(model: &dyn Model, max_states: usize) -> Vec<CheckResult> {
+    let all: Vec<_> = (0..model.properties().len()).map(PropertyId::new).collect();
+    by_reference(model, &all, max_states)
+}

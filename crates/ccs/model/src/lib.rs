@@ -5,10 +5,10 @@
 //! turns a tree back into text. Both languages are lowered to the same terms: a
 //! choreography becomes the parallel composition of its peers, each obtained by natural projection.
 //! [`semantics`] is the reference semantics: it builds labeled transition systems, and
-//! checks properties under a scheduler.
+//! evaluates the atoms of properties.
 //!
-//! Transition triples and programs for other verifiers belong to the crate `emulation`, and the recheck of
-//! results to `verdict`. `docs/reference/processes.md` describes the languages.
+//! Transition triples belong to the crate `ccs-engine`, and verdicts to `checker`.
+//! `docs/reference/processes.md` describes the languages.
 //!
 //! Source: Di Stefano, De Nicola and Inverso, *Verification of Distributed Systems via Sequential Emulation*
 //! (TOSEM 2022), Table 1 (CCS), Table 2 (`|[…]|`) and Section 5 (choreographies).
@@ -16,7 +16,6 @@
 //! # Example
 //!
 //! ```
-//! use paramcheck_ccs_model::semantics::check::{Outcome, Schedule, decide};
 //! use paramcheck_ccs_model::semantics::explore::explore;
 //! use paramcheck_ccs_model::{Language, load};
 //! use paramcheck_base::limits::Budget;
@@ -26,8 +25,6 @@
 //! let budget = Budget::unlimited();
 //! let space = explore(&system, 1_000, &budget);
 //! assert_eq!(space.lts.states(), 2);
-//! let outcome = decide(&space, &system.checks[0].goal, Schedule::Any, &budget);
-//! assert_eq!(outcome, Ok(Outcome::Holds));
 //! ```
 
 use paramcheck_text::diagnostic::Diagnostic;

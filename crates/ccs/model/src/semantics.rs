@@ -1,16 +1,16 @@
 //! The structural operational semantics of processes: builds the labeled transition system of a
-//! [`System`](crate::model::System) and checks its properties.
+//! [`System`](crate::model::System).
 //!
 //! [`behavior`] implements the rules: Tables 1 and 2 of Di Stefano, De Nicola and Inverso (TOSEM 2022), and
 //! `;` and choreographies as described in `docs/reference/processes.md`. [`network`] composes agents, and
-//! [`inner`] decomposes a single agent. [`explore`] builds the [`Lts`](lts::Lts). [`check`] decides
-//! properties under a scheduler and replays counterexamples.
+//! [`inner`] decomposes a single agent. [`explore`] builds the [`Lts`](lts::Lts). [`atoms`] evaluates
+//! the atoms of properties.
 //!
 //! This is the reference semantics. Other implementations are compared with it up to strong bisimilarity, so
 //! it shares only the resolved model with them.
 
+pub mod atoms;
 pub mod behavior;
-pub mod check;
 mod combine;
 pub mod explore;
 pub mod inner;

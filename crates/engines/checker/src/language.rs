@@ -70,6 +70,18 @@ pub trait Finite: Model {
         commands::count(&*self.translate(Integers::Bounded, budget)?, options, budget)
     }
 
+    /// Applies [`reference::search`](crate::reference::search) to the reference semantics.
+    ///
+    /// # Errors
+    /// The semantics cannot decide one of the properties, or the budget is exhausted.
+    fn by_reference(
+        &self,
+        _properties: &[PropertyId],
+        _limits: &Limits<'_>,
+    ) -> Result<Vec<Finding<Trace>>, Declined> {
+        Err(Declined::unsupported("the reference semantics decides no properties"))
+    }
+
     /// Returns the [`rechecker`] of the reference semantics. By default, no proof is rechecked.
     fn rechecker(&self) -> Rechecker<'_> {
         Box::new(|_, _| Ok(false))

@@ -7,7 +7,6 @@
 //! [`verifiers`] on triples, and [`comparison`] on graphs. Each gives a [`Finding`], which [`concrete`] converts to the result
 //! that the driver reports. [`counting`] measures state spaces, and [`export`] writes them for other tools.
 
-
 mod cluster;
 pub mod commands;
 pub mod comparison;

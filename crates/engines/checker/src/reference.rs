@@ -1,33 +1,42 @@
-//! Verdicts by the reference semantics alone, for a system that has no translation.
+//! Verdicts by the reference semantics alone, for a system that has no translation and for tests.
 
+use paramcheck_base::index::Idx;
 use paramcheck_driver::recheck::{Decision, Observable, Space};
 use paramcheck_driver::record;
-use paramcheck_interface::{Failure, Property, PropertyId, Reason, Trace, Unknown};
+use paramcheck_interface::{Failure, Model, PropertyId, Reason, Trace, Unknown};
 use paramcheck_reference::Incomplete;
 
 use crate::{Finding, Limits, Proof, Size, Status};
 
-/// Decides a property on all runs, whatever their length.
+/// The name of the engine that runs [`search`]. The command line does not offer it.
+pub const ENGINE: &str = "reference";
+
+/// Decides properties of `model` on all runs of its semantics, whatever their length.
 ///
 /// # Errors
 /// A counterexample cannot be recorded within the budget.
 pub fn search<S: Observable>(
     semantics: &mut S,
-    id: PropertyId,
-    property: &Property,
+    model: &dyn Model,
+    properties: &[PropertyId],
     limits: &Limits<'_>,
-) -> Result<Finding<Trace>, Failure> {
+) -> Result<Vec<Finding<Trace>>, Failure> {
     let space = Space::explore(semantics, limits.max_states, limits.budget);
     // A counterexample among the states so far must not be lost to a limit.
     let grace = &limits.budget.for_evidence();
     let budget = if limits.budget.check().is_ok() { limits.budget } else { grace };
-    let status = match space.decide(semantics, id, budget) {
-        Ok(Decision::Holds) => Status::Proved(Proof::Explored),
-        Ok(Decision::Violated(run)) => Status::Violated(record(semantics, &run, Some(property), grace)?),
-        Ok(Decision::Fault) => Status::Unknown(Unknown::runtime_error()),
-        Err(reason) => Status::Unknown(unknown(reason)),
+
+    let decide = |id: &PropertyId| {
+        let property = &model.properties()[id.index()];
+        let status = match space.decide(semantics, *id, budget) {
+            Ok(Decision::Holds) => Status::Proved(Proof::Explored),
+            Ok(Decision::Violated(run)) => Status::Violated(record(semantics, &run, Some(property), grace)?),
+            Ok(Decision::Fault) => Status::Unknown(Unknown::runtime_error()),
+            Err(reason) => Status::Unknown(unknown(reason)),
+        };
+        Ok(Finding { states: space.states(), ..Finding::new(Ok(status)) })
     };
-    Ok(Finding { states: space.states(), ..Finding::new(Ok(status)) })
+    properties.iter().map(decide).collect()
 }
 
 /// Counts the states.

@@ -20,7 +20,7 @@ use paramcheck_interface::{
 
 use crate::concrete::{relevant_scope, to_result, verifier};
 use crate::verifiers::Verifier;
-use crate::{Declined, Finding, Finite, Size, cluster, counting};
+use crate::{Declined, Finding, Finite, Limits, Size, cluster, counting, reference};
 
 /// An engine, applied to a model.
 struct Engine<'a> {
@@ -39,6 +39,9 @@ pub fn checker<'a>(
     engine: &str,
     options: &Options<'a>,
 ) -> Result<Box<dyn Checker + 'a>, Failure> {
+    if engine == reference::ENGINE {
+        return Ok(Box::new(ByReference { model, options: *options }));
+    }
     Ok(Box::new(Engine { model, options: *options, verifier: verifier(engine, options)? }))
 }
 
@@ -46,6 +49,21 @@ impl Checker for Engine<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
         let Engine { model, ref options, ref verifier } = *self;
         let findings = properties.iter().zip(decide(model, verifier.as_ref(), properties, options, budget)?);
+        Ok(findings.map(|(id, finding)| result(model, *id, finding, options, budget)).collect())
+    }
+}
+
+/// The reference semantics of a model, as an engine.
+struct ByReference<'a> {
+    model: &'a dyn Finite,
+    options: Options<'a>,
+}
+
+impl Checker for ByReference<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let ByReference { model, ref options } = *self;
+        let limits = Limits { max_states: options.state_limit(), ..Limits::new(budget) };
+        let findings = properties.iter().zip(model.by_reference(properties, &limits)?);
         Ok(findings.map(|(id, finding)| result(model, *id, finding, options, budget)).collect())
     }
 }

@@ -16,7 +16,7 @@
 //! them.
 //!
 //! ```
-//! use paramcheck_rcheck_model::{load, parser::Options, semantics::{check, explore}};
+//! use paramcheck_rcheck_model::{load, parser::Options, semantics::{initial, step}};
 //! use paramcheck_base::limits::Budget;
 //!
 //! let text = "message-structure: N : bool
@@ -24,10 +24,9 @@
 //!     system = A(one, true)
 //!     SPEC F one-x";
 //! let system = load(text, Options::default()).system.ok_or("invalid model")?;
-//! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "too many states")?;
-//! assert_eq!((space.states.len(), space.transitions()), (2, 1));
-//! let result = check::check(&system, &space, &system.specs[0], check::Fairness::None);
-//! assert_eq!(result, check::ReferenceResult::Holds);
+//! let initial = initial::initial_states(&system, &Budget::unlimited()).map_err(|_| "too many states")?;
+//! let first = initial.iter().next().ok_or("no initial state")?;
+//! assert_eq!(step::steps(&system, &first).map(|steps| steps.len()), Ok(1));
 //! # Ok::<(), &str>(())
 //! ```
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Goal, LabelId};
-use paramcheck_ccs_model::semantics::check::Atoms;
+use paramcheck_ccs_model::semantics::atoms::Atoms;
 use paramcheck_interface::{End, Halt, Run, Semantics, Truth};
 use paramcheck_reference::starved;
 use paramcheck_temporal::system;

@@ -80,6 +80,19 @@ impl Finite for ProcessModel {
         counting::of_triples(&encode(&self.system, budget).map_err(export::not_encoded)?, options, budget)
     }
 
+    fn by_reference(
+        &self,
+        properties: &[PropertyId],
+        limits: &Limits<'_>,
+    ) -> Result<Vec<Finding<Trace>>, Declined> {
+        for property in properties {
+            self.check(*property)?;
+        }
+        Ok(self.with_rules(limits.budget, |mut rules| {
+            reference::search(&mut rules, self, properties, limits)
+        })??)
+    }
+
     fn rechecker(&self) -> Rechecker<'_> {
         Box::new(|property, budget| {
             self.with_rules(budget, |rules| Recheck::new(rules).holds(property, budget)).unwrap_or(Ok(false))
@@ -246,10 +259,7 @@ impl Space for Untranslated<'_> {
         if limits.depth.is_some() {
             return Err(not_encoded(self.reason).into());
         }
-        let property = &self.model.properties[id.index()];
-        let finding = self
-            .model
-            .with_rules(limits.budget, |mut rules| reference::search(&mut rules, id, property, limits))??;
+        let finding = self.model.by_reference(&[id], limits)?.remove(0);
         Ok(Searched { finding, fault: None })
     }
 

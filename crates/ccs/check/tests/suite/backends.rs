@@ -8,87 +8,99 @@ use paramcheck_base::limits::Budget;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
-use paramcheck_ccs_model::model::{Check, Goal, System};
-use paramcheck_ccs_model::semantics::check::{Outcome, RunStep, decide, retrace};
-use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
+use paramcheck_ccs_model::model::Goal;
+use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load};
-use paramcheck_program::Structure;
+use paramcheck_checker::{Integers, Request, Sequential};
+use paramcheck_interface::Verdict;
+use paramcheck_test_support::verdicts::{id, reference};
+
 use paramcheck_program::program::Program;
-use paramcheck_program::replay::replay;
+use paramcheck_program::replay::{Replayed, replay};
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, every, is_sampled, seeds};
 
 use crate::suite::processes::random::Generator;
-use crate::suite::support::{BARREN, barren};
+use crate::suite::support::{BARREN, barren, scheduled};
 
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::RoundRobin, Schedule::WeaklyFair, Schedule::StronglyFair];
 
 /// Compares a back end with the interpreter under each schedule that is relevant to a property. Returns the
 /// number of comparisons.
-fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Schedule]) -> usize {
-    let budget = Budget::unlimited();
-    let structure = encode(system, &budget).unwrap();
-    let mut count = 0;
-    with_interpreter(system, &budget, |interpreter| {
-        let space = explore_with(interpreter, system, 20_000, &budget);
-        assert_eq!(space.lts.incomplete, None, "{name}");
-        // LTL properties are not passed to external verifiers.
-        for check in system.checks.iter().filter(|check| query_of_check(check).is_some()) {
-            for &schedule in schedules {
-                let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
-                if is_fair && !matches!(check.goal, Goal::Eventually(_)) {
-                    continue;
-                }
-                let context = format!("{backend:?}, {name}, {}, {}", check.name, schedule.words());
-                let holds = decide(&space, &check.goal, schedule, &budget).unwrap() == Outcome::Holds;
-                let run = ask(backend, (name, &structure, check, schedule), space.lts.states(), &context);
-                assert_eq!(run.is_none(), holds, "{context}");
-                if let Some((steps, loop_start)) = run {
-                    let found = retrace(interpreter, &check.goal, schedule, &steps, loop_start);
-                    assert!(found.is_ok(), "{context}: {found:?}\n{steps:?} {loop_start:?}");
-                }
-                count += 1;
-            }
-        }
-    })
-    .unwrap();
-    count
-}
+fn compare(backend: &dyn Backend, name: &str, text: &str, language: Language) -> usize {
+    let budget = &Budget::unlimited();
+    let system = load(text, language).system.unwrap();
+    let lts = explore(&system, 20_000, budget).lts;
+    assert_eq!(lts.incomplete, None, "{name}");
 
-/// Returns the counterexample of a back end, if any, after replaying it on the structure.
-fn ask(
-    backend: &dyn Backend,
-    (name, structure, check, schedule): (&str, &Structure, &Check, Schedule),
-    states: usize,
-    context: &str,
-) -> Option<(Vec<RunStep>, Option<usize>)> {
-    let query = query_of_check(check).unwrap();
-    let program = Program { model: name, structure, query: &query, schedule };
-    let (result, outputs) = said(backend, &program);
-    match result {
-        BackendResult::Proved => {
+    let mut count = 0;
+    for check in system.checks.iter().filter(|check| query_of_check(check).is_some()) {
+        for &schedule in schedules_of(backend) {
+            let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
+            if is_fair && !matches!(check.goal, Goal::Eventually(_)) {
+                continue;
+            }
+            let context = format!("{backend:?}, {name}, {}, {}", check.name, schedule.words());
+            let model = &*scheduled(text, language, schedule);
+            let request = Request {
+                property: Some(id(model, &check.name)),
+                name: &check.name,
+                integers: Integers::Bounded,
+                max_steps: None,
+            };
+            let Sequential { structure, query, decoder, .. } = &model.program(request, budget).unwrap();
+
             // In this case, Spin's states correspond one to one to ours.
             let is_plain = schedule == Schedule::Any
                 && check.goal == Goal::NoDeadlock
                 && structure.silent().next().is_none();
-            if is_plain && backend.about().name == "spin" {
+            let run = ask(
+                backend,
+                &Program { model: name, structure, query, schedule },
+                is_plain.then_some(lts.states()),
+                &context,
+            );
+            assert_eq!(
+                run.is_none(),
+                reference(model, &check.name).verdict() == Verdict::Proved,
+                "{context}"
+            );
+            if let Some(run) = run {
+                assert!(
+                    decoder.confirm(structure, &run, budget).expect(&context).violation().is_some(),
+                    "{context}"
+                );
+            }
+            count += 1;
+        }
+    }
+    count
+}
+
+/// Returns the counterexample of a back end, if any, after replaying it on the structure. A proof by Spin must have
+/// stored `states` states.
+fn ask(
+    backend: &dyn Backend,
+    program: &Program<'_>,
+    states: Option<usize>,
+    context: &str,
+) -> Option<Replayed> {
+    let (result, outputs) = said(backend, program);
+    match result {
+        BackendResult::Proved => {
+            if let Some(states) = states.filter(|_| backend.about().name == "spin") {
                 let stored = format!("{states} states, stored");
                 assert!(outputs[2].stdout.contains(&stored), "{context}: {stored}\n{}", outputs[2].stdout);
             }
             None
         }
-        BackendResult::Violated(Some(run)) => {
-            let run = replay(&program, &run, &Budget::unlimited())
-                .unwrap_or_else(|mismatch| panic!("{context}: {mismatch}\n{run:?}"));
-            let step = |id: &_| {
-                let triple = &structure.triples[*id];
-                RunStep { label: triple.label().unwrap(), agents: triple.agents.clone() }
-            };
-            Some((run.steps.iter().map(step).collect(), run.loop_start))
-        }
+        BackendResult::Violated(Some(run)) => Some(
+            replay(program, &run, &Budget::unlimited())
+                .unwrap_or_else(|mismatch| panic!("{context}: {mismatch}\n{run:?}")),
+        ),
         other => panic!("{context}: {other:?}\n{outputs:#?}"),
     }
 }
@@ -110,8 +122,7 @@ fn check_corpus(backend: &dyn Backend) {
         let Some(language) = extension.and_then(Language::of_extension) else { continue };
         let name = path.file_name().unwrap().to_str().unwrap();
         if is_sampled(name, 8) {
-            let system = load(&std::fs::read_to_string(&path).unwrap(), language).system.unwrap();
-            count += compare(backend, name, &system, schedules_of(backend));
+            count += compare(backend, name, &std::fs::read_to_string(&path).unwrap(), language);
         }
     }
     assert!(count > 5, "{count}");
@@ -156,9 +167,8 @@ fn each_fairness_level_proves_more_than_the_one_below() {
 fn all_agree_where_nothing_can_happen() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for text in BARREN.into_iter().step_by(count(3, 1) as usize) {
-        let system = load(&barren(text), Ccs).system.unwrap();
         for backend in backends {
-            compare(backend, text, &system, schedules_of(backend));
+            compare(backend, text, &barren(text), Ccs);
         }
     }
 }
@@ -180,15 +190,13 @@ fn all_agree_on_random_systems() {
              check two = always (!did {action} | can tau);\n\
              check deadlock;\n"
         );
-        let Some(system) = load(&(text + &checks), language).system else { continue };
-        let small = with_interpreter(&system, &Budget::unlimited(), |interpreter| {
-            explore_with(interpreter, &system, 300, &Budget::unlimited()).lts.incomplete.is_none()
-        });
-        if small != Ok(true) {
+        let text = text + &checks;
+        let Some(system) = load(&text, language).system else { continue };
+        if explore(&system, 300, &Budget::unlimited()).lts.incomplete.is_some() {
             continue;
         }
         for backend in backends {
-            count += compare(backend, &format!("seed {seed}"), &system, schedules_of(backend));
+            count += compare(backend, &format!("seed {seed}"), &text, language);
         }
     }
     assert!(count > 20, "{count}");

@@ -6,6 +6,7 @@ mod laws;
 mod ltl;
 mod messages;
 pub(super) mod random;
+mod runs;
 mod traces;
 pub(super) mod triples;
 
@@ -13,14 +14,17 @@ use std::path::Path;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::model::{Check, Goal, System};
-use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
-use paramcheck_ccs_model::semantics::explore::{explore, explore_with, with_interpreter};
+use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_equivalence::compare::minimize_with_termination;
 use paramcheck_expected::{Case, Expectation};
+use paramcheck_interface::End;
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::Lts;
 use paramcheck_test_support::corpus;
+use paramcheck_test_support::verdicts::{reference, steps};
+
+use crate::suite::support::scheduled;
 
 fn language_of(path: &Path) -> Language {
     Language::of_extension(path.extension().unwrap().to_str().unwrap()).unwrap()
@@ -92,26 +96,10 @@ fn without_spans(model: &paramcheck_ccs_model::ast::Model) -> String {
 }
 
 /// The verdict on a property, as spelled in `expected.toml`, and the length of a finite counterexample.
-fn verdict(system: &System, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
-    let budget = Budget::unlimited();
-    let (outcome, replayed) = with_interpreter(system, &budget, |interpreter| {
-        let space = explore_with(interpreter, system, 1_000_000, &budget);
-        let outcome = decide(&space, &check.goal, schedule, &budget).unwrap();
-        let replayed = match &outcome {
-            Outcome::Violated(run) => {
-                replay(interpreter, &check.goal, schedule, run).map(|evidence| evidence.steps.len())
-            }
-            _ => Ok(0),
-        };
-        (outcome, replayed)
-    })
-    .unwrap();
-    let length = replayed.unwrap_or_else(|mismatch| panic!("{}: {mismatch}", check.name));
-    match outcome {
-        Outcome::Holds => ("proved", None),
-        Outcome::Violated(run) => ("violated", Some(length).filter(|_| run.loop_start.is_none())),
-        Outcome::Unknown(incomplete) => panic!("{}: {incomplete}", check.name),
-    }
+fn verdict(name: &str, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
+    let result = reference(&*scheduled(&text(name), language_of(Path::new(name)), schedule), &check.name);
+    let is_lasso = result.trace().is_some_and(|trace| matches!(trace.end, End::Loop { .. }));
+    (result.verdict().name(), steps(&result).filter(|_| !is_lasso))
 }
 
 #[test]
@@ -121,11 +109,11 @@ fn the_corpus_has_the_right_results() {
     for case in &cases {
         let system = system(&case.file);
         compare(case, &system, |check, schedule| {
-            let found = verdict(&system, check, schedule);
+            let found = verdict(&case.file, check, schedule);
             // Fairness excludes no finite run.
             if schedule == Schedule::Any && !matches!(check.goal, Goal::Eventually(_)) {
                 for fair in [Schedule::WeaklyFair, Schedule::StronglyFair] {
-                    assert_eq!(verdict(&system, check, fair).0, found.0, "{}: {}", case.file, check.name);
+                    assert_eq!(verdict(&case.file, check, fair).0, found.0, "{}: {}", case.file, check.name);
                 }
             }
             found

@@ -1,7 +1,6 @@
 //! Builds the labeled transition system of a system by breadth-first search.
 //!
-//! A state consists of one behavior per agent. Under round-robin, the state also includes the turn. The
-//! search then visits only the states that this scheduler can reach, which may be far fewer.
+//! A state consists of one behavior per agent.
 
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_reference::graph::{Graph, Numbering};
@@ -20,21 +19,14 @@ mod tests;
 pub struct Space {
     /// The labeled transition system, which is incomplete if a limit was reached.
     pub lts: Lts,
-    /// For each state, the behaviors of the agents and the turn. Without round-robin, the turn is always 0.
-    states: Numbering<(Vec<BehaviorId>, u32)>,
-}
-
-/// The order in which agents act.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Order {
-    Any,
-    Turns,
+    /// For each state, the behaviors of the agents.
+    states: Numbering<Vec<BehaviorId>>,
 }
 
 impl Space {
     /// Returns the behaviors of the agents in `state`.
     pub fn state(&self, state: u32) -> &[BehaviorId] {
-        &self.states[state as usize].0
+        &self.states[state as usize]
     }
 }
 
@@ -70,46 +62,21 @@ pub fn explore_with(
     max_states: usize,
     budget: &Budget,
 ) -> Space {
-    search(interpreter, system, Order::Any, max_states, budget)
-}
-
-/// Explores the states that are reachable under round-robin, with the turn as part of the state. Only the
-/// acting agent's transitions are included, so the runs of the result are exactly the round-robin runs of the
-/// system.
-pub fn explore_turns_with(
-    interpreter: &mut Interpreter<'_>,
-    system: &System,
-    max_states: usize,
-    budget: &Budget,
-) -> Space {
-    search(interpreter, system, Order::Turns, max_states, budget)
-}
-
-fn search(
-    interpreter: &mut Interpreter<'_>,
-    system: &System,
-    order: Order,
-    max_states: usize,
-    budget: &Budget,
-) -> Space {
     budget.progress.enter(Phase::Exploring);
     let mut lts = Lts::new(show::labels(system), interpreter.agent_names());
     let mut pace = budget.pace();
     let mut visited = 0;
-    let (graph, cut) =
-        Graph::explore_partly([(interpreter.initial(), 0)], max_states, |(state, turn), each| {
-            let mut steps = interpreter.steps(state)?;
-            let next = (order == Order::Turns).then(|| take_turn(&mut steps, *turn, state.len())).flatten();
-            for step in steps {
-                pace()?;
-                let agents = lts.agent_set(&step.changes.iter().map(|(agent, _)| *agent).collect::<Vec<_>>());
-                each((step.label, agents), (after(state, &step), next.unwrap_or(*turn)));
-            }
-            visited += 1;
-            budget.progress.set(visited);
-            Ok::<(), Incomplete>(())
-        });
-    for (state, _) in &graph.states {
+    let (graph, cut) = Graph::explore_partly([interpreter.initial()], max_states, |state, each| {
+        for step in interpreter.steps(state)? {
+            pace()?;
+            let agents = lts.agent_set(&step.changes.iter().map(|(agent, _)| *agent).collect::<Vec<_>>());
+            each((step.label, agents), after(state, &step));
+        }
+        visited += 1;
+        budget.progress.set(visited);
+        Ok::<(), Incomplete>(())
+    });
+    for state in &graph.states {
         lts.add_state(interpreter.is_terminated(state));
     }
     for (state, steps) in graph.transitions.into_iter().enumerate().take(graph.expanded + 1) {

@@ -14,8 +14,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::counting::Counted;
 use paramcheck_checker::{
-    Declined, Finding, Finite, Integers, Rechecker, Request, Sequential, Space, Translation, needs_all_runs,
-    rechecker, verifiers,
+    Declined, Finding, Finite, Integers, Limits, Rechecker, Request, Sequential, Space, Translation,
+    needs_all_runs, rechecker, reference, verifiers,
 };
 use paramcheck_driver::text::decimal;
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, PropertyId, Trace};
@@ -77,6 +77,14 @@ impl Finite for LabsModel {
         let details =
             vec![detail("initial-states", counts.initial), detail("stores", counts.matching.observed)];
         Ok(Counted { states: counts.matching.all.to_string(), deadlocks: None, details })
+    }
+
+    fn by_reference(
+        &self,
+        properties: &[PropertyId],
+        limits: &Limits<'_>,
+    ) -> Result<Vec<Finding<Trace>>, Declined> {
+        Ok(reference::search(&mut Reference::new(self, limits.budget), self, properties, limits)?)
     }
 
     fn rechecker(&self) -> Rechecker<'_> {

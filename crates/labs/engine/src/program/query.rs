@@ -4,7 +4,7 @@ use paramcheck_labs_model::model::{Expr, Modality, Property, Within};
 use paramcheck_program::Structure;
 use paramcheck_program::expression::define::Definitions;
 use paramcheck_program::expression::terms::{
-     TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or, variable,
+    TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or, variable,
 };
 use paramcheck_program::expression::{Expression, Variable, VariableId};
 use paramcheck_program::query::{Condition, Demand};

@@ -6,7 +6,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::concrete::{ending, fault_position};
 use paramcheck_checker::{
-    Confirmed, Declined, Finding, Finite, Integers, Probe, Rechecker, Translation, rechecker,
+    Confirmed, Declined, Finding, Finite, Integers, Limits, Probe, Rechecker, Translation, rechecker,
+    reference,
 };
 use paramcheck_driver::{Ending, Outline, confirm};
 use paramcheck_interface::{PropertyId, Reason, Trace, Unknown};
@@ -43,6 +44,14 @@ impl Finite for RcheckModel {
             model: self,
             program: Program::new(&self.system, &initial, integers, budget)?,
         }))
+    }
+
+    fn by_reference(
+        &self,
+        properties: &[PropertyId],
+        limits: &Limits<'_>,
+    ) -> Result<Vec<Finding<Trace>>, Declined> {
+        Ok(reference::search(&mut Rules::new(self), self, properties, limits)?)
     }
 
     fn rechecker(&self) -> Rechecker<'_> {

@@ -3,14 +3,15 @@
 use std::fs;
 use std::path::PathBuf;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_interface::{CheckResult, End, Fairness, Reason, Verdict};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
-use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
+use paramcheck_test_support::verdicts::reason;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
+
+use crate::suite::support::reference;
 
 fn folder() -> PathBuf {
     root().join("tests/cases/rcheck/bad")
@@ -18,15 +19,12 @@ fn folder() -> PathBuf {
 
 fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
     let system = load(text, options).system.expect("the model is valid");
-    let space = explore(&system, 1_000, &Budget::unlimited()).expect("the state space is small");
-    let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
-    let name = |result| match result {
-        ReferenceResult::Holds => "holds",
-        ReferenceResult::Violated(_) => "violated",
-        ReferenceResult::Fault => "fault",
-        ReferenceResult::Unknown(_) => "unknown",
+    let name = |result: &CheckResult| match result.verdict() {
+        Verdict::Proved => "holds",
+        _ if reason(result) == Some(Reason::RuntimeError) => "fault",
+        other => other.name(),
     };
-    results.map(name).collect()
+    reference(&system, Fairness::None)[..system.specs.len()].iter().map(name).collect()
 }
 
 #[test]
@@ -73,10 +71,12 @@ fn errors_are_reported_on_the_lines_that_the_authors_list() {
 fn an_out_of_range_assignment_is_a_runtime_error() {
     let text = fs::read_to_string(folder().join("range.rcp")).unwrap();
     let system = load(&text, Options::default()).system.unwrap();
-    let space = explore(&system, 1_000, &Budget::unlimited()).unwrap();
-    let (state, fault) = space.fault.clone().expect("a runtime error is reachable");
-    assert_eq!(fault.message, "`n := 3` is outside the range 0..2");
-    assert_eq!(space.path_to(state).len(), 2);
+    let fault = reference(&system, Fairness::None).pop().unwrap();
+    let trace = fault.trace().expect("a runtime error is reachable");
+    assert!(
+        matches!(&trace.end, End::Fault { message } if message.starts_with("`n := 3` is outside the range 0..2"))
+    );
+    assert_eq!(trace.steps.len(), 2);
     // No run violates the properties, but the runtime error prevents a proof.
     assert_eq!(verdicts(&text, Options::default()), ["fault", "fault"]);
 }

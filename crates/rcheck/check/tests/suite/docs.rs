@@ -1,11 +1,11 @@
 //! Checks that the models in `docs/reference/rcheck.md` load without diagnostics and that their properties
 //! hold.
 
-use paramcheck_base::limits::Budget;
+use paramcheck_interface::{Fairness, Verdict};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
-use paramcheck_rcheck_model::semantics::explore::explore;
+
+use crate::suite::support::{counts, explore, verdicts};
 
 #[test]
 fn the_documented_models_satisfy_their_properties() {
@@ -17,10 +17,10 @@ fn the_documented_models_satisfy_their_properties() {
         let loaded = load(text, Options::default());
         assert_eq!(loaded.diagnostics, [], "{text}");
         let system = loaded.system.unwrap();
-        let space = explore(&system, 10_000, &Budget::unlimited()).unwrap();
-        assert!(space.states.len() > 5 && space.deadlocks().is_empty());
-        for spec in &system.specs {
-            assert_eq!(check(&system, &space, spec, Fairness::None), ReferenceResult::Holds, "{}", spec.text);
+        let [_, states, _, deadlocks] = counts(&explore(&system, 10_000).unwrap());
+        assert!(states > 5 && deadlocks == 0);
+        for verdict in verdicts(&system, Fairness::None) {
+            assert_eq!(verdict, Verdict::Proved, "{text}");
             checked += 1;
         }
     }

@@ -7,12 +7,12 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
 use paramcheck_interface::Options as Settings;
+use paramcheck_interface::{Fairness, Verdict};
 use paramcheck_rcheck_engine::smv::{NotWritten, smv};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
-use paramcheck_rcheck_model::semantics::explore::explore;
+use paramcheck_rcheck_model::semantics::step::Halt;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
@@ -82,19 +82,19 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
         let mut leaves_range = false;
         for as_rcheck in [false, true] {
             let system = load(&text, Options { as_rcheck }).system.unwrap();
-            let Ok(space) = explore(&system, 100, &Budget::unlimited()) else { continue };
-            if let Some((_, fault)) = &space.fault {
-                leaves_range = fault.is_out_of_range;
+            if let Err(halt) = explore(&system, 100) {
+                leaves_range = matches!(halt, Halt::Fault(fault) if fault.is_out_of_range);
                 assert!(!(as_rcheck && leaves_range), "seed {seed}: {text}");
                 continue;
             }
+            let expected = reference(&system, Fairness::None);
             // One property per run, since NuSMV prints its results in an order of its own.
             for (number, spec) in system.specs.iter().enumerate() {
                 let written = match smv(&system, &[number]) {
                     Err(NotWritten::Division) => break,
                     written => written.unwrap(),
                 };
-                let holds = check(&system, &space, spec, Fairness::None) == ReferenceResult::Holds;
+                let holds = expected[number].verdict() == Verdict::Proved;
                 let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
                 assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
                 verdicts[usize::from(holds)] += 1;

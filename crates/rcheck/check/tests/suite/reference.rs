@@ -1,33 +1,13 @@
 //! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
 
-use paramcheck_base::limits::Budget;
 use paramcheck_expected::Expectation;
 use paramcheck_rcheck_model::load;
-use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
-use paramcheck_rcheck_model::semantics::explore::{Space, explore};
-use paramcheck_rcheck_model::semantics::property::value;
 use paramcheck_rcheck_model::vocabulary::Syntax;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::corpus::Entry;
 
-fn explored(system: &System) -> Space {
-    explore(system, 100_000, &Budget::unlimited()).expect("small enough")
-}
-
-/// The verdict on a specification. A counterexample is replayed.
-fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> &'static str {
-    match check(system, space, spec, fairness) {
-        ReferenceResult::Holds => "proved",
-        ReferenceResult::Violated(lasso) => {
-            let run = space.follow(&lasso).unwrap_or_else(|| panic!("{what}: {lasso:?}"));
-            assert_eq!(value(system, spec, &run), Ok(Some(false)), "{what}: {lasso:?}");
-            "violated"
-        }
-        other => panic!("{what}: {other:?}"),
-    }
-}
+use crate::suite::support::{counts, explore, verdicts};
 
 /// Compares an entry with the reference semantics, and returns the number of its specifications.
 fn compare(entry: &Entry) -> usize {
@@ -39,24 +19,19 @@ fn compare(entry: &Entry) -> usize {
     if let Some(syntax) = notes["syntax"].as_str() {
         assert_eq!(system.syntax == Syntax::Article, syntax == "article", "{name}");
     }
-    let space = explored(&system);
+
     let expected = |property: &str| case.results.iter().find(|result| result.property == property);
-    assert_eq!(space.fault, None, "{name}");
-    let counts = [space.initial, space.states.len(), space.transitions(), space.deadlocks().len()];
+    let counts = counts(&explore(&system, 100_000).expect(&name));
     for (key, found) in ["initial", "states", "transitions", "deadlocks"].into_iter().zip(counts) {
         assert_eq!(found as u64, corpus::count(case, key).unwrap_or(found as u64), "{name}: {key}");
     }
-    let fairness = match settings.fairness.unwrap_or_default() {
-        paramcheck_interface::Fairness::None => Fairness::None,
-        paramcheck_interface::Fairness::Weak => Fairness::Weak,
-        paramcheck_interface::Fairness::Strong => Fairness::Strong,
-    };
+    let verdicts = verdicts(&system, settings.fairness.unwrap_or_default());
     for (position, spec) in system.specs.iter().enumerate() {
         let Expectation { property, outcome, notes, .. } =
             expected(&format!("SPEC {}", position + 1)).unwrap();
         let what = format!("{name}: {property}");
         assert!(notes["text"].is_null() || notes["text"] == spec.text, "{what}: {}", spec.text);
-        assert_eq!(verdict(&what, &system, &space, spec, fairness), outcome.verdict.name(), "{what}");
+        assert_eq!(verdicts[position].name(), outcome.verdict.name(), "{what}");
     }
     system.specs.len()
 }

@@ -2,15 +2,12 @@
 //! diagnostic codes do not cover.
 
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use crate::load;
 use crate::model::Proposition::State;
 use crate::model::{Formula, StateAtom, System, Term};
 use crate::parser::Options;
-use crate::semantics::check::{Fairness, ReferenceResult, check};
-use crate::semantics::explore::explore;
 
 fn codes(text: &str) -> Vec<&'static str> {
     load(text, Options::default()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
@@ -125,48 +122,6 @@ fn quantifiers_are_expanded_in_the_order_of_the_system() {
     assert_eq!(all[..], [0, 1].map(|at| Term::Atom(StateAtom::Local(ids[at], Idx::new(0)))));
     let Formula::Or(any) = &model.specs[1].formula else { panic!("{:?}", model.specs[1]) };
     assert_eq!(any.len(), 2);
-}
-
-#[test]
-fn an_empty_quantifier_is_still_type_checked() {
-    let text = "message-structure: M : bool\nagent A local: x : bool repeat: ( {true} *! (true)()[] )\n\
-                agent B local: y : bool repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\nSPEC ";
-    let model = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
-    let space = explore(&model, 10, &Budget::unlimited()).unwrap();
-    let holds = |spec| check(&model, &space, &model.specs[spec], Fairness::None) == ReferenceResult::Holds;
-    assert!(holds(0) && !holds(1));
-    assert_eq!(codes(&format!("{text} forall k : B . k-x")), ["E1006"]);
-}
-
-#[test]
-fn maximally_nested_expressions_are_lowered() {
-    let wide: String = (0..90).map(|_| "(one-x -> (one-x | ").collect();
-    let spec = format!("{wide} one-x{}", ")".repeat(180));
-    let mut text = "message-structure: M : bool\n".to_owned();
-    let mut guard = "b".to_owned();
-    for _ in 0..45 {
-        guard = format!("(b -> ({guard} | b))");
-    }
-    text += &format!("guard g(b : bool) := {guard};\n");
-    text += "agent A local: x : bool init: !x repeat: ( {g(!x)} *! (g(x))(M := x)[x := !x] )\nsystem = A(one, true)\n";
-    // The first property exceeds the parser's nesting limit, and the second is just within it.
-    assert_eq!(codes(&format!("{text}SPEC {spec}")), ["E0906"]);
-    let half: String = (0..49).map(|_| "(F one-x -> G (one-x | ").collect();
-    let model = load(&format!("{text}SPEC {half} one-x{}", ")".repeat(98)), Options::default()).system;
-    let model = model.unwrap_or_else(|| system(&format!("{text}SPEC true")));
-    assert!(explore(&model, 10, &Budget::unlimited()).is_ok());
-    let chain = format!("{text}SPEC one-x{}", " -> one-x".repeat(200));
-    assert!(
-        load(&chain, Options { as_rcheck: true })
-            .diagnostics
-            .iter()
-            .all(|diagnostic| diagnostic.code.id != "E0908")
-    );
-    let model = load(&chain, Options::default()).system.unwrap();
-    let space = explore(&model, 10, &Budget::unlimited()).unwrap();
-    assert_eq!(check(&model, &space, &model.specs[0], Fairness::None), ReferenceResult::Holds);
-    let chain = format!("{text}SPEC F one-x{}", " <-> F one-x".repeat(60));
-    assert!(load(&chain, Options::default()).system.is_some());
 }
 
 #[test]

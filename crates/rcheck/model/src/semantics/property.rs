@@ -75,10 +75,6 @@ impl<'a> Property<'a> {
         Atom(self.meanings.len() as u32 - 1)
     }
 
-    pub(super) fn atoms(&self) -> usize {
-        self.meanings.len()
-    }
-
     /// Returns the alphabet in which `PROGRESS` has the kind `progress`. Both states and steps give it a
     /// value.
     pub fn alphabet(&self, progress: Kind) -> Alphabet {

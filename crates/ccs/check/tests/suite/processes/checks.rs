@@ -6,16 +6,18 @@ use std::collections::BTreeSet;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
 use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId, System};
-use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
-use paramcheck_ccs_model::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
-use paramcheck_ccs_model::{load, show};
+use paramcheck_ccs_model::semantics::explore::explore;
+use paramcheck_ccs_model::{Language, load, show};
+use paramcheck_interface::Verdict;
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::Lts;
+use paramcheck_test_support::verdicts::all_by_reference;
 
 use super::random::Generator;
+use crate::suite::support::scheduled;
 
 /// A random system with properties. Returns `None` if a property names an action that does not occur.
-fn system(seed: u64) -> Option<System> {
+fn system(seed: u64) -> Option<(System, String, Language)> {
     let mut random = Generator::new(seed);
     let (text, language, action) = match seed % 3 {
         2 => (format!("system {}; a@x;\n", random.choreography(3)), Chor, "a"),
@@ -30,7 +32,8 @@ fn system(seed: u64) -> Option<System> {
          check six = eventually (can {action} | terminated);\n\
          check deadlock;\n"
     );
-    load(&(text + &checks), language).system
+    let text = text + &checks;
+    Some((load(&text, language).system?, text, language))
 }
 
 #[test]
@@ -38,55 +41,34 @@ fn results_bound_each_other_and_violations_replay() {
     let mut violated = 0;
     let mut held = 0;
     for seed in 0..240 {
-        let Some(system) = system(seed) else { continue };
-        let budget = Budget::unlimited();
-        with_interpreter(&system, &budget, |interpreter| {
-            let space = explore_with(interpreter, &system, 5_000, &budget);
-            let in_turn = explore_turns_with(interpreter, &system, 100_000, &budget);
-            for check in &system.checks {
-                let mut holds = |schedule| match decide(&space, &check.goal, schedule, &budget).unwrap() {
-                    Outcome::Holds => {
-                        held += 1;
-                        true
-                    }
-                    Outcome::Violated(run) => {
-                        violated += 1;
-                        replay(interpreter, &check.goal, schedule, &run).unwrap_or_else(|mismatch| {
-                            panic!("{seed}: {} {}: {mismatch}", check.name, schedule.words())
-                        });
-                        false
-                    }
-                    Outcome::Unknown(_) => false,
-                };
-                let [any, weak, strong, turns] =
-                    [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin]
-                        .map(&mut holds);
-                if space.lts.incomplete.is_some() {
-                    continue;
-                }
-                let context = format!("{seed}: {}", check.name);
-                assert!(any <= weak && weak <= strong, "{context}");
-                // Round-robin exploration agrees with restricting the full state space to round-robin runs.
-                assert_eq!(in_turn.lts.incomplete, None, "{context}");
-                match decide(&in_turn, &check.goal, Schedule::Any, &budget).unwrap() {
-                    Outcome::Violated(run) => {
-                        assert!(!turns, "{context}");
-                        replay(interpreter, &check.goal, Schedule::RoundRobin, &run).unwrap();
-                    }
-                    outcome => assert_eq!((outcome, turns), (Outcome::Holds, true), "{context}"),
-                }
-                // Under round-robin scheduling, `can` holds in fewer states.
-                assert!(any <= turns || check.name == "six", "{context}");
-                match &check.goal {
-                    Goal::Eventually(formula) => {
-                        assert_eq!(any, naive_eventually(&space.lts, formula), "{context}");
-                    }
-                    // Fairness excludes no finite prefix of a run.
-                    _ => assert_eq!((any, any), (weak, strong), "{context}"),
-                }
+        let Some((system, text, language)) = system(seed) else { continue };
+        let lts = explore(&system, 5_000, &Budget::unlimited()).lts;
+        let results = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin]
+            .map(|schedule| {
+                let max_states = if lts.incomplete.is_some() { 5_000 } else { 100_000 };
+                all_by_reference(&*scheduled(&text, language, schedule), max_states)
+            });
+        if lts.incomplete.is_some() {
+            continue;
+        }
+
+        for (position, check) in system.checks.iter().enumerate() {
+            let context = format!("{seed}: {}", check.name);
+            let [any, weak, strong, turns] = results.each_ref().map(|results| {
+                let verdict = results[position].verdict();
+                assert_ne!(verdict, Verdict::Unknown, "{context}");
+                *if verdict == Verdict::Proved { &mut held } else { &mut violated } += 1;
+                verdict == Verdict::Proved
+            });
+            assert!(any <= weak && weak <= strong, "{context}");
+            // Under round-robin scheduling, `can` holds in fewer states.
+            assert!(any <= turns || check.name == "six", "{context}");
+            match &check.goal {
+                Goal::Eventually(formula) => assert_eq!(any, naive_eventually(&lts, formula), "{context}"),
+                // Fairness excludes no finite prefix of a run.
+                _ => assert_eq!((any, any), (weak, strong), "{context}"),
             }
-        })
-        .unwrap();
+        }
     }
     assert!(violated > 300 && held > 300, "{violated} violated, {held} hold");
 }

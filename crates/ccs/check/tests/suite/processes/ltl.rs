@@ -4,18 +4,20 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs_model::Language::{Ccs, Chor};
 use paramcheck_ccs_model::model::System;
-use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
-use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
+use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, load};
+use paramcheck_interface::Verdict;
 use paramcheck_reference::Schedule;
+use paramcheck_test_support::verdicts::{all_by_reference, reference};
 
 use super::random::Generator;
+use crate::suite::support::scheduled;
 
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin];
 
 /// A random system with each property stated twice: with `always` or `eventually`, and in LTL.
-fn system(seed: u64) -> Option<System> {
+fn system(seed: u64) -> Option<(System, String, Language)> {
     let mut random = Generator::new(seed);
     let (text, language, a) = match seed % 3 {
         2 => (format!("system {}; a@x;\n", random.choreography(3)), Chor, "a"),
@@ -29,7 +31,8 @@ fn system(seed: u64) -> Option<System> {
          check five = always can {a}; check five_ltl = ltl false R can {a};
          check six = always terminated; check six_ltl = ltl terminated W false;"
     );
-    load(&(text + &checks), language).system
+    let text = text + &checks;
+    Some((load(&text, language).system?, text, language))
 }
 
 #[test]
@@ -37,32 +40,22 @@ fn always_and_eventually_are_cases_of_temporal_logic() {
     let mut violated = 0;
     let mut held = 0;
     for seed in 0..240 {
-        let Some(system) = system(seed) else { continue };
-        let budget = Budget::unlimited();
-        with_interpreter(&system, &budget, |interpreter| {
-            let space = explore_with(interpreter, &system, 3_000, &budget);
-            for schedule in SCHEDULES {
-                let outcomes = system.checks.iter().map(|check| {
-                    let outcome = decide(&space, &check.goal, schedule, &budget).unwrap();
-                    if let Outcome::Violated(run) = &outcome {
-                        let replayed = replay(interpreter, &check.goal, schedule, run);
-                        replayed.unwrap_or_else(|mismatch| panic!("{seed}: {}: {mismatch}", check.name));
-                    }
-                    outcome
-                });
-                let outcomes: Vec<Outcome> = outcomes.collect();
-                for (pair, checks) in outcomes.chunks(2).zip(system.checks.chunks(2)) {
-                    let is_violated = [0, 1].map(|at| matches!(pair[at], Outcome::Violated(_)));
-                    if space.lts.incomplete.is_none() {
-                        assert_eq!(is_violated[0], is_violated[1], "{seed}: {} {schedule:?}", checks[0].name);
-                    } else {
-                        assert!(pair.iter().all(|outcome| *outcome != Outcome::Holds));
-                    }
-                    *if is_violated[0] { &mut violated } else { &mut held } += 1;
+        let Some((system, text, language)) = system(seed) else { continue };
+        let is_small = explore(&system, 3_000, &Budget::unlimited()).lts.incomplete.is_none();
+        for schedule in SCHEDULES {
+            let results = all_by_reference(
+                &*scheduled(&text, language, schedule),
+                if is_small { 100_000 } else { 3_000 },
+            );
+            for pair in results[..system.checks.len()].chunks(2) {
+                let verdicts = [0, 1].map(|at| pair[at].verdict());
+                if is_small || !verdicts.contains(&Verdict::Unknown) {
+                    assert_eq!(verdicts[0], verdicts[1], "{seed}: {} {schedule:?}", pair[0].property.name);
                 }
+                violated += usize::from(verdicts[0] == Verdict::Violated);
+                held += usize::from(verdicts[0] == Verdict::Proved);
             }
-        })
-        .unwrap();
+        }
     }
     assert!(violated > 500 && held > 500, "{violated} violated, {held} hold");
 }
@@ -70,21 +63,11 @@ fn always_and_eventually_are_cases_of_temporal_logic() {
 /// Returns, for each scheduler, whether the formula holds in the system.
 fn holds(text: &str, formula: &str, language: Language) -> [bool; 4] {
     let text = format!("{text} check it = ltl {formula};");
-    let loaded = load(&text, language);
-    let system = loaded.system.unwrap_or_else(|| panic!("{text}: {:?}", loaded.diagnostics));
-    let budget = Budget::unlimited();
-    let found = with_interpreter(&system, &budget, |interpreter| {
-        let space = explore_with(interpreter, &system, 10_000, &budget);
-        SCHEDULES.map(|schedule| match decide(&space, &system.checks[0].goal, schedule, &budget).unwrap() {
-            Outcome::Holds => true,
-            Outcome::Violated(run) => {
-                replay(interpreter, &system.checks[0].goal, schedule, &run).unwrap();
-                false
-            }
-            Outcome::Unknown(incomplete) => panic!("{formula}: {incomplete}"),
-        })
-    });
-    found.unwrap()
+    SCHEDULES.map(|schedule| {
+        let verdict = reference(&*scheduled(&text, language, schedule), "it").verdict();
+        assert_ne!(verdict, Verdict::Unknown, "{formula}");
+        verdict == Verdict::Proved
+    })
 }
 
 #[test]
@@ -127,15 +110,8 @@ fn formulas_have_the_right_results() {
 #[test]
 fn an_incomplete_search_proves_nothing() {
     let text = "P = a.b.c.d.P; system P ^ 4; check live = ltl G F did a; check first = ltl X !did a;";
-    let system = load(text, Ccs).system.unwrap();
-    let budget = Budget::unlimited();
-    with_interpreter(&system, &budget, |interpreter| {
-        let space = explore_with(interpreter, &system, 20, &budget);
-        let results = system.checks.iter().map(|check| decide(&space, &check.goal, Schedule::Any, &budget));
-        let results: Vec<Outcome> = results.map(Result::unwrap).collect();
-        assert!(matches!(results[0], Outcome::Unknown(_)));
-        // A violation in the known part counts.
-        assert!(matches!(results[1], Outcome::Violated(_)));
-    })
-    .unwrap();
+    let results = all_by_reference(&*scheduled(text, Ccs, Schedule::Any), 20);
+    assert_eq!(results[0].verdict(), Verdict::Unknown);
+    // A violation in the known part counts.
+    assert_eq!(results[1].verdict(), Verdict::Violated);
 }

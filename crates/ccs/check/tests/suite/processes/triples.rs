@@ -7,11 +7,11 @@ use std::ops::ControlFlow;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_ccs_engine::encode;
-use paramcheck_ccs_model::model::{Check, LabelId, System, Term, TermId};
-use paramcheck_ccs_model::semantics::check::{Finding, find};
+use paramcheck_ccs_model::model::{LabelId, System, Term, TermId};
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::semantics::lts::Transition;
 use paramcheck_ccs_model::{Language, load};
+use paramcheck_checker::verdict::search_one;
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_explicit::interpreter::Interpreter;
 use paramcheck_explicit::system::{Packed, TransitionSystem};
@@ -24,9 +24,11 @@ use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::Lts;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_test_support::verdicts::{id, steps};
 
 use super::class_transitions;
 use super::random::Generator;
+use crate::suite::support::scheduled;
 
 /// Random systems with more states are skipped.
 const MAX_STATES: usize = 400;
@@ -207,18 +209,14 @@ fn triples_of_the_examples_are_bisimilar() {
 
 #[test]
 fn checks_of_the_corpus_are_decided_from_triples() {
-    let budget = Budget::unlimited();
-    let result = |own: &Lts, check: &Check, schedule| match find(own, &check.goal, schedule, &budget) {
-        Ok(Finding::Holds) => ("proved", None),
-        Ok(Finding::Violated(path)) => {
-            ("violated", Some(path.steps.len()).filter(|_| path.loop_start.is_none()))
-        }
-        other => panic!("{}: {other:?}", check.name),
-    };
     for case in super::cases() {
-        let system = super::system(&case.file);
-        let own = lts(&structure(&system), 1_000_000);
-        super::compare(&case, &system, |check, schedule| result(&own, check, schedule));
+        super::compare(&case, &super::system(&case.file), |check, schedule| {
+            let model =
+                &*scheduled(&super::text(&case.file), super::language_of(case.file.as_ref()), schedule);
+            let (result, _) =
+                search_one(model, id(model, &check.name), &<_>::default(), &Budget::unlimited()).unwrap();
+            (result.verdict().name(), steps(&result))
+        });
     }
 }
 

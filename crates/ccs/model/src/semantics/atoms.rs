@@ -58,10 +58,6 @@ impl<'f> Atoms<'f> {
         Atoms { atoms, alphabet, formula }
     }
 
-    pub(super) fn count(&self) -> usize {
-        self.atoms.len()
-    }
-
     /// Returns the letter of a state. `can` returns whether a step with one of the given labels is enabled.
     pub fn state_letter(&self, is_terminated: bool, can: impl Fn(&[LabelId]) -> bool) -> Letter {
         letter(self.atoms.iter().map(|atom| match atom {
