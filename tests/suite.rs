@@ -14,6 +14,8 @@ mod suite {
     mod conformance;
     #[cfg(feature = "thorough")]
     mod cubicle;
+    #[cfg(feature = "thorough")]
+    mod differential;
     mod examples;
     mod lsp;
     mod page;

@@ -8,8 +8,6 @@ mod outputs;
 #[cfg(feature = "thorough")]
 mod pictures;
 mod quotes;
-#[cfg(feature = "thorough")]
-mod symbolic;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

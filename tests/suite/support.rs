@@ -6,21 +6,21 @@
 mod rewriting {
     pub(crate) mod nets;
     pub(crate) mod plain;
-    #[cfg(feature = "distributed")]
+    #[cfg(any(feature = "distributed", feature = "thorough"))]
     pub(crate) mod random;
     pub(crate) mod systems;
 }
-#[cfg(feature = "distributed")]
+#[cfg(any(feature = "distributed", feature = "thorough"))]
 #[path = "../../crates/ccs/check/tests/suite/processes/random.rs"]
 pub(super) mod random_ccs;
-#[cfg(feature = "distributed")]
+#[cfg(any(feature = "distributed", feature = "thorough"))]
 #[path = "../../crates/labs/check/tests/suite/support/random.rs"]
 pub(super) mod random_labs;
 #[path = "../../crates/rcheck/check/tests/suite/support/random.rs"]
 pub(super) mod random_rcheck;
 
 use paramcheck_test_support::scale::{Tier, is_long};
-#[cfg(feature = "distributed")]
+#[cfg(any(feature = "distributed", feature = "thorough"))]
 pub(super) use rewriting::random;
 pub(super) use rewriting::systems::*;
 pub(super) use rewriting::{nets, plain};

@@ -4,6 +4,7 @@
 
 pub mod corpus;
 pub mod dialogue;
+pub mod differential;
 pub mod picture;
 pub mod process;
 pub mod program;

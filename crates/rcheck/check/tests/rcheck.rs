@@ -16,5 +16,4 @@ mod suite {
     mod reference;
     mod semantics;
     mod support;
-    mod symbolic;
 }

@@ -1,28 +1,11 @@
-//! The symbolic engines agree with explicit search, and decide systems that are too large for it.
+//! The symbolic engines decide systems that are too large for explicit search.
 
 use std::sync::Arc;
 
-use paramcheck_test_support::scale::seeds;
-use paramcheck_test_support::symbolic::{Confirmed, deadlock, method};
+use paramcheck_test_support::symbolic::{deadlock, method};
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::support::ALL;
-
-#[test]
-fn the_engines_agree_on_random_processes() {
-    Confirmed::on_random(ALL, "random.ccs", true, seeds(25, 500), |seed| {
-        let system = super::processes::triples::random(4 * seed).1;
-        system + "check deadlock; check safe = always !(did tau & can 'b); check live = eventually did a;"
-    });
-}
-
-#[test]
-fn the_engines_agree_on_random_choreographies() {
-    Confirmed::on_random(ALL, "random.chor", true, seeds(25, 500), |seed| {
-        let system = super::processes::triples::random(4 * seed + 3).1;
-        system + "check deadlock; check safe = always !did a; check live = eventually did a;"
-    });
-}
 
 /// Milner's scheduler with n cells has 3n·2ⁿ⁻¹ states.
 #[test]
