@@ -13,6 +13,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_explicit::interpreter::decide::{self, Decider, Outcome, is_about_prefixes};
 use paramcheck_explicit::interpreter::runs::NO_VALUE;
+use paramcheck_explicit::interpreter::sliced::Sliced;
 use paramcheck_explicit::interpreter::{Fired, Interpreter, NoStart};
 use paramcheck_interface::{Detail, Failure, Options, PropertyId, Reason, Unknown};
 use paramcheck_program::command::{Path, Symmetry};
@@ -36,6 +37,7 @@ struct Interpreted<'a, V> {
     system: Interpreter,
     /// The interchangeable agents, unless reductions are off.
     symmetry: Symmetry,
+    may_slice: bool,
 }
 
 /// Prepares the explicit searches of a translation, or its random runs if `options` ask for those.
@@ -56,8 +58,9 @@ pub fn space<'a, V: 'a>(
         }
     }
 
-    let symmetry = if options.reduction == Some("none") { Symmetry::new() } else { translation.symmetry() };
-    Ok(Box::new(Interpreted { translation, system, symmetry }))
+    let is_reduced = options.reduction != Some("none");
+    let symmetry = if is_reduced { translation.symmetry() } else { Symmetry::new() };
+    Ok(Box::new(Interpreted { translation, system, symmetry, may_slice: is_reduced }))
 }
 
 impl<V> Space<V> for Interpreted<'_, V> {
@@ -81,8 +84,13 @@ impl<V> Space<V> for Interpreted<'_, V> {
             return Err(needs_all_runs().into());
         }
 
-        let mut decider = Decider::new(&self.system, limits);
-        let outcome = decider.decide(&goal, &self.symmetry, &parts);
+        let slice =
+            self.may_slice.then(|| self.system.program.slice(&goal, &parts, &self.symmetry)).flatten();
+        let sliced = slice
+            .map(|slice| Sliced::new(&self.system, slice))
+            .transpose()
+            .inspect_err(|_| crate::cluster::withdraw(limits))?;
+        let (outcome, decider) = self.decide(sliced.as_ref(), &goal, &parts, limits);
         let Decider { states, by_symmetry, is_alone, .. } = decider;
         let proof = || Finding { states, by_symmetry, ..Finding::new(Ok(Status::Proved(Proof::Explored))) };
         let finding = match outcome {
@@ -151,6 +159,25 @@ impl<V> Space<V> for Interpreted<'_, V> {
 }
 
 impl<V> Interpreted<'_, V> {
+    /// Decides a goal, on its slice if there is one. A counterexample is a run of the whole system.
+    fn decide<'s>(
+        &'s self,
+        sliced: Option<&'s Sliced<'_>>,
+        goal: &Goal,
+        parts: &[Part],
+        limits: &Limits<'s>,
+    ) -> (Outcome, Decider<'s>) {
+        let mut decider = Decider::new(sliced.map_or(&self.system, |sliced| &sliced.system), limits);
+        match (decider.decide(goal, &self.symmetry, parts), sliced) {
+            (Outcome::Violated(run), Some(sliced)) => match sliced.lift(run) {
+                Some(run) => (Outcome::Violated(run), decider),
+                // A cluster shares no search for a cycle.
+                None => self.decide(None, goal, parts, &Limits { job: None, ..*limits }),
+            },
+            (outcome, _) => (outcome, decider),
+        }
+    }
+
     fn goal(&self, property: PropertyId, budget: &Budget) -> Result<(Goal, Vec<Part>), Declined> {
         let goal = self.translation.goal(property, budget)?;
         let parts =

@@ -30,7 +30,10 @@ pub use verdict::{checker, explore};
 
 /// The values of `--reduction` for a language with [symmetry](Translation::symmetry).
 pub const REDUCTIONS: [Choice; 2] = [
-    Choice { name: "all", help: "Merge states that differ by an exchange of agents (the default)" },
+    Choice {
+        name: "all",
+        help: "Merge states that differ by an exchange of agents or in irrelevant variables (the default)",
+    },
     Choice { name: "none", help: "Explore every state" },
 ];
 

@@ -9,6 +9,7 @@ mod frame;
 mod outcomes;
 mod pruning;
 pub mod runs;
+pub mod sliced;
 mod sorting;
 
 use std::collections::BTreeSet;

@@ -5,6 +5,7 @@
 //! Runtime errors, or *faults*, are separate conditions.
 
 mod joins;
+mod slice;
 mod triples;
 
 use std::ops::Range;

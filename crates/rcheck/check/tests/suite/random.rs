@@ -166,6 +166,20 @@ fn a_violation_comes_before_a_missing_value_in_any_order() {
 }
 
 #[test]
+fn variables_that_cannot_influence_a_property_are_sliced_away() {
+    let command = "{true} c! (true)()[a := !a, b := a <-> !b, d := (a & b) <-> !d]";
+    let specs = "SPEC G F one-a; SPEC G F one-b; SPEC G !(one-a & one-b); SPEC F G one-a";
+    let system = one("a : bool, b : bool, d : bool", "!a & !b & !d", command, specs);
+    for (reduction, states) in [(None, [2, 4]), (Some("none"), [8, 8])] {
+        let options = Options { reduction, ..Options::default() };
+        let results = decide(&system, Fairness::None, &options, &Budget::unlimited()).unwrap();
+        assert_eq!([results[0].states, results[1].states], states);
+        // The cycle of `a` alone has two steps.
+        assert_eq!([2, 3].map(|spec| results[spec].violation().unwrap().steps.len()), [3, 8]);
+    }
+}
+
+#[test]
 fn limits_are_results() {
     let system =
         one("n : int", "n = 0", "{true} c! (true)()[n := n + 1]", "SPEC G one-n >= 0; SPEC G one-n < 9");
