@@ -14,6 +14,7 @@ use itertools::Itertools;
 pub use joins::Linked;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_temporal::system::{End, Run};
+pub use slice::Slice;
 
 use crate::expression::logic::conjuncts;
 use crate::expression::terms::{FALSE, TRUE, number, variable};

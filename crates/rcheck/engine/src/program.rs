@@ -139,8 +139,11 @@ impl<'a> Program<'a> {
 
         let Builder { definitions, fields, slots, commands, steps, faults, may_only_overflow, .. } = builder;
         let declarations = definitions.structure;
-        let starts =
-            declarations.variables.iter().map(|variable| Values::Listed(variable.initial.clone())).collect();
+        let starts = declarations
+            .variables
+            .iter()
+            .map(|variable| Values::Listed(variable.initial.iter().collect()))
+            .collect();
         let commands = Arc::new(Commands {
             definitions: declarations.definitions.clone(),
             fault: any(faults),

@@ -1,10 +1,15 @@
 //! LAbS and R-CHECK: a cluster gives the same results as a single process.
 
+mod losses;
 mod prefixes;
-mod random;
 
 use itertools::Itertools;
-use paramcheck_test_support::scale;
+use paramcheck::languages::ALL;
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{CheckResult, Model, Options, Settings};
+use paramcheck_test_support::verdicts::id;
+use paramcheck_test_support::{scale, symbolic};
+use paramcheck_text::source::SourceFile;
 use serde_json::{Value, json};
 
 use super::{decided_alone, together};
@@ -30,6 +35,19 @@ const ALIKE_RCHECK: &str = "agent A local: x : 0..3 init: x = 0 repeat: up: {x <
 system = A(a, true) || A(b, true) || A(c, true) || A(d, true) || A(e, true)
 SPEC forall k : A . G (k-x = 3 -> !k-up);
 SPEC G (d-x = 2 -> b-x < 2);";
+
+/// Loads a valid model of either language.
+pub(super) fn load(text: &str) -> Box<dyn Model> {
+    let name = if text.contains("spawn") { "a.labs" } else { "a.rcp" };
+    symbolic::model(ALL, &SourceFile::new(name, text).into(), &Settings::default(), 0).expect(text)
+}
+
+/// Decides the properties with these names by explicit search.
+pub(super) fn decide(model: &dyn Model, names: &[&str], options: &Options<'_>) -> Vec<CheckResult> {
+    let ids = names.iter().map(|name| id(model, name)).collect_vec();
+    let decided = model.checker("explicit", options).unwrap().decide(&ids, &Budget::unlimited());
+    decided.unwrap().into_iter().map(Result::unwrap).collect()
+}
 
 /// The exit code, the counts, and the results with the lengths of their traces.
 fn essence(run: &Run) -> Value {

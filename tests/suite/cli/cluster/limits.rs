@@ -6,14 +6,12 @@ use std::time::Duration;
 use itertools::iproduct;
 use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_checker::Status;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
-use paramcheck_interface::{Bug, Options, Reason, Unknown};
-use paramcheck_labs_check::verdict as labs;
-use paramcheck_rcheck_check::verdict as rcheck;
-use paramcheck_temporal::system::Fairness;
+use paramcheck_interface::{CheckResult, Options, Reason};
 use paramcheck_test_support::scale;
+use paramcheck_test_support::verdicts::reason;
 
+use super::agents::{decide, load};
 use super::{Hosts, checked, wait};
 
 /// This violation takes several searches: one up to symmetry, then one for a shortest counterexample.
@@ -28,38 +26,20 @@ system = A(a, true) || A(b, true) || A(c, true) || A(d, true)
 SPEC G a-x = 0;
 SPEC G (a-x = 1 -> X a-x = 1);";
 
-type Results = fn(&dyn Cluster, Option<u64>, Budget) -> Vec<&'static str>;
-
-const LANGUAGES: [Results; 2] = [labs_results, rcheck_results];
+const MODELS: [(&str, [&str; 2]); 2] = [(LABS, ["Low", "Equal"]), (RCHECK, ["SPEC 1", "SPEC 2"])];
 const RIGHT: [&str; 2] = ["violated", "proved"];
 
-fn word<P, V>(status: Result<Status<P, V, Unknown>, Bug>) -> &'static str {
-    match status.unwrap() {
-        Status::Proved(_) => "proved",
-        Status::Violated(_) => "violated",
-        Status::Unknown(Unknown { reason: Reason::MemoryLimit, .. }) => "memory-limit",
-        Status::Unknown(_) => "unknown",
-    }
+fn word(result: &CheckResult) -> &'static str {
+    if reason(result) == Some(Reason::MemoryLimit) { "memory-limit" } else { result.verdict().name() }
 }
 
-fn load_labs(text: &str) -> paramcheck_labs_model::model::System {
-    paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.unwrap()
-}
-
-fn labs_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
-    let system = load_labs(LABS);
+fn results(
+    (text, names): (&str, [&str; 2]),
+    cluster: &dyn Cluster,
+    memory: Option<u64>,
+) -> Vec<&'static str> {
     let options = Options { memory, cluster: Some(cluster), ..Options::default() };
-    let goals: Vec<labs::Goal<'_>> = system.properties.iter().map(labs::Goal::from).collect();
-    let found = labs::decide(&system, &goals, Default::default(), &options, &budget).unwrap();
-    found.results.into_iter().map(|finding| word(finding.status)).collect()
-}
-
-fn rcheck_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
-    let system = paramcheck_rcheck_model::load(RCHECK, Default::default()).system.unwrap();
-    let options = Options { memory, cluster: Some(cluster), ..Options::default() };
-    let goals = [0, 1].map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
-    let outcomes = rcheck::decide(&system, &goals, &options, &budget).unwrap();
-    outcomes.into_iter().map(|outcome| word(outcome.status)).collect()
+    decide(&*load(text), &names, &options).iter().map(word).collect()
 }
 
 /// Runs `work` in three threads that act as processes.
@@ -112,13 +92,13 @@ impl Cluster for Filling {
 #[test]
 fn a_limit_after_any_round_is_named_by_all() {
     let mut breaks = 0;
-    for results in LANGUAGES {
+    for model in MODELS {
         let whole = Dataflow::local(1);
-        assert_eq!(results(&whole, None, Budget::unlimited()), RIGHT);
+        assert_eq!(results(model, &whole, None), RIGHT);
         for rounds in scale::every(7, 1, 1..whole.summary().rounds as isize) {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
-                (results(&cluster, None, Budget::unlimited()), cluster.0.summary().abort_reason)
+                (results(model, &cluster, None), cluster.0.summary().abort_reason)
             });
             for (found, abort_reason) in &all {
                 let is_right =
@@ -161,14 +141,13 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 
 #[test]
 fn workers_share_the_memory_limit() {
-    for results in LANGUAGES {
-        let with = |workers, bytes| results(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
+    for model in MODELS {
+        let with = |workers, bytes| results(model, &Dataflow::local(workers), Some(bytes));
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // With few states, the distribution over the workers is uneven.
         assert!(with(16, enough).contains(&"memory-limit"));
         assert_eq!(with(16, 16 * enough), RIGHT);
-        let all =
-            in_three(|process, cluster| results(&cluster, (process == 1).then_some(1), Budget::unlimited()));
+        let all = in_three(|process, cluster| results(model, &cluster, (process == 1).then_some(1)));
         assert_eq!(all, [["memory-limit"; 2]; 3]);
     }
 }
@@ -176,7 +155,7 @@ fn workers_share_the_memory_limit() {
 #[test]
 fn a_fault_in_the_level_that_does_not_fit_is_found() {
     // Expanding the first level takes many rounds, and one of its states causes a runtime error.
-    let system = load_labs(
+    let system = load(
         "system { spawn = A: 1 }
         agent A { interface = x: 0..2000; y: 0  Behavior = y <- [0..100] + 1 / x }
         check { P = always y of 0 + x of 0 != 5000 }",
@@ -184,11 +163,10 @@ fn a_fault_in_the_level_that_does_not_fit_is_found() {
     let cluster = Dataflow::local(2);
     let budget = Budget::unlimited();
     let options = Options { max_states: Some(2100), cluster: Some(&cluster), ..Options::default() };
-    assert!(
-        labs::count(&system, Default::default(), &options, &budget).unwrap().counts.unwrap().fault.is_some()
-    );
-    for property in [&system.properties[0], &labs::always_true()] {
-        let found = labs::decide(&system, &[property.into()], Default::default(), &options, &budget).unwrap();
-        assert!(found.fault.is_some(), "{property:?}");
+    let mut details = Vec::new();
+    system.explore(&options, &budget, &mut |space| details = space.details).unwrap();
+    assert!(details.iter().any(|detail| detail.key == "runtime-error"), "{details:?}");
+    for names in [&["P", "fault"][..], &["fault"]] {
+        assert!(decide(&*system, names, &options).last().unwrap().trace().is_some(), "{names:?}");
     }
 }

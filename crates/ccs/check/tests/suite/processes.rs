@@ -96,8 +96,8 @@ fn without_spans(model: &paramcheck_ccs_model::ast::Model) -> String {
 }
 
 /// The verdict on a property, as spelled in `expected.toml`, and the length of a finite counterexample.
-fn verdict(name: &str, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
-    let result = reference(&*scheduled(&text(name), language_of(Path::new(name)), schedule), &check.name);
+fn verdict(name: &str, text: &str, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
+    let result = reference(&*scheduled(text, language_of(Path::new(name)), schedule), &check.name);
     let is_lasso = result.trace().is_some_and(|trace| matches!(trace.end, End::Loop { .. }));
     (result.verdict().name(), steps(&result).filter(|_| !is_lasso))
 }
@@ -109,11 +109,17 @@ fn the_corpus_has_the_right_results() {
     for case in &cases {
         let system = system(&case.file);
         compare(case, &system, |check, schedule| {
-            let found = verdict(&case.file, check, schedule);
+            let found = verdict(&case.file, &text(&case.file), check, schedule);
             // Fairness excludes no finite run.
             if schedule == Schedule::Any && !matches!(check.goal, Goal::Eventually(_)) {
                 for fair in [Schedule::WeaklyFair, Schedule::StronglyFair] {
-                    assert_eq!(verdict(&case.file, check, fair).0, found.0, "{}: {}", case.file, check.name);
+                    assert_eq!(
+                        verdict(&case.file, &text(&case.file), check, fair).0,
+                        found.0,
+                        "{}: {}",
+                        case.file,
+                        check.name
+                    );
                 }
             }
             found

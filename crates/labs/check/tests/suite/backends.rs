@@ -4,8 +4,11 @@
 use std::time::Duration;
 
 use paramcheck_backends::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::verdict::checker_with;
+use paramcheck_checker::concrete::to_result;
+use paramcheck_checker::verdict;
+use paramcheck_interface::Model;
 use paramcheck_interface::{CheckResult, End, Options, Reason, Status};
 use paramcheck_labs_model::model::{Modality, Property};
 use paramcheck_labs_model::semantics::step::Rules;
@@ -60,9 +63,13 @@ impl Tool {
         let ids: Vec<_> = names.map(|name| id(model, name)).collect();
 
         let backend = Function(&|program, _| self.result(program));
-        let mut checker =
-            checker_with(model, backend.verifier(), &Options { max_steps, ..Options::default() });
-        checker.decide(&ids, &Budget::unlimited()).unwrap().into_iter().map(Result::unwrap).collect()
+        let budget = &Budget::unlimited();
+        let options = Options { max_steps, ..Options::default() };
+        let findings = verdict::decide(model, Some(&backend.verifier()), &ids, &options, budget).unwrap();
+        let results = ids.iter().zip(findings).map(|(id, finding)| {
+            to_result(finding, &model.properties()[id.index()], model.summary().scope, budget, Ok)
+        });
+        results.map(Result::unwrap).collect()
     }
 }
 

@@ -1,6 +1,6 @@
 //! The verdict of another verifier is recorded before its next query, so that the supervisor can print it.
 
-use paramcheck_checker::verdict::checker_with;
+use paramcheck_checker::verdict::decide;
 use paramcheck_driver::defaults;
 use paramcheck_interface::Options;
 use paramcheck_test_support::dialogue::assert_recorded;
@@ -14,6 +14,6 @@ fn verdicts_on_labs_are_recorded() {
                 R = always forall A a, x of a = 0 }\n";
     let model = &Specimen::new(text).model(<_>::default());
     assert_recorded(["P", "Q"], |verifier, budget| {
-        checker_with(model, verifier, &Options::default()).decide(&defaults(model), budget).unwrap();
+        decide(model, Some(verifier), &defaults(model), &Options::default(), budget).unwrap();
     });
 }

@@ -17,7 +17,7 @@ use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 
-use crate::suite::support::{decide, random};
+use crate::suite::support::{decide, explore, random, reference};
 
 fn folder() -> PathBuf {
     root().join("tests/cases/rcheck")

@@ -1,19 +1,15 @@
 //! LAbS with `--max-steps` or LTL safety properties: a cluster gives the same results as a single process.
 
 use paramcheck_base::cluster::Cluster;
-use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Proof, Status};
-use paramcheck_interface::{Options, Reason};
-use paramcheck_labs_check::verdict::{Goal, count, decide};
-use paramcheck_labs_model::model::{Property, System};
-use paramcheck_labs_model::semantics::run::Ending;
-use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_interface::{End, Kind, Model, Options, Reason, Status};
 use paramcheck_test_support::scale::{every, seeds};
 use paramcheck_test_support::simulate;
+use paramcheck_test_support::symbolic::{counts, method};
+use paramcheck_test_support::verdicts::steps;
 use serde_json::Value;
 
-use super::random::Failing;
-use super::{FAULTY_LABS, assert_same, essence, examples, together};
+use super::losses::Failing;
+use super::{FAULTY_LABS, assert_same, decide, essence, examples, load, together};
 use crate::suite::cli::{file, folder, run};
 
 /// All runs end after eight steps.
@@ -49,30 +45,17 @@ fn with_checks(text: &str, checks: &str) -> String {
     format!("{}\ncheck {{ {checks} }}", text.split("check {").next().unwrap())
 }
 
-fn load(text: &str) -> System {
-    paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.expect(text)
-}
-
-fn result(
-    cluster: Option<&dyn Cluster>,
-    system: &System,
-    property: &Property,
-    options: &Options<'_>,
-) -> Option<String> {
-    let options = Options { cluster, ..*options };
-    let found = decide(system, &[property.into()], Rules::default(), &options, &Budget::unlimited()).ok()?;
-    Some(match (found.results[0].status.as_ref().expect(&property.name), &found.fault) {
-        (_, Some(fault)) => {
-            format!("fault in {}", fault.run.labels.len() + usize::from(fault.property.is_none()))
-        }
-        (Status::Proved(Proof::Values), _) => "proved".to_owned(),
-        (Status::Proved(_), _) => format!("proved, {} states", found.results[0].states),
-        (Status::Violated(found), _) => {
-            let stops = if found.run.ending == Ending::Stuck { ", stops" } else { "" };
-            format!("violated in {}{stops}", found.run.labels.len())
-        }
-        (Status::Unknown(reason), _) => format!("{:?}", reason.reason),
-    })
+fn result(cluster: Option<&dyn Cluster>, model: &dyn Model, name: &str, options: &Options<'_>) -> String {
+    let found = decide(model, &[name, "fault"], &Options { cluster, ..*options });
+    if let Some(trace) = found[0].trace() {
+        let stops = if matches!(trace.end, End::Deadlock | End::Terminated) { ", stops" } else { "" };
+        return format!("violated in {}{stops}", trace.steps.len());
+    }
+    match (&found[0].status, steps(&found[1])) {
+        (_, Some(steps)) => format!("fault in {steps}"),
+        (Status::Unknown { unknown }, _) => format!("{:?}", unknown.reason),
+        _ => format!("proved, {}", method(&found[0])),
+    }
 }
 
 #[test]
@@ -81,7 +64,7 @@ fn a_lost_process_never_changes_a_verdict() {
         let system = load(&with_checks(text, &format!("P = {property}")));
         let result = |cluster: Option<&dyn Cluster>| {
             let options = Options { max_steps, reduction: Some("none"), ..Options::default() };
-            result(cluster, &system, &system.properties[0], &options).unwrap()
+            result(cluster, &*system, "P", &options)
         };
         let plain = result(None);
         assert!(plain.starts_with(expected), "{property}: {plain}");
@@ -131,9 +114,7 @@ fn a_violation_takes_precedence_over_an_equally_near_fault() {
     let found = [(0, 1), (1, 0)].map(|(one, other)| {
         let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
         let system = load(&with_checks(COUNTERS, &check));
-        let result = |cluster: Option<&dyn Cluster>| {
-            result(cluster, &system, &system.properties[0], &Options::default()).unwrap()
-        };
+        let result = |cluster: Option<&dyn Cluster>| result(cluster, &*system, "P", &Options::default());
         let plain = result(None);
         assert_eq!(simulate(2, 1, |cluster| result(Some(cluster))), [&*plain; 2]);
         plain
@@ -163,19 +144,16 @@ fn random_systems_have_the_same_results() {
         let max_steps = Some(seed as usize % 7);
         let reduction = Some(if seed % 2 == 0 { "all" } else { "none" });
         let options = Options { max_states: Some(500), max_steps, reduction, ..Options::default() };
-        let counted = count(&system, Rules::default(), &options, &Budget::unlimited());
-        let is_small = counted.is_ok_and(|counted| counted.incomplete.is_none());
+        let is_small = counts(&*system, &Options { max_steps: None, ..options }).is_some();
         let options = Options { max_states: Some(20_000), ..options };
-        for property in
-            system.properties.iter().filter(|one| is_small && Goal::Property(one).is_shared(max_steps))
-        {
-            let plain = result(None, &system, property, &options).unwrap();
+        for property in system.properties().iter().filter(|one| is_small && one.name != "fault") {
+            let plain = result(None, &*system, &property.name, &options);
             let all = simulate(1 + seed as usize % 3, 2, |cluster| {
-                result(Some(cluster), &system, property, &options).unwrap()
+                result(Some(cluster), &*system, &property.name, &options)
             });
             // The length of a bad prefix includes stuttering in a deadlock, but its trace does not.
             let is_like = |one: &str, other: &str| match one.strip_suffix(", stops") {
-                Some(_) if property.modality.is_unbounded() => other.starts_with("violated"),
+                Some(_) if property.kind != Kind::Invariant => other.starts_with("violated"),
                 open => one == other || open == Some(other),
             };
             let agree = all.iter().all(|one| is_like(one, &plain) || is_like(&plain, one));

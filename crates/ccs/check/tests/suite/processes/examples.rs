@@ -23,10 +23,7 @@ fn check_folder(name: &str) {
         let is_comparison = |name: &String| system.comparisons.iter().any(|own| own.name == *name);
         for result in case.results.iter().filter(|result| !is_comparison(&result.property)) {
             let check = system.checks.iter().find(|check| check.name == result.property).unwrap();
-            let found = match verdict(&system, check, schedule(&case.configuration.settings)).0 {
-                "holds" => "proved",
-                other => other,
-            };
+            let (found, _) = verdict(file, text, check, schedule(&case.configuration.settings));
             assert_eq!(found, result.outcome.verdict.name(), "{file}: {}", check.name);
         }
         assert!(text.starts_with("//"), "{file}: without a comment");
