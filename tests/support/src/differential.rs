@@ -11,14 +11,14 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, check_all, defaults, with_simulator};
 use paramcheck_interface::{
-    CheckResult, Extent, Failure, Kind, Language, Model, Options, PropertyId, Reason, Settings, Simulator,
-    Verdict,
+    CheckResult, Extent, Failure, Fairness, Kind, Language, Model, Options, PropertyId, Reason, Settings,
+    Simulator, Verdict,
 };
 use paramcheck_symbolic::order::Order;
 use paramcheck_text::source::SourceFile;
 
 use crate::symbolic::{counts, model};
-use crate::verdicts::{by_reference, reason, steps};
+use crate::verdicts::{by_reference, is_rechecked, reason, steps};
 
 /// The limits of the reference semantics, of explicit search and of the symbolic engines.
 const MAX_REFERENCE_STATES: usize = 1_500;
@@ -97,7 +97,7 @@ impl Tally {
         match symbolic {
             Symbolic::None => return,
             Symbolic::One(position) => {
-                comparison.ids = comparison.ids.iter().copied().cycle().skip(position).take(1).collect()
+                comparison.ids = comparison.ids.iter().copied().cycle().skip(position).take(1).collect();
             }
             Symbolic::All => {}
         }
@@ -105,6 +105,24 @@ impl Tally {
         #[cfg(feature = "cluster")]
         comparison.cluster();
     }
+}
+
+/// Compares all engines on a small model. Returns whether its first property holds without fairness, under weak fairness and
+/// under strong fairness. The evidence of explicit search must pass its recheck.
+pub fn holds(languages: &[&dyn Language], name: &str, text: &str) -> [bool; 3] {
+    [Fairness::None, Fairness::Weak, Fairness::Strong].map(|fairness| {
+        let settings = &Settings { fairness: Some(fairness), ..Settings::default() };
+        let model = &*model(languages, &SourceFile::new(name, text).into(), settings, 0).expect(text);
+        let decided = model
+            .checker("explicit", &limited_states())
+            .unwrap()
+            .decide(&defaults(model)[..1], &Budget::unlimited());
+        let result = decided.unwrap().remove(0).unwrap();
+        assert!(result.trace().is_some() || is_rechecked(&result), "{result:?}");
+
+        Tally::default().compare(languages, SourceFile::new(name, text), settings, 0, Symbolic::All);
+        result.verdict() == Verdict::Proved
+    })
 }
 
 fn limited_states() -> Options<'static> {

@@ -12,6 +12,7 @@ mod suite {
     mod processes;
     mod program;
     mod recorded;
+    mod searches;
     mod support;
     mod symbolic;
     mod texts;

@@ -13,6 +13,7 @@ mod suite {
     mod picture;
     mod random;
     mod recorded;
+    mod searches;
     mod support;
     mod symbolic;
     mod values;

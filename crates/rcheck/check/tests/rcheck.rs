@@ -14,6 +14,7 @@ mod suite {
     mod random;
     mod recorded;
     mod reference;
+    mod searches;
     mod semantics;
     mod support;
 }

@@ -33,7 +33,7 @@ fn the_commands_of_random_systems_have_the_same_states() {
     for seed in seeds(60, 250) {
         for (text, as_rcheck) in [(Systems::new(seed).text(0), false), (Systems::sensitive(seed), true)] {
             let system = load(&text, Options { as_rcheck }).system.unwrap();
-            let Ok([1.., states, _, deadlocks]) = explore(&system, 1_000).map(|space| counts(&space)) else {
+            let Ok([1..=1_000, states, _, deadlocks]) = explore(&system, 1_000).map(|space| counts(&space)) else {
                 continue;
             };
             let size = count(&system, &<_>::default(), &Budget::unlimited()).unwrap();
