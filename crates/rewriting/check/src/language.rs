@@ -4,7 +4,7 @@
 //!
 //! | step | modules |
 //! | --- | --- |
-//! | text to model | `model`, `properties`, `parameters`, `instance`, `cubicle`, `generated` |
+//! | text to model | `model`, `properties`, `parameters`, `instance`, `sliced`, `cubicle`, `generated` |
 //! | commands | `commands` dispatches to all of the following |
 //! | engines | `all_sizes`, `fixed_sizes` and `foreign` collect results; `conclusion` is the only way to `proved` |
 //! | results | `proofs`, `counterexample`, `unknown` and `warnings`, with `evidence` attached |
@@ -45,6 +45,7 @@ mod proofs;
 mod properties;
 mod semantics;
 mod sizes;
+mod sliced;
 mod temporal;
 mod title;
 mod unknown;
@@ -58,6 +59,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_checker::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
+use paramcheck_rewriting_protocol::lower::slice::Slice;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::{ast, parse, print};
@@ -157,12 +159,19 @@ fn load_syntax(
     let values = syntax.items.iter().filter_map(value).collect();
     let (model, diagnostics) = match constants {
         Ok(constants) => {
-            let (model, diagnostics) = RewritingModel::load(source, syntax, constants, settings, dialect);
-            (model.map(|model| Box::new(model) as Box<dyn Model>), diagnostics)
+            let (model, diagnostics) = RewritingModel::load(source, syntax, &constants, settings, dialect);
+            (model.map(|model| with_slice(model, &constants)), diagnostics)
         }
         Err(diagnostics) => (None, diagnostics),
     };
     Loaded { model, diagnostics, parameters: Vec::new(), constants: values }
+}
+
+fn with_slice(model: RewritingModel, constants: &Constants) -> Box<dyn Model> {
+    match Slice::new(&model.syntax, &model.protocol, constants) {
+        Some(slice) => Box::new(sliced::Sliced::new(model, slice)),
+        None => Box::new(model),
+    }
 }
 
 impl Language for Rewriting {

@@ -125,15 +125,14 @@ impl RewritingModel {
             },
         })
     }
-}
 
-impl Family for RewritingModel {
-    fn select(
+    /// Returns the model for some instances; see [`Family::select`].
+    pub(super) fn restricted(
         &self,
         selection: &Selection,
         marking: Option<&str>,
         budget: &Budget,
-    ) -> Result<Box<dyn Model>, Failure> {
+    ) -> Result<Self, Failure> {
         let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
         let mut selected = self.resolve(selection, budget)?;
         if let Some(text) = marking {
@@ -148,7 +147,18 @@ impl Family for RewritingModel {
         }
         model.selected = Some(selected);
         model.has_default_bound = default_bounds::is_used(&self.core.system, selection);
-        Ok(Box::new(model))
+        Ok(model)
+    }
+}
+
+impl Family for RewritingModel {
+    fn select(
+        &self,
+        selection: &Selection,
+        marking: Option<&str>,
+        budget: &Budget,
+    ) -> Result<Box<dyn Model>, Failure> {
+        Ok(Box::new(self.restricted(selection, marking, budget)?))
     }
 
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {

@@ -46,7 +46,7 @@ impl Language for Cubicle {
             is_imported: true,
         };
         let (model, mut diagnostics) =
-            RewritingModel::load(source, &imported.model, Constants::default(), settings, dialect);
+            RewritingModel::load(source, &imported.model, &Constants::default(), settings, dialect);
         // Constant arrays, unused history variables and `forall_other` after several parameters are common in Cubicle.
         diagnostics
             .retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED, &UNCLEAR_OTHER].contains(&diagnostic.code));

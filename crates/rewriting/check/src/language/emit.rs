@@ -35,7 +35,7 @@ pub(super) fn emit(
         return Err(export::ignored_option(format, "--max-steps"));
     }
 
-    let text = if net::FORMATS.iter().chain(&net::GRAPHS).any(|output| output.name == format) {
+    let text = if is_of_instance(format) {
         return of_instance(model, format, about, budget);
     } else if model.selected.is_some() {
         let message = format!("`--as {format}` does not apply to instances");
@@ -52,6 +52,11 @@ pub(super) fn emit(
         expanded::emit(&model.core, budget)
     };
     text.map(Vec::from)
+}
+
+/// Whether a format describes one instance.
+pub(super) fn is_of_instance(format: &str) -> bool {
+    net::FORMATS.iter().chain(&net::GRAPHS).any(|output| output.name == format)
 }
 
 /// Exports a balanced selected instance.

@@ -81,19 +81,30 @@ impl RewritingModel {
     pub(super) fn load(
         source: Arc<SourceFile>,
         syntax: &ast::Model,
-        constants: Constants,
+        constants: &Constants,
         settings: &Settings,
         dialect: Dialect,
     ) -> (Option<Self>, Vec<Diagnostic>) {
-        let lowered = lower(syntax, &constants);
-        let Some(protocol) = lowered.protocol.map(Arc::new) else { return (None, lowered.diagnostics) };
+        let lowered = lower(syntax, constants);
+        let model = lowered.protocol.map(|protocol| Self::new(source, syntax, protocol, settings, dialect));
+        (model, lowered.diagnostics)
+    }
+
+    /// Creates the model for all sizes, with the properties that `syntax` declares.
+    pub(super) fn new(
+        source: Arc<SourceFile>,
+        syntax: &ast::Model,
+        protocol: Protocol,
+        settings: &Settings,
+        dialect: Dialect,
+    ) -> Self {
         let mut model = RewritingModel {
             core: Core { source, system: protocol.architecture.clone(), settings: settings.clone() },
             syntax: Arc::new(syntax.clone()),
             defined: Vec::new(),
             trivial: TrivialProduct::new(&protocol).map(Arc::new),
             can_fault: protocol.can_fault(),
-            protocol,
+            protocol: Arc::new(protocol),
             dialect,
             assumed: Vec::new(),
             abstraction: paramcheck_rewriting_cubicle::Abstraction::default(),
@@ -107,7 +118,7 @@ impl RewritingModel {
             results: Arc::default(),
         };
         model.add_declared(syntax);
-        (Some(model), lowered.diagnostics)
+        model
     }
 
     /// Returns the model as the crate `strategy` sees it.

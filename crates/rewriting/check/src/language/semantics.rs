@@ -182,11 +182,11 @@ impl<'a> Reference<'a> {
         }
     }
 
-    fn concrete(&self, values: State) -> Concrete {
+    pub(super) fn concrete(&self, values: State) -> Concrete {
         Concrete { canonical: self.interpreter.canonical(&values), values }
     }
 
-    fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {
+    pub(super) fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {
         Ok(self.interpreter.steps(state, &self.interpreter.known(state))?)
     }
 

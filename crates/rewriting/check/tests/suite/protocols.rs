@@ -21,6 +21,7 @@ mod progress;
 mod rankings;
 mod refutation;
 mod schedule;
+mod slices;
 mod stability;
 mod symmetry;
 mod temporal;

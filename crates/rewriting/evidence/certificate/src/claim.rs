@@ -67,6 +67,12 @@ struct Header {
     version: u32,
 }
 
+/// Returns the name of the property that a certificate is for, without checking anything.
+pub fn claimed_property(text: &str) -> Option<String> {
+    let document: Document = serde_json::from_str(&blank_json(text)).ok()?;
+    Some(document.property)
+}
+
 /// Checks the certificate whose JSON is `text`.
 ///
 /// # Errors

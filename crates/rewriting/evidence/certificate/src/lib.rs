@@ -38,4 +38,4 @@ mod claim;
 pub mod data;
 pub mod premise;
 
-pub use claim::{Claim, NoClaim, Subject, certify};
+pub use claim::{Claim, NoClaim, Subject, certify, claimed_property};

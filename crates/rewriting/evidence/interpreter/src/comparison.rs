@@ -187,7 +187,7 @@ impl Lowering<'_> {
 
     /// Returns the syntax tree with the properties that were given separately. LTL properties are not items of it.
     fn written(&self) -> (ast::Model, Vec<PropertyDefinition>) {
-        let mut syntax = self.protocol.passive.used_part.as_deref().unwrap_or(self.syntax).clone();
+        let mut syntax = self.syntax.clone();
         let mut formulas = Vec::new();
         for (kind, text) in self.defined {
             match kind {

@@ -30,11 +30,11 @@ mod passive;
 mod places;
 mod sequences;
 mod sets;
+pub mod slice;
 mod statement;
 mod steps;
 mod temporal;
 mod types;
-mod unused;
 mod updates;
 mod value;
 
@@ -77,15 +77,6 @@ pub fn lower(model: &ast::Model, constants: &Constants) -> Lowered {
     if let Some(unread) = protocol.as_ref().map(history::unread).filter(|unread| !unread.is_empty()) {
         diagnostics.clear();
         protocol = passes(model, constants, &unread, &mut diagnostics);
-    }
-
-    // The same goes for unbounded types. The diagnostics remain those of the whole text.
-    if let Some(used) = protocol.as_ref().and_then(|whole| unused::without_unbounded(model, whole))
-        && used.items != model.items
-        && let Some(mut smaller) = lower(&used, constants).protocol
-    {
-        smaller.passive.used_part.get_or_insert_with(|| used.into());
-        protocol = Some(smaller);
     }
 
     diagnostics.sort_by_key(Diagnostic::span);

@@ -118,6 +118,52 @@ pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
     Ok(())
 }
 
+/// Whether every instance has values of the parameters that satisfy the assumptions. The test is sound but incomplete.
+pub(super) fn allow_all_sizes(protocol: &Protocol) -> bool {
+    if protocol.parameters.conditions == 0 {
+        return true;
+    }
+
+    let mut rows = protocol.parameters.assumptions.clone();
+    for parameter in 0..protocol.parameters.variables.len() {
+        // An elimination is exact over the integers if all bounds on one side have the factor 1 (Pugh, 1991).
+        let is_exact = rows.iter().all(|row| row.coefficients[parameter] <= 1)
+            || rows.iter().all(|row| row.coefficients[parameter] >= -1);
+        let Some(rest) = project(rows, [parameter]).filter(|_| is_exact) else { return false };
+        rows = rest;
+    }
+
+    let builder = Rows { protocol };
+    let mut background = builder.background();
+    let system = &protocol.architecture;
+    for ty in system.types.indices().filter(|ty| always_occurs(system, *ty)) {
+        background.push(builder.bound(1, builder.size_position(ty), -1));
+    }
+
+    rows.iter().all(|row| {
+        let negation = builder.bound(0, 0, -1).combined(1, row, -1);
+        negation.is_some_and(|negation| is_infeasible([&background[..], &[negation]].concat()))
+    })
+}
+
+/// Whether every instance has a component of type `ty`.
+pub(super) fn always_occurs(system: &System, ty: TypeId) -> bool {
+    let mut can_avoid: IndexVec<_, bool> = system.predicates.iter().map(|_| false).collect();
+    let mut has_changed = true;
+    while std::mem::take(&mut has_changed) {
+        for rule in &system.rules {
+            if !can_avoid[rule.head]
+                && rule.instance_atoms().all(|atom| atom.component != ty)
+                && rule.predicate_atoms().all(|call| can_avoid[call.predicate])
+            {
+                can_avoid[rule.head] = true;
+                has_changed = true;
+            }
+        }
+    }
+    !can_avoid[system.root]
+}
+
 /// Returns a type of natural numbers to which the model adds `parameter`, or with which it compares it.
 fn offset_type(protocol: &Protocol, parameter: VariableId) -> Option<TypeId> {
     let mut found = None;

@@ -4,10 +4,7 @@
 //! many opaque values. They take no steps. So an instance fixes the bounds as well as the size, and its runs are those
 //! runs of the model whose values fit the bounds. `docs/internals/numbers.md` has the argument.
 
-use std::sync::Arc;
-
 use paramcheck_rewriting_rules::component::TypeId;
-use paramcheck_rewriting_syntax::ast;
 
 use super::{Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
@@ -34,8 +31,6 @@ pub struct Passive {
     pub has_free_start: bool,
     /// The error conditions that a used cell of a sequence is `none`. Provers may prove and use them as lemmas.
     pub lemmas: Vec<Expr>,
-    /// The part of the text that has been lowered, if the rest only declares unbounded data that nothing uses.
-    pub used_part: Option<Arc<ast::Model>>,
 }
 
 /// A component type whose components are values.

@@ -13,9 +13,10 @@ use std::process::ExitCode;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_certificate::{Claim, NoClaim, Subject, certify};
+use paramcheck_rewriting_certificate::{Claim, NoClaim, Subject, certify, claimed_property};
 use paramcheck_rewriting_protocol::lower::Lowered;
 use paramcheck_rewriting_protocol::lower::lower;
+use paramcheck_rewriting_protocol::lower::slice::Slice;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Definition, Definitions, Goal, Kind};
 use paramcheck_rewriting_rules::live::{Strength, print};
@@ -61,6 +62,7 @@ struct Arguments {
 struct Model {
     syntax: ast::Model,
     protocol: Protocol,
+    slice: Option<Slice>,
 }
 
 fn main() -> ExitCode {
@@ -121,7 +123,7 @@ fn strength(word: &str) -> Result<Option<Strength>, String> {
 /// Checks a certificate. Returns the exit code and the verdict, or a message about invalid input.
 fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     let [model, certificate] = &arguments.files[..] else { return Err(HELP.to_owned()) };
-    let Model { syntax, protocol } = load(&read(model)?, &arguments.values)?;
+    let Model { syntax, mut protocol, slice } = load(&read(model)?, &arguments.values)?;
     let certificate = read(certificate)?;
 
     let context = Definitions { protocol: &protocol };
@@ -129,11 +131,21 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     let wanted =
         arguments.property.as_ref().map(|text| select(context, &mut definitions, text)).transpose()?;
 
+    // A property of the slice is proved there.
+    if let Some(slice) = slice {
+        let kept = kept_definitions(&slice, arguments.property.as_deref().zip(wanted.as_ref()));
+        let claimed = claimed_property(&certificate.text);
+        if kept.iter().any(|definition| Some(&definition.name) == claimed.as_ref()) {
+            definitions = kept;
+            protocol = slice.protocol;
+        }
+    }
+
     let properties =
         definitions.iter().map(|definition| (definition.name.as_str(), &definition.goal)).collect_vec();
     let subject = Subject { protocol: &protocol, properties: &properties, fairness: arguments.fairness };
     let (code, verdict) = match certify(subject, &certificate.text, &Budget::unlimited()) {
-        Ok(claim) if wanted.is_some_and(|wanted| wanted != claim.property) => {
+        Ok(claim) if wanted.is_some_and(|wanted| wanted.name != definitions[claim.property].name) => {
             (REJECTED, format!("rejected: the certificate is for `{}`", definitions[claim.property].name))
         }
         Ok(claim) => {
@@ -166,13 +178,18 @@ fn load(source: &SourceFile, values: &BTreeMap<String, i64>) -> Result<Model, St
 
     let protocol = protocol.ok_or_else(|| show(source, &diagnostics))?;
     warn(source, &diagnostics)?;
-    Ok(Model { syntax, protocol })
+    let slice = Slice::new(&syntax, &protocol, &constants);
+    Ok(Model { syntax, protocol, slice })
 }
 
-/// Returns the position of the property that `text` names or defines.
-fn select(context: Definitions<'_>, definitions: &mut Vec<Definition>, text: &str) -> Result<usize, String> {
-    if let Some(position) = definitions.iter().position(|known| known.name == text) {
-        return Ok(position);
+/// Returns the property that `text` names or defines.
+fn select(
+    context: Definitions<'_>,
+    definitions: &mut Vec<Definition>,
+    text: &str,
+) -> Result<Definition, String> {
+    if let Some(known) = definitions.iter().find(|known| known.name == text) {
+        return Ok(known.clone());
     }
 
     let source = SourceFile::new("PROPERTY", text);
@@ -181,8 +198,22 @@ fn select(context: Definitions<'_>, definitions: &mut Vec<Definition>, text: &st
     if definitions.iter().any(|known| known.name == definition.name) {
         return Err(format!("error: the model already defines `{}`", definition.name));
     }
-    definitions.push(definition);
-    Ok(definitions.len() - 1)
+    definitions.push(definition.clone());
+    Ok(definition)
+}
+
+/// Returns the properties of a slice. `wanted` is the value of `-p`, with its meaning in the whole model.
+fn kept_definitions(slice: &Slice, wanted: Option<(&str, &Definition)>) -> Vec<Definition> {
+    let context = Definitions { protocol: &slice.protocol };
+    let mut definitions = context.declared(&slice.syntax);
+    if let Some((text, wanted)) = wanted
+        && text != wanted.name
+        && !slice.omitted.occur_in(&wanted.formula)
+        && let Ok((definition, _)) = context.define(text, Some(wanted.kind))
+    {
+        definitions.push(definition);
+    }
+    definitions
 }
 
 /// States a claim with all its assumptions.

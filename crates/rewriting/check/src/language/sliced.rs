@@ -1,0 +1,278 @@
+//! A model with a [`Slice`]. Each function only chooses between the two.
+//!
+//! A property of the slice is decided, explained, drawn and exported there, so the omitted declarations cannot affect it.
+//! Runs always belong to the whole model: `traces` extends the counterexamples of the slice.
+
+mod traces;
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{
+    About, Certified, CheckResult, Checker, Crosscheck, Decided, Defined, Explanation, Failure, Family,
+    Instances, Kind, Model, Options, Property, PropertyId, Selection, StateSpace, Summary, Validation,
+    WithSimulator,
+};
+use paramcheck_rewriting_certificate::claimed_property;
+use paramcheck_rewriting_protocol::lower::slice::{Omitted, Slice};
+use paramcheck_text::source::SourceFile;
+
+use super::emit;
+use super::model::RewritingModel;
+
+/// The [group](Property::group) of the properties that the slice lacks.
+const OMITTED_GROUP: usize = 1;
+
+/// A model and its slice. The ids of properties are those of the whole model.
+pub(super) struct Sliced {
+    whole: RewritingModel,
+    slice: RewritingModel,
+    omitted: Arc<Omitted>,
+    /// The id of each property in the slice, if it is there.
+    ids: Vec<Option<PropertyId>>,
+}
+
+impl Sliced {
+    pub(super) fn new(whole: RewritingModel, Slice { syntax, protocol, omitted }: Slice) -> Self {
+        let core = &whole.core;
+        let slice =
+            RewritingModel::new(core.source.clone(), &syntax, protocol, &core.settings, whole.dialect);
+        let mut sliced = Sliced { whole, slice, omitted: Arc::new(omitted), ids: Vec::new() };
+        sliced.match_properties();
+        sliced
+    }
+
+    /// Looks up the new properties of the whole model in the slice.
+    fn match_properties(&mut self) {
+        for property in &mut self.whole.properties[self.ids.len()..] {
+            let id = self.slice.find(&property.name);
+            match id {
+                Some(id) => property.inclusion = self.slice.properties[id.index()].inclusion,
+                None => property.group = OMITTED_GROUP,
+            }
+            self.ids.push(id);
+        }
+    }
+
+    /// Returns the ids of `properties` in the slice, if it has them all.
+    fn in_slice(&self, properties: &[PropertyId]) -> Option<Vec<PropertyId>> {
+        properties.iter().map(|id| *self.ids.get(id.index())?).collect()
+    }
+
+    /// Whether the slice has all properties.
+    fn is_complete(&self) -> bool {
+        self.ids.iter().all(Option::is_some)
+    }
+
+    /// Returns the model that decides the property with this name.
+    fn owner(&self, name: &str) -> &RewritingModel {
+        if self.slice.find(name).is_some() { &self.slice } else { &self.whole }
+    }
+}
+
+impl Model for Sliced {
+    fn summary(&self) -> Summary {
+        if self.is_complete() { self.slice.summary() } else { self.whole.summary() }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.whole.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let defined = self.whole.define(text, kind);
+        if let Some(added) = self.whole.properties.get(self.ids.len())
+            && !self.omitted.occur_in(&added.formula)
+        {
+            self.slice.define(text, Some(added.kind));
+        }
+        self.match_properties();
+        defined
+    }
+
+    fn agents(&self) -> usize {
+        self.slice.agents()
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        self.whole.engines()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        let whole = self.whole.checker(engine, options)?;
+        let slice = self.slice.checker(engine, options)?;
+        Ok(Box::new(Checkers { model: self, whole, slice }))
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        self.whole.explore(options, budget, each)
+    }
+
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        self.whole.simulate(budget, with)
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        let serves_all = about.properties.is_empty() && emit::is_of_instance(format);
+        match self.in_slice(about.properties).filter(|_| !serves_all || self.is_complete()) {
+            Some(ids) => self.slice.emit(format, &About { properties: &ids, ..*about }, budget),
+            None => self.whole.emit(format, about, budget),
+        }
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        let shows_run = about.trace.is_some() || about.is_animated;
+        let has_result = about.result.is_none_or(|result| self.slice.find(&result.property.name).is_some());
+        match self.in_slice(about.properties).filter(|_| has_result && !shows_run) {
+            Some(ids) => self.slice.draw(picture, &About { properties: &ids, ..*about }, budget),
+            None => self.whole.draw(picture, about, budget),
+        }
+    }
+
+    fn family(&self) -> Option<&dyn Family> {
+        self.whole.selected.is_none().then_some(self)
+    }
+}
+
+impl Family for Sliced {
+    fn select(
+        &self,
+        selection: &Selection,
+        marking: Option<&str>,
+        budget: &Budget,
+    ) -> Result<Box<dyn Model>, Failure> {
+        let whole = self.whole.restricted(selection, marking, budget);
+        let slice = self.slice.restricted(selection, marking, budget);
+
+        // Bounds may apply only to the whole model, and a marking only to the slice.
+        Ok(match (whole, slice) {
+            (Ok(whole), Ok(slice)) => {
+                Box::new(Sliced { whole, slice, omitted: self.omitted.clone(), ids: self.ids.clone() })
+            }
+            (Err(_), Ok(slice)) if self.is_complete() => Box::new(slice),
+            (whole, _) => Box::new(whole?),
+        })
+    }
+
+    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
+        self.slice.sizes(max_size, budget)
+    }
+
+    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        self.whole.instances(selection, limit, budget)
+    }
+
+    fn certificate(&self, result: &CheckResult) -> Option<String> {
+        self.owner(&result.property.name).certificate(result)
+    }
+
+    fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+        let model = claimed_property(&certificate.text).map_or(&self.whole, |name| self.owner(&name));
+        model.certify(certificate, budget)
+    }
+
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
+        self.owner(&result.property.name).advise(result, options, budget);
+    }
+
+    fn explain(
+        &self,
+        result: &CheckResult,
+        shown: &Selection,
+        with_pictures: bool,
+        budget: &Budget,
+    ) -> Result<Explanation, Failure> {
+        self.owner(&result.property.name).explain(result, shown, with_pictures, budget)
+    }
+
+    fn crosscheck(
+        &self,
+        results: &[CheckResult],
+        max_size: usize,
+        engines: &[&str],
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Crosscheck {
+        let (kept, omitted): (Vec<_>, Vec<_>) =
+            results.iter().cloned().partition(|result| self.slice.find(&result.property.name).is_some());
+        if omitted.is_empty() {
+            return self.slice.crosscheck(&kept, max_size, engines, options, budget);
+        }
+        let whole = self.whole.crosscheck(&omitted, max_size, engines, options, budget);
+        if kept.is_empty() {
+            return whole;
+        }
+
+        // The table ends with the sizes that both have explored.
+        let slice = self.slice.crosscheck(&kept, whole.sizes.len(), engines, options, budget);
+        let explored = slice.sizes.len();
+        let mut comparisons = [whole.comparisons, slice.comparisons].concat();
+        comparisons
+            .sort_by_cached_key(|row| results.iter().position(|result| result.property.name == row.property));
+        for row in &mut comparisons {
+            row.by_size.truncate(explored);
+            row.emulations.iter_mut().for_each(|emulated| emulated.by_size.truncate(explored));
+        }
+
+        Crosscheck {
+            sizes: whole.sizes[..explored].to_vec(),
+            comparisons,
+            never_fired: whole.never_fired,
+            lowering: worse(whole.lowering, slice.lowering),
+            validation: worse(whole.validation, slice.validation),
+            incomplete: whole.incomplete.or(slice.incomplete),
+        }
+    }
+}
+
+/// Returns a mismatch if there is one, and otherwise the first validation.
+fn worse(first: Option<Validation>, second: Option<Validation>) -> Option<Validation> {
+    first.into_iter().chain(second).find_or_first(|validation| validation.agrees == Some(false))
+}
+
+/// The checkers of a model and of its slice.
+struct Checkers<'a> {
+    model: &'a Sliced,
+    whole: Box<dyn Checker + 'a>,
+    slice: Box<dyn Checker + 'a>,
+}
+
+impl Checker for Checkers<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        self.decide_and_report(properties, budget, &mut |_, _| {})
+    }
+
+    fn decide_and_report(
+        &mut self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        report: &mut dyn FnMut(PropertyId, CheckResult),
+    ) -> Result<Vec<Decided>, Failure> {
+        let model = self.model;
+        let Some(ids) = model.in_slice(properties) else {
+            assert!(properties.iter().all(|id| model.ids[id.index()].is_none()), "they form one group");
+            return self.whole.decide_and_report(properties, budget, report);
+        };
+
+        let results = self.slice.decide_and_report(&ids, budget, &mut |_, result| {
+            // A failure recurs when the same result is extended below.
+            if let Some(id) = model.whole.find(&result.property.name)
+                && let Ok(result) = traces::extend(model, id, result)
+            {
+                report(id, result);
+            }
+        })?;
+        Ok(properties
+            .iter()
+            .zip_eq(results)
+            .map(|(id, result)| traces::extend(model, *id, result?))
+            .collect())
+    }
+}
