@@ -39,6 +39,4 @@ pub(crate) use systems::decider::Decider;
 pub use systems::mona_program::MonaProgram;
 pub use systems::reconcile::{EngineResults, reconcile};
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
-pub use verdict::{
-    ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, UpTo, Vacuous,
-};
+pub use verdict::{ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, Vacuous};

@@ -111,22 +111,15 @@ pub struct ClauseProof {
     pub stated: Option<StatedLemmas>,
 }
 
-/// The sizes for which a state or interaction is known never to occur.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum UpTo {
-    /// All instances with at most this many components, by exploration.
-    Size(usize),
-    /// All instances, by a proof of the direct engine.
-    EverySize,
-}
-
 /// The signs that a property holds vacuously. At least one list is nonempty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vacuous {
+    /// The size up to which all instances were explored. The lists say nothing about larger ones.
+    pub size: usize,
     /// The states that the error condition mentions and no component enters, in ascending order.
-    pub states: Vec<((TypeId, StateId), UpTo)>,
+    pub states: Vec<(TypeId, StateId)>,
     /// Interactions that never fire, ascending.
-    pub interactions: Vec<((RuleId, InteractionId), UpTo)>,
+    pub interactions: Vec<(RuleId, InteractionId)>,
     /// Whether these are all interactions that the system has.
     pub all_interactions: bool,
 }

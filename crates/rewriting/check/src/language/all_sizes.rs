@@ -92,8 +92,8 @@ impl AllSizes<'_> {
         let mut result = match task.decision.clone().transpose()? {
             Some(Decision::Proved(proof)) => {
                 let mut result = proofs::result(model, problem, task, *proof, &mut evidence, budget);
-                if let Some(vacuous) = problem.vacuity(task, budget)? {
-                    result.remarks.extend(proofs::vacuity(model.shown_system(), &vacuous));
+                if let Some(vacuous) = problem.vacuity(task, budget) {
+                    result.remarks.extend(warnings::vacuity(model, &vacuous, budget));
                 }
                 result.warnings.extend(warnings::vacuous_instance(model, &problem.seen.borrow().starts));
                 result

@@ -14,18 +14,17 @@ use paramcheck_rewriting_certificate::data::document::{AnyProof, ProvedLemma};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::live::Strength;
-use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::live::level;
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Exhaustive, LimitProof, Task};
-use paramcheck_rewriting_strategy::{Proved, UpTo, Vacuous, remarks, task};
+use paramcheck_rewriting_strategy::{Proved, remarks, task};
 use paramcheck_rewriting_translation::product::Product;
 use serde_json::json;
 
 use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{counters, fairness, sizes, words};
+use super::{counters, fairness, words};
 
 /// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;
@@ -284,40 +283,6 @@ pub(super) fn certificate_size<'a>(
         [plural(configurations, "configuration"), plural(sets, "set"), plural(parts, "part")].join(", ");
     Detail::verbose("certificate", text)
         .with_value(json!({ "configurations": configurations, "sets": sets, "parts": parts }))
-}
-
-/// The remarks that explain why a proof may be vacuous.
-pub(super) fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
-    let mut states = Vec::new();
-    for &((owner, state), up_to) in &vacuous.states {
-        states.push((up_to, format!("`{}`", system.state_name(owner, state))));
-    }
-    let mut remarks = never(system, states, ["is never entered", "are never entered"]);
-
-    let idle = vacuous.interactions.iter();
-    remarks.extend(if vacuous.all_interactions {
-        let all = idle.map(|&(_, up_to)| (up_to, "no interaction".to_owned())).min();
-        never(system, Vec::from_iter(all), ["ever fires"; 2])
-    } else {
-        let named = idle.map(|&((rule, id), up_to)| (up_to, words::interaction(system, rule, id)));
-        never(system, named.collect(), ["never fires", "never fire"])
-    });
-    remarks
-}
-
-/// Returns one remark per range of sizes, those for all sizes first. `verbs` has the singular and the plural.
-fn never(system: &System, items: Vec<(UpTo, String)>, verbs: [&str; 2]) -> Vec<String> {
-    let mut remarks = Vec::new();
-    for up_to in items.iter().map(|(up_to, _)| *up_to).sorted().rev().dedup() {
-        let names = items.iter().filter(|item| item.0 == up_to).map(|(_, name)| name).collect_vec();
-        let verb = verbs[usize::from(names.len() > 1)];
-        let bound = match up_to {
-            UpTo::EverySize => String::new(),
-            UpTo::Size(size) => format!(" with {}", sizes::up_to(system, size)),
-        };
-        remarks.push(format!("possibly vacuous: {} {verb} in any instance{bound}", words::listed(&names)));
-    }
-    remarks
 }
 
 /// The detail for a formula that MONA has decided, with the automata that took longest to build.

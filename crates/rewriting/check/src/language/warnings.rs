@@ -11,28 +11,33 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress, Stop};
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, PropertyId, Selection};
+use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_protocol::codes::{NEVER_FIRED, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, Quantifier, build};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::codes::warnings::VACUOUS_LEADS_TO;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{Count, ErrorFormula};
 use paramcheck_rewriting_rules::live::Liveness;
-use paramcheck_rewriting_strategy::Tuning;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
 use paramcheck_rewriting_strategy::problem::{Problem, Storage};
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::Decision;
+use paramcheck_rewriting_strategy::{Tuning, Vacuous};
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::instance::SelectedInstance;
 use super::model::RewritingModel;
-use super::sizes;
+use super::{sizes, words};
 
-/// The work for the proof that no wait begins, and for those that actions never fire, in budget checks.
+/// The work for the proof that no wait begins, and for those that actions or states never occur, in budget checks.
 const WAIT_WORK: u64 = 10_000;
 const ACTION_WORK: u64 = 1_500;
+
+/// The maximum number of local states that get such a proof of their own.
+const MAX_PROOFS: usize = 16;
 
 /// The number of states that are searched before these proofs.
 const STATES: usize = 1_000;
@@ -75,6 +80,10 @@ fn are_unreachable(
     tuning: &Tuning,
     budget: &Budget,
 ) -> Vec<bool> {
+    if conditions.is_empty() {
+        return Vec::new();
+    }
+
     // The verdicts of these searches are not the user's.
     let budget = &Budget { progress: Progress::default(), ..budget.clone() };
     let mut model = model.clone();
@@ -136,15 +145,57 @@ fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
             let (Liveness::Response { from, .. } | Liveness::ResponseBySome { from, .. }) = &live.form else {
                 return None;
             };
-            let weights = from.iter().map(|&(ty, state)| (ty, state, 1)).collect();
-            Some(build::condition(ExprKind::Formula(ErrorFormula::Count(Count {
-                weights,
-                comparison: Comparison::AtLeast,
-                bound: 1,
-            }))))
+            Some(is_occupied(from))
         }
         Temporal::Ltl(_) => None,
     }
+}
+
+/// Returns the condition that some component is in one of `states`.
+fn is_occupied<'a>(states: impl IntoIterator<Item = &'a (TypeId, StateId)>) -> Expr {
+    let weights = states.into_iter().map(|&(ty, state)| (ty, state, 1)).collect();
+    let count = Count { weights, comparison: Comparison::AtLeast, bound: 1 };
+    build::condition(ExprKind::Formula(ErrorFormula::Count(count)))
+}
+
+/// Returns the remarks on what has not occurred in small instances. They name these sizes, unless there is a proof for all.
+pub(super) fn vacuity(model: &RewritingModel, vacuous: &Vacuous, budget: &Budget) -> Vec<String> {
+    let system = model.shown_system();
+    let mut tuning = Tuning { sweep_states: Some(0), ..Tuning::default() };
+    tuning.invariants.stages.insert(0, vec![InvariantKind::SIPHON]);
+    let is_unreachable = |states: &[_]| {
+        are_unreachable(model, vec![is_occupied(states)], &tuning, &budget.with_work(ACTION_WORK)) == [true]
+    };
+
+    // Usually all or none can be proved, and one proof is cheaper than several.
+    let are_all_proved = vacuous.states.len() > 1 && is_unreachable(&vacuous.states);
+    let mut unreachable = Vec::new();
+    let mut unseen = Vec::new();
+    for (position, &(owner, state)) in vacuous.states.iter().enumerate() {
+        let is_proved = are_all_proved || position < MAX_PROOFS && is_unreachable(&[(owner, state)]);
+        let names = if is_proved { &mut unreachable } else { &mut unseen };
+        names.push(format!("`{}`", system.state_name(owner, state)));
+    }
+
+    let explored = &format!(" with {}", sizes::up_to(system, vacuous.size));
+    let entered = ["is never entered", "are never entered"];
+    let idle =
+        vacuous.interactions.iter().map(|&(rule, id)| words::interaction(system, rule, id)).collect_vec();
+    let mut remarks = Vec::from_iter(never(&unreachable, entered, ""));
+    remarks.extend(never(&unseen, entered, explored));
+    if vacuous.all_interactions && !idle.is_empty() {
+        remarks.extend(never(&["no interaction".to_owned()], ["ever fires"; 2], explored));
+    } else {
+        remarks.extend(never(&idle, ["never fires", "never fire"], explored));
+    }
+    remarks
+}
+
+/// Returns a remark about `names`, if there are any. `verbs` has the singular and the plural.
+fn never(names: &[String], verbs: [&str; 2], sizes: &str) -> Option<String> {
+    let verb = verbs[usize::from(names.len() > 1)];
+    (!names.is_empty())
+        .then(|| format!("possibly vacuous: {} {verb} in any instance{sizes}", words::listed(names)))
 }
 
 /// Warns about the actions that never fire, given those that were `enabled`. If instances are selected, all their
@@ -168,7 +219,7 @@ pub(super) fn idle_actions(
         .filter(|(id, action)| !enabled.contains(id) && !is_switched_off(action));
     let mut idle =
         unseen.map(|(_, action)| action).take(if is_expected { 1 } else { usize::MAX }).collect_vec();
-    if model.selected.is_none() && !idle.is_empty() {
+    if model.selected.is_none() {
         let tuning = Tuning { sweep_states: Some(0), ..Tuning::default() };
         let conditions = idle.iter().copied().map(may_be_enabled).collect();
         let proved = are_unreachable(model, conditions, &tuning, &budget.with_work(ACTION_WORK));

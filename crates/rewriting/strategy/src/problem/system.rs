@@ -196,13 +196,10 @@ impl<'s> Problem<'s> {
     }
 
     /// Returns the signs that a proof by an invariant of the trivial product is vacuous, if there are any.
-    ///
-    /// # Errors
-    /// Evidence has failed its recheck.
-    pub fn vacuity(&self, task: &Task<'_>, budget: &Budget) -> Result<Option<Vacuous>, Bug> {
+    pub fn vacuity(&self, task: &Task<'_>, budget: &Budget) -> Option<Vacuous> {
         match self.on_trivial(task) {
             Some((decider, error)) if task.invariant().is_some() => vacuous(decider, &error, budget),
-            _ => Ok(None),
+            _ => None,
         }
     }
 }

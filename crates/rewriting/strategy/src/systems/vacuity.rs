@@ -2,9 +2,7 @@
 //! never fire.
 //!
 //! The smallest instances are explored until every such state and interaction has occurred, which takes a few
-//! markings in most systems. The direct engine then tries to prove the other states unreachable, with a small work
-//! limit; its certificates are checked as usual. Anything that it does not prove is reported only for the
-//! explored sizes. The result is a [`Vacuous`], or nothing.
+//! markings in most systems. The result is a [`Vacuous`], or nothing.
 //!
 //! A state that is itself an error (`#broken >= 1`) is skipped, because the verdict already states that it is
 //! never entered.
@@ -13,24 +11,16 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::Bug;
 use paramcheck_reference::graph::depth_first;
-use paramcheck_rewriting_automata::direct::Direct;
-use paramcheck_rewriting_automata::kind::InvariantKind;
-use paramcheck_rewriting_automata::outcome::{NoExplorer, Outcome};
-use paramcheck_rewriting_automata::strategy::InvariantChoice;
-use paramcheck_rewriting_certificate::check;
-use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
-use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use super::bounded_exploration::each_net;
-use crate::recheck::accepted;
-use crate::{Decider, UpTo, Vacuous};
+use crate::{Decider, Vacuous};
 use mentioned::{mentioned_in, suffices};
 
 mod mentioned;
@@ -48,50 +38,32 @@ const WORK_PER_INSTANCE: usize = 500;
 const MAX_RULES: usize = 1_000;
 const MAX_SMALLEST: u64 = 200;
 
-/// The maximum number of joins per query.
-const MAX_EFFORT: u64 = 10_000;
-
-/// The maximum number of states that get a query of their own.
-const MAX_QUERIES: usize = 16;
-
 type LocalState = (TypeId, StateId);
 type Interaction = (RuleId, InteractionId);
 
 /// Checks whether the proof that `error` is unreachable looks vacuous.
-///
-/// # Errors
-/// The checker rejects a proof that a state or interaction never occurs.
-pub(crate) fn vacuous(
-    shared: &Decider<'_>,
-    error: &NamedError,
-
-    budget: &Budget,
-) -> Result<Option<Vacuous>, Bug> {
+pub(crate) fn vacuous(shared: &Decider<'_>, error: &NamedError, budget: &Budget) -> Option<Vacuous> {
     let system = shared.system;
     if system.rules.len() > MAX_RULES || smallest_size(system) > MAX_SMALLEST {
-        return Ok(None);
+        return None;
     }
     let mut open = Open::new(system, &error.formula);
     if shared.unseen(budget).is_some_and(|unseen| open.is_seen_despite(unseen)) {
-        return Ok(None);
+        return None;
     }
     let all = open.interactions.len();
-    let Some(size) = open.explore(system, budget) else { return Ok(None) };
+    let size = open.explore(system, budget)?;
     if open.is_empty() {
-        return Ok(None);
+        return None;
     }
-    let prover = Prover { system, engine: Direct::new(system).with_effort(MAX_EFFORT), budget };
-    let up_to = |is_proved| if is_proved { UpTo::EverySize } else { UpTo::Size(size) };
+
     let states: BTreeSet<LocalState> = open.states.into_iter().flatten().collect();
-    let states: Vec<LocalState> = states.into_iter().collect();
-    let never_entered = prover.never_entered(&states)?;
-    let interactions: Vec<_> =
-        open.interactions.into_iter().map(|interaction| (interaction, UpTo::Size(size))).collect();
-    Ok(Some(Vacuous {
-        states: states.into_iter().zip(never_entered.into_iter().map(up_to)).collect(),
-        all_interactions: interactions.len() == all,
-        interactions,
-    }))
+    Some(Vacuous {
+        size,
+        states: states.into_iter().collect(),
+        all_interactions: open.interactions.len() == all,
+        interactions: open.interactions.into_iter().collect(),
+    })
 }
 
 /// The states and interactions that have not occurred yet.
@@ -180,56 +152,4 @@ impl Open {
         });
         ended.is_continue() || self.is_empty()
     }
-}
-
-/// The direct engine, followed by the certificate checker.
-struct Prover<'a> {
-    system: &'a System,
-    engine: Direct<'a>,
-    budget: &'a Budget,
-}
-
-impl Prover<'_> {
-    /// Returns, for each state, whether it is proved that no component of any instance enters the state.
-    fn never_entered(&self, states: &[LocalState]) -> Result<Vec<bool>, Bug> {
-        // Usually all or none can be proved, and one query is cheaper than several.
-        if states.is_empty() || self.is_proved(states)? {
-            return Ok(vec![true; states.len()]);
-        }
-        let alone = |(position, state): (usize, &LocalState)| {
-            Ok(states.len() > 1 && position < MAX_QUERIES && self.is_proved(std::slice::from_ref(state))?)
-        };
-        states.iter().enumerate().map(alone).collect()
-    }
-
-    /// Whether it is proved that no component of any instance enters any of these states.
-    fn is_proved(&self, states: &[LocalState]) -> Result<bool, Bug> {
-        let error = entered(states.iter().copied());
-        let invariants = simple_after(vec![InvariantKind::SIPHON]);
-        match self.engine.decide(&error, &invariants, &mut NoExplorer, self.budget) {
-            Outcome::Proved { evidence, .. } => self.is_accepted(&error, &evidence),
-            _ => Ok(false),
-        }
-    }
-
-    fn is_accepted(&self, error: &NamedError, certificate: &Certificate) -> Result<bool, Bug> {
-        Ok(accepted(&error.name, check::check(self.system, error, certificate, self.budget))?.is_ok())
-    }
-}
-
-/// The error condition that some component is in one of `states`.
-pub(crate) fn entered(states: impl Iterator<Item = LocalState>) -> NamedError {
-    let weights = states.map(|(component, state)| (component, state, 1)).collect();
-    let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
-    NamedError { name: "entered".to_owned(), formula }
-}
-
-fn simple_kinds() -> Vec<InvariantKind> {
-    vec![InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::SIPHON, InvariantKind::AtMost(1)]
-}
-
-/// The choice that tries `first`, then the simple kinds, and nothing else.
-pub(crate) fn simple_after(first: Vec<InvariantKind>) -> InvariantChoice {
-    let stages = vec![first, simple_kinds()];
-    InvariantChoice { stages, last_resort: Vec::new(), clauses: false }
 }

@@ -165,3 +165,23 @@ fn slow_linear_invariants_get_a_turn_of_their_own() {
     let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     assert_eq!(method(results.last().unwrap()), "linear:3 invariant");
 }
+
+#[test]
+fn only_an_unreachable_state_is_reported_for_all_sizes() {
+    let relay = (0..20).map(|at| format!("s{at} -give{at}-> s{at}; w -take{at}-> s{};", at + 1)).join(" ");
+    let text = format!(
+        "component N {{ states w, lost, {}; init w; final *; {relay} }}
+         component Flip {{ states a, b; init a; a -> b; b -> a; }}
+         link pass(x, y) = <{}>;
+         Main() <- new x . (N[s0](x), Chain(x));
+         Chain(x) <- new y, z . <pass(x, y)> (N(y), Flip(z), Chain(y)) | new y . <pass(x, y)> (N(y));
+         error both = #lost >= 1 & #s20 >= 1;",
+        (0..=20).map(|at| format!("s{at}")).join(", "),
+        (0..20).map(|at| format!("give{at}(x) take{at}(y)")).join(" + "),
+    );
+
+    let results = check(&mut *load(&source(&text)), None).unwrap();
+    let remarks = &results[1].remarks;
+    assert_eq!(remarks[0], "possibly vacuous: `N.lost` is never entered in any instance");
+    assert!(remarks[1].contains("`N.s20` is never entered in any instance with"), "{remarks:?}");
+}

@@ -104,7 +104,7 @@ pub(crate) fn decide_all(
         verdicts.push(Verdict {
             error: errors[task.id.index()].clone(),
             status: status(&problem, system, &task)?,
-            vacuous: problem.vacuity(&task, &tuning.budget)?,
+            vacuous: problem.vacuity(&task, &tuning.budget),
             explored_size: task.explored.up_to_size,
             has_tried_clauses: problem.translated().is_some(),
             has_run_mona: !task.queries.is_empty(),

@@ -5,7 +5,7 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_translation::product::load;
 
 use super::mentioned::{mentioned_in, suffices};
-use super::{UpTo, Vacuous, vacuous};
+use super::{Vacuous, vacuous};
 use crate::Decider;
 
 /// Users of a lock, which starts in `STATE`.
@@ -24,23 +24,21 @@ fn users(state: &str, errors: &str) -> System {
 
 fn found(system: &System, error: &str) -> Option<Vacuous> {
     let error = system.error_named(error).expect("an error");
-    vacuous(&Decider::new(system), &error, &Budget::unlimited()).expect("no bug")
+    vacuous(&Decider::new(system), &error, &Budget::unlimited())
 }
 
 /// The names of the reported states, which are easier to read than indices.
-fn names(system: &System, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
-    vacuous.states.iter().map(|&((owner, state), up_to)| (system.state_name(owner, state), up_to)).collect()
+fn names(system: &System, vacuous: &Vacuous) -> Vec<String> {
+    vacuous.states.iter().map(|&(owner, state)| system.state_name(owner, state)).collect()
 }
 
 #[test]
-fn only_unreachable_states_are_proved_for_every_size() {
+fn a_system_without_steps_is_reported() {
     let system = users("taken", "error exclusion = #crit >= 2;");
     let vacuous = found(&system, "exclusion").expect("nothing ever happens");
-    assert_eq!(names(&system, &vacuous), [("User.crit".to_owned(), UpTo::EverySize)]);
+    assert_eq!(names(&system, &vacuous), ["User.crit"]);
     assert_eq!(vacuous.interactions.len(), 4);
-    assert!(vacuous.interactions.iter().all(|&(_, up_to)| up_to != UpTo::EverySize), "{vacuous:?}");
     assert!(vacuous.all_interactions);
-    assert!(vacuous.states.iter().all(|(_, up_to)| *up_to == UpTo::EverySize));
 
     // `deadlock` mentions no state, but interactions that never fire still deserve a remark.
     let vacuous = found(&system, "deadlock").expect("nothing ever happens");
@@ -60,7 +58,7 @@ fn a_proof_about_what_happens_has_no_remark() {
 fn only_unreachable_parts_are_reported() {
     let system = users("free", "error both = #crit >= 2 & #lost >= 1; error sum = #crit + #lost >= 2;");
     let vacuous = found(&system, "both").expect("`lost` is never entered");
-    assert_eq!(names(&system, &vacuous), [("User.lost".to_owned(), UpTo::EverySize)]);
+    assert_eq!(names(&system, &vacuous), ["User.lost"]);
     assert!(vacuous.interactions.is_empty() && !vacuous.all_interactions);
     // A sum is not vacuous if any of its states is entered.
     assert_eq!(found(&system, "sum"), None);
@@ -74,11 +72,9 @@ fn what_happens_in_large_instances_only_is_not_called_impossible() {
     let length = 20;
     let system = load(&signal(length)).system.expect("a model");
     let error = system.error_named("late").expect("an error");
-    let found =
-        vacuous(&Decider::new(&system), &error, &Budget::unlimited()).expect("no bug").expect("a remark");
-    let &[(_, UpTo::Size(size))] = found.states.as_slice() else { panic!("{found:?}") };
-    assert!(size > 4 && size < 2 * length, "{size}");
-    assert!(found.interactions.iter().all(|&(_, up_to)| up_to == UpTo::Size(size)), "{found:?}");
+    let found = vacuous(&Decider::new(&system), &error, &Budget::unlimited()).expect("a remark");
+    assert_eq!(found.states.len(), 1);
+    assert!(found.size > 4 && found.size < 2 * length, "{found:?}");
 }
 
 /// Chains in which only component number `length` reaches the last of `length` states.
@@ -152,7 +148,7 @@ fn patterns_of_one_state_are_about_that_state() {
     assert_eq!(found(&ring("c(x)"), "forbidden"), None);
     let system = ring("c(x) b(y)");
     let vacuous = found(&system, "forbidden").expect("`c` is never entered");
-    assert_eq!(names(&system, &vacuous), [("N.c".to_owned(), UpTo::EverySize)]);
+    assert_eq!(names(&system, &vacuous), ["N.c"]);
 }
 
 /// With an exhausted budget, the vacuity check is skipped and the proof remains valid.
@@ -161,5 +157,5 @@ fn without_time_there_is_no_remark() {
     let system = users("taken", "error exclusion = #crit >= 2;");
     let error = system.error_named("exclusion").expect("an error");
     let budget = Budget::for_duration(Duration::ZERO);
-    assert_eq!(vacuous(&Decider::new(&system), &error, &budget), Ok(None));
+    assert_eq!(vacuous(&Decider::new(&system), &error, &budget), None);
 }
