@@ -54,6 +54,26 @@ pub fn trees_within<'a>(system: &'a System, size: usize, budget: &Budget) -> Res
     Ok(Guide::new(system, size, budget)?.trees(size))
 }
 
+/// The greatest size among the [`small_instances`].
+pub const MAX_SMALL_SIZE: usize = 64;
+
+/// The sizes from `least` on that have an instance, in ascending order, each with its trees. An error means that the
+/// budget is exhausted.
+pub fn small_instances<'a>(
+    system: &'a System,
+    least: usize,
+    budget: &'a Budget,
+) -> impl Iterator<Item = Result<(usize, Trees<'a>), Stop>> {
+    let of_size = move |size| {
+        let trees = trees_within(system, size, budget)?;
+        let first = trees.clone().next_within(budget)?;
+        Ok(first.map(|_| (size, trees)))
+    };
+
+    let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
+    (smallest.max(least)..=MAX_SMALL_SIZE).map(of_size).filter_map(Result::transpose)
+}
+
 /// The nearest smaller and the nearest greater size that have a tree, at most `distance` away from `size`.
 ///
 /// # Errors

@@ -10,7 +10,7 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::validation::initial_state;
-use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::enumerate::{Trees, small_instances};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::try_unfold;
@@ -20,9 +20,6 @@ use std::ops::Range;
 /// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
 const SIZES: usize = 4;
 const MAX_SIZES: usize = 8;
-
-/// The number of sizes that the assumptions may exclude before the first that is sampled.
-const MAX_EXCLUDED: usize = 32;
 
 /// The number of instances of one size that are sampled, and that are tried.
 const INSTANCES: usize = 4;
@@ -117,9 +114,7 @@ impl<'a> Samples<'a> {
     /// Creates an empty collection.
     pub fn new(monitor: &'a Monitor) -> Self {
         let signature = monitor.signature();
-        let smallest = smallest_size(&monitor.protocol.architecture).min(u8::MAX.into()) as usize;
-        let sizes = smallest..(smallest + MAX_EXCLUDED).min(u8::MAX.into());
-        Samples { monitor, signature, instances: Vec::new(), sizes, sampled: 0 }
+        Samples { monitor, signature, instances: Vec::new(), sizes: 0..usize::MAX, sampled: 0 }
     }
 
     /// Samples the smallest instances that the assumptions allow, unless that has been done.
@@ -127,21 +122,23 @@ impl<'a> Samples<'a> {
     /// # Errors
     /// The budget is exhausted. Another call goes on with the size that was interrupted.
     pub fn complete(&mut self, budget: &Budget) -> Result<(), Stop> {
+        let mut instances = small_instances(&self.monitor.protocol.architecture, self.sizes.start, budget);
         while self.sampled < SIZES && !self.sizes.is_empty() {
+            let Some((size, trees)) = instances.next().transpose()? else { break };
             let known = self.instances.len();
-            self.add_size(self.sizes.start, budget).inspect_err(|_| self.instances.truncate(known))?;
+            self.add_some(trees, budget).inspect_err(|_| self.instances.truncate(known))?;
             if self.instances.len() > known {
                 self.sampled += 1;
-                self.sizes.end = self.sizes.end.min(self.sizes.start + MAX_SIZES);
+                self.sizes.end = self.sizes.end.min(size + MAX_SIZES);
             }
-            self.sizes.start += 1;
+            self.sizes.start = size + 1;
         }
+        self.sizes.end = self.sizes.start;
         Ok(())
     }
 
-    fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Stop> {
+    fn add_some(&mut self, mut trees: Trees<'_>, budget: &Budget) -> Result<(), Stop> {
         let end = self.instances.len() + INSTANCES;
-        let mut trees = trees_within(&self.monitor.protocol.architecture, size, budget)?;
         for _ in 0..MAX_TREES {
             let Some(tree) = trees.next_within(budget)?.filter(|_| self.instances.len() < end) else { break };
             self.add(&tree, budget, initial_states)?;

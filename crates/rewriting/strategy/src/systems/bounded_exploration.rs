@@ -12,7 +12,6 @@ use paramcheck_rewriting_rules::tree::{RewritingTree, TreeMarking};
 use paramcheck_rewriting_successors::nets::system::Reach;
 use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net, find_directed};
 use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
-use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_unfolding::marking::{self, Marking};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{NotUnfolded, check_tree, try_unfold};
@@ -166,70 +165,5 @@ impl BoundedExplorer for Explorer<'_> {
         // An exhausted budget confirms nothing.
         let Ok(Some(found)) = self.potential_counterexample(tree.clone(), marking) else { return false };
         self.reach(tree, &found.marking, states) == Ok(Reach::Reached)
-    }
-}
-
-/// Calls `each` on the instances, smallest first, until it returns false or `budget` is exhausted. Returns
-/// the greatest size for which `each` returned true on every instance.
-pub(crate) fn each_net(
-    system: &System,
-    budget: &Budget,
-    mut each: impl FnMut(&RewritingTree, &Net) -> bool,
-) -> Option<usize> {
-    let mut sizes = Sizes::new(system);
-    let mut complete = None;
-    let mut current = None;
-    let mut visit_all = || {
-        while let Some(size) = sizes.next_within(budget).ok()? {
-            if size < sizes.smallest {
-                continue;
-            }
-            let mut trees = trees_within(system, size, budget).ok()?;
-            while let Some(tree) = trees.next_within(budget).ok()? {
-                let net = try_unfold(system, &tree, usize::MAX, budget).ok()?;
-                if current != Some(size) {
-                    complete = current.replace(size);
-                }
-                (each(&tree, &net) && budget.check().is_ok()).then_some(())?;
-            }
-        }
-        current
-    };
-    visit_all().or(complete)
-}
-
-/// The sizes to explore: from 1 until the system appears to have no larger instance.
-pub(crate) struct Sizes<'a> {
-    system: &'a System,
-    /// The size of the smallest instance.
-    smallest: usize,
-    /// The maximum number of consecutive sizes without an instance.
-    most_empty: usize,
-    /// The current number of consecutive sizes without an instance.
-    empty: usize,
-    /// The last size.
-    last: usize,
-}
-
-impl<'a> Sizes<'a> {
-    pub(crate) fn new(system: &'a System) -> Self {
-        // Consecutive instance sizes differ by at most the components that a cycle of rules adds. The search
-        // ends after a longer gap, which is sound because it claims nothing about larger sizes.
-        let atoms: usize = system.rules.iter().map(|rule| rule.instance_atoms().count()).sum();
-        let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
-        Sizes { system, smallest, most_empty: atoms + 1, empty: 0, last: 0 }
-    }
-
-    /// Returns the next size.
-    ///
-    /// # Errors
-    /// The budget is exhausted.
-    pub(crate) fn next_within(&mut self, budget: &Budget) -> Result<Option<usize>, Stop> {
-        budget.check()?;
-        self.last += 1;
-        let is_empty = self.last < self.smallest
-            || trees_within(self.system, self.last, budget)?.next_within(budget)?.is_none();
-        self.empty = if is_empty { self.empty + 1 } else { 0 };
-        Ok((self.empty <= self.most_empty).then_some(self.last))
     }
 }

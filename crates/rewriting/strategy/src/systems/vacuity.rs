@@ -16,10 +16,10 @@ use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_unfolding::enumerate::smallest_size;
+use paramcheck_rewriting_unfolding::enumerate::small_instances;
 use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::try_unfold;
 
-use super::bounded_exploration::each_net;
 use crate::{Decider, Vacuous};
 use mentioned::{mentioned_in, suffices};
 
@@ -33,10 +33,8 @@ const MAX_WORK: usize = 200_000;
 /// The fixed cost of an instance.
 const WORK_PER_INSTANCE: usize = 500;
 
-/// Systems with more rules, or with a larger smallest instance, are not explored: even the smallest instances
-/// would take longer than the proof.
+/// Systems with more rules are not explored: even the smallest instances would take longer than the proof.
 const MAX_RULES: usize = 1_000;
-const MAX_SMALLEST: u64 = 200;
 
 type LocalState = (TypeId, StateId);
 type Interaction = (RuleId, InteractionId);
@@ -44,7 +42,7 @@ type Interaction = (RuleId, InteractionId);
 /// Checks whether the proof that `error` is unreachable looks vacuous.
 pub(crate) fn vacuous(shared: &Decider<'_>, error: &NamedError, budget: &Budget) -> Option<Vacuous> {
     let system = shared.system;
-    if system.rules.len() > MAX_RULES || smallest_size(system) > MAX_SMALLEST {
+    if system.rules.len() > MAX_RULES {
         return None;
     }
     let mut open = Open::new(system, &error.formula);
@@ -115,15 +113,20 @@ impl Open {
 
         let mut rules = BTreeSet::new();
         let mut types = BTreeSet::new();
-        let explored = each_net(system, budget, |tree, net| {
-            left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
-            if left == 0 || !self.see(net, &mut left) {
-                return false;
+        let mut explored = None;
+        'sizes: for (size, mut trees) in small_instances(system, 0, budget).map_while(Result::ok) {
+            while let Some(tree) = trees.next_within(budget).ok()? {
+                let net = try_unfold(system, &tree, usize::MAX, budget).ok()?;
+                left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
+                if left == 0 || !self.see(&net, &mut left) || self.is_empty() || budget.check().is_err() {
+                    break 'sizes;
+                }
+                rules.extend(tree.nodes.iter().map(|node| node.rule));
+                types.extend(net.components().iter().map(|component| component.component_type));
             }
-            rules.extend(tree.nodes.iter().map(|node| node.rule));
-            types.extend(net.components().iter().map(|component| component.component_type));
-            !self.is_empty()
-        });
+            explored = Some(size);
+        }
+
         // Keep only the entries that could have occurred with the rules and component types explored.
         self.states.retain(|states| states.iter().all(|(component, _)| types.contains(component)));
         self.interactions.retain(|(rule, _)| rules.contains(rule));

@@ -13,16 +13,13 @@ use paramcheck_rewriting_rules::rule::RuleId;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::smallest::cheapest;
 use paramcheck_rewriting_rules::tree::{RewritingTree, TreeNode};
-use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::enumerate::{MAX_SMALL_SIZE, small_instances};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Compared, Exit};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step, UNIT, UNSET};
-
-/// The maximum number of components, and of nodes, of an instance.
-const MAX_SIZE: usize = 64;
 
 /// The number of sizes that get an instance regardless of their rules.
 const SIZES: usize = 3;
@@ -42,13 +39,11 @@ const MAX_WORK: u64 = 8;
 /// The budget is exhausted.
 pub fn trees(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Stop> {
     let mut trees = Vec::new();
-    for size in smallest_size(system)..=MAX_SIZE as u64 {
-        let all = trees_within(system, size as usize, budget)?.take(TREES).collect_vec();
-        trees.extend(Random::new(size).choose(&all).cloned());
-        if trees.len() == SIZES {
-            break;
-        }
+    for of_size in small_instances(system, 0, budget).take(SIZES) {
+        let (size, all) = of_size?;
+        trees.extend(Random::new(size as u64).choose(&all.take(TREES).collect_vec()).cloned());
     }
+
     // A breadth-first search finds a shortest path of rules from the root to each predicate.
     let mut paths = FxHashMap::from_iter([(system.root, Vec::new())]);
     let mut open = VecDeque::from([system.root]);
@@ -59,7 +54,7 @@ pub fn trees(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
             if trees.iter().flat_map(|tree| &tree.nodes).all(|node| node.rule != rule) {
                 trees.extend(tree_along(system, &path));
             }
-            for call in system.rules[rule].predicate_atoms().filter(|_| path.len() < MAX_SIZE) {
+            for call in system.rules[rule].predicate_atoms().filter(|_| path.len() < MAX_SMALL_SIZE) {
                 paths.entry(call.predicate).or_insert_with(|| {
                     open.push_back(call.predicate);
                     path.clone()
@@ -77,7 +72,7 @@ fn tree_along(system: &System, path: &[RuleId]) -> Option<RewritingTree> {
     let mut open = vec![(system.root, path, None::<usize>)];
     while let Some((predicate, path, parent)) = open.pop() {
         let position = nodes.len();
-        if position == MAX_SIZE {
+        if position == MAX_SMALL_SIZE {
             return None;
         } else if let Some(parent) = parent {
             nodes[parent].children.push(position);
@@ -94,7 +89,7 @@ fn tree_along(system: &System, path: &[RuleId]) -> Option<RewritingTree> {
             open.push((call, if Some(number) == onward { rest } else { &[] }, Some(position)));
         }
     }
-    Some(RewritingTree { nodes }).filter(|tree| tree.size() <= MAX_SIZE)
+    Some(RewritingTree { nodes }).filter(|tree| tree.size() <= MAX_SMALL_SIZE)
 }
 
 /// Returns a node whose components start in the first of their initial states.
@@ -180,7 +175,7 @@ impl<'a> Samples<'a> {
                     let ty = instance.slot_type(slot);
                     let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
                     random
-                        .choose(&instance.values(ty).take(2 * MAX_SIZE).chain(unbounded).collect_vec())
+                        .choose(&instance.values(ty).take(2 * MAX_SMALL_SIZE).chain(unbounded).collect_vec())
                         .copied()
                 }
             });

@@ -15,7 +15,7 @@ use paramcheck_rewriting_rules::quantified_interaction::Region;
 use paramcheck_rewriting_rules::rule::{RuleId, VariableId};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_unfolding::enumerate::{MAX_SMALL_SIZE, small_instances};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::structure::{Relations, Signature};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -32,9 +32,6 @@ const MARKINGS: usize = 1_500;
 
 /// The number of orders in which the conditions of an exclusion are tried on other variables.
 const MAX_ORDERS: usize = 6;
-
-/// The size of the largest instance that is sampled.
-const MAX_SIZE: usize = 40;
 
 /// The components that a conjecture is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,13 +81,10 @@ impl<'q> Samples<'q> {
         let scopes = scopes.map(|scope| (scope, FxHashSet::default())).collect();
         let mut all =
             Samples { query, probe, scopes, censuses: Default::default(), samples: Default::default() };
-        let mut sizes = 0;
-        for size in usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE)..MAX_SIZE {
-            let trees = trees_within(system, size, query.problem.budget)?.take(TREES).collect_vec();
-            trees.iter().try_for_each(|tree| all.add(tree).map(drop))?;
-            sizes += usize::from(!trees.is_empty());
-            if sizes == SIZES {
-                break;
+        for of_size in small_instances(system, 0, query.problem.budget).take(SIZES) {
+            let (_, trees) = of_size?;
+            for tree in trees.take(TREES) {
+                all.add(&tree)?;
             }
         }
         Ok(all)
@@ -109,7 +103,7 @@ impl<'q> Samples<'q> {
         );
         for (position, (scope, _)) in self.scopes.iter().enumerate() {
             let Scope::Pair { is_ordered } = scope else { continue };
-            let pairs = net.components().indices().take(MAX_SIZE).permutations(2);
+            let pairs = net.components().indices().take(MAX_SMALL_SIZE).permutations(2);
             let pairs = pairs.filter(|pair| !is_ordered || relations.holds(pair[0], Relation::Left, pair[1]));
             all.extend(pairs.map(|pair| (position, pair)));
         }
