@@ -1,11 +1,10 @@
 //! Chooses the equations by which counters are eliminated. The choice is not trusted.
 //!
 //! An invariant of the model may state the equation of a variable. Otherwise, `guess` fits one to the states of random
-//! `walks`, from the tests that `features` lists.
+//! walks, from the tests that `features` lists.
 
 mod features;
 mod guess;
-mod walks;
 
 use std::collections::BTreeSet;
 
@@ -14,6 +13,7 @@ use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_ranking::Samples;
 use paramcheck_rewriting_translation::counters::Equation;
 use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
@@ -87,8 +87,9 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
         return Ok(equations);
     }
 
-    let nets = walks::nets(subject, budget)?;
-    let samples = walks::sample(subject, &nets, budget)?;
+    let mut samples = Samples::new(protocol, subject.signature(subject.goals));
+    samples.complete(budget)?;
+    let samples = samples.graphs(budget)?;
     for &counter in &open {
         match guess::equation(protocol, counter, &open, &samples, budget)? {
             Some(text) => equations.invariants.push(text),

@@ -15,5 +15,5 @@ mod samples;
 mod search;
 mod waits;
 
-pub use samples::Samples;
+pub use samples::{Graph, Samples};
 pub use search::{Gap, Hints, conjecture, examples};

@@ -70,7 +70,7 @@ pub fn propose(protocol: &Protocol, budget: &Budget) -> Result<Vec<Order>, Stop>
     let monitors =
         (!types.is_empty()).then(|| Monitor::all(protocol, LiveGoal::States(&Liveness::Terminates)));
     let Some(Ok(monitors)) = monitors else { return Ok(Vec::new()) };
-    let mut samples = Samples::new(&monitors[0]);
+    let mut samples = Samples::new(&monitors[0].protocol, monitors[0].signature());
     samples.complete(budget)?;
 
     let mut rated = Vec::new();
@@ -175,7 +175,7 @@ impl Tally {
 
 /// Returns the orders on one type that agree with some relation.
 fn rate(samples: &Samples<'_>, ty: TypeId, budget: &Budget) -> Result<Vec<Rated>, Stop> {
-    let protocol = &samples.monitor.protocol;
+    let protocol = samples.protocol;
     let relations = relations(protocol, ty);
     let phases = phases(protocol, ty);
 

@@ -1,4 +1,4 @@
-//! Reachable states and steps of small instances of a monitor.
+//! Reachable states and steps of small instances of a protocol. Rankings and the equations of counters are fitted to them.
 
 use indexmap::IndexSet;
 use itertools::Itertools;
@@ -6,9 +6,9 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::validation::initial_state;
 use paramcheck_rewriting_unfolding::enumerate::{Trees, small_instances};
 use paramcheck_rewriting_unfolding::net::Net;
@@ -43,7 +43,7 @@ const WALK: u64 = 25;
 
 /// A step between two sampled states.
 pub(crate) struct Step {
-    /// Its position in [`Monitor::steps`].
+    /// The position of its action. All interactions count as one further action.
     pub(crate) kind: usize,
     /// Its position among the steps of its source.
     pub(crate) number: usize,
@@ -55,17 +55,25 @@ pub(crate) struct Step {
 
 /// A part of the state space of an instance.
 #[derive(Default)]
-pub(crate) struct Graph {
+pub struct Graph {
     pub(crate) states: IndexSet<State, FxBuildHasher>,
     pub(crate) steps: Vec<Step>,
+    /// For each state, the start from which it was first reached.
+    origins: Vec<usize>,
 }
 
 impl Graph {
+    /// Returns each state, after the start from which it was first reached.
+    pub fn reached(&self) -> impl Iterator<Item = (&State, &State)> {
+        self.origins.iter().map(|origin| &self.states[*origin]).zip_eq(&self.states)
+    }
+
     /// Adds random walks from the known states, beginning with the last.
     fn walk(&mut self, interpreter: &Interpreter<'_>) -> Result<(), Stop> {
         let instance = interpreter.instance;
         let mut random = Random::new(0);
         let starts = self.states.len();
+        self.origins.extend(0..starts);
         let mut open = (0..starts).collect_vec();
         while self.steps.len() < MAX_STEPS
             && let Some(source) = open.pop()
@@ -82,6 +90,7 @@ impl Graph {
                     target: self.states.insert_full(interpreter.spread(target)).0,
                 });
             }
+            self.origins.resize(self.states.len(), self.origins[source]);
             open.extend(known..self.states.len());
 
             // Go on from a new successor. Otherwise, start again from an unused start, or from any open state.
@@ -101,7 +110,7 @@ impl Graph {
 
 /// The samples of some instances.
 pub struct Samples<'a> {
-    pub(crate) monitor: &'a Monitor,
+    pub(crate) protocol: &'a Protocol,
     pub(crate) signature: Signature,
     pub(crate) instances: Vec<(Net, Graph)>,
     /// The next size, and the end of the sizes that remain to be tried.
@@ -111,10 +120,9 @@ pub struct Samples<'a> {
 }
 
 impl<'a> Samples<'a> {
-    /// Creates an empty collection.
-    pub fn new(monitor: &'a Monitor) -> Self {
-        let signature = monitor.signature();
-        Samples { monitor, signature, instances: Vec::new(), sizes: 0..usize::MAX, sampled: 0 }
+    /// Creates an empty collection, whose instances have the relations of `signature`.
+    pub fn new(protocol: &'a Protocol, signature: Signature) -> Self {
+        Samples { protocol, signature, instances: Vec::new(), sizes: 0..usize::MAX, sampled: 0 }
     }
 
     /// Samples the smallest instances that the assumptions allow, unless that has been done.
@@ -122,7 +130,7 @@ impl<'a> Samples<'a> {
     /// # Errors
     /// The budget is exhausted. Another call goes on with the size that was interrupted.
     pub fn complete(&mut self, budget: &Budget) -> Result<(), Stop> {
-        let mut instances = small_instances(&self.monitor.protocol.architecture, self.sizes.start, budget);
+        let mut instances = small_instances(&self.protocol.architecture, self.sizes.start, budget);
         while self.sampled < SIZES && !self.sizes.is_empty() {
             let Some((size, trees)) = instances.next().transpose()? else { break };
             let known = self.instances.len();
@@ -135,6 +143,20 @@ impl<'a> Samples<'a> {
         }
         self.sizes.end = self.sizes.start;
         Ok(())
+    }
+
+    /// Returns the instances with their samples.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn graphs(&self, budget: &Budget) -> Result<Vec<(Instance<'_>, &Graph)>, Stop> {
+        let mut all = Vec::new();
+        for (net, graph) in &self.instances {
+            // The instance has been built before, so only a limit can prevent it now.
+            let instance = Instance::new(self.protocol, net, &self.signature, budget);
+            all.push((instance.map_err(|_| budget.check().err().unwrap_or(Stop::Work))?, graph));
+        }
+        Ok(all)
     }
 
     fn add_some(&mut self, mut trees: Trees<'_>, budget: &Budget) -> Result<(), Stop> {
@@ -156,7 +178,7 @@ impl<'a> Samples<'a> {
         budget: &Budget,
         starts: impl FnOnce(&Interpreter<'_>) -> Vec<State>,
     ) -> Result<(), Stop> {
-        let protocol = &self.monitor.protocol;
+        let protocol = self.protocol;
         let sampled = budget.bounded(MAX_WORK, |budget| {
             let net = try_unfold(&protocol.architecture, tree, MAX_STEPS, budget).ok()?;
             let instance = Instance::new(protocol, &net, &self.signature, budget).ok()?;

@@ -14,10 +14,9 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check::ranking::read_set;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Lemma, Premise, Set};
-use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
-use paramcheck_rewriting_translation::monitor::FairAction;
+use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
 use rustc_hash::FxHashMap;
 
 use self::examples::Examples;
@@ -62,33 +61,31 @@ impl From<Stop> for Gap {
 /// # Errors
 /// No such argument was found, or the budget is exhausted.
 pub fn conjecture(
+    monitor: &Monitor,
     samples: &Samples<'_>,
     granted: &Fairness,
     hints: &Hints,
     budget: &Budget,
 ) -> Result<Argument, Gap> {
-    with_search(samples, granted, hints, budget, |search| search.saturate().map(|()| search.argument()))
+    with_search(monitor, samples, granted, hints, budget, |search| {
+        search.saturate().map(|()| search.argument())
+    })
 }
 
 /// Calls `run` on a search without lemmas.
 fn with_search<T, E: From<Stop>>(
+    monitor: &Monitor,
     samples: &Samples<'_>,
     granted: &Fairness,
     hints: &Hints,
     budget: &Budget,
     run: impl FnOnce(&mut Search<'_>) -> Result<T, E>,
 ) -> Result<T, E> {
-    let monitor = samples.monitor;
-    let instances = samples
-        .instances
-        .iter()
-        .map(|(net, _)| Instance::new(&monitor.protocol, net, &samples.signature, budget));
-    // These instances have been built before, so only a limit can prevent it now.
-    let instances: Vec<_> =
-        instances.try_collect().map_err(|_| budget.check().err().unwrap_or(Stop::Work))?;
+    let instances = samples.graphs(budget)?;
     let waits = &Waits::new(
+        monitor,
         samples,
-        instances.iter().map(|instance| Interpreter::new(instance, budget)).collect(),
+        instances.iter().map(|(instance, _)| Interpreter::new(instance, budget)).collect(),
         budget,
     );
     let mut search = Search {

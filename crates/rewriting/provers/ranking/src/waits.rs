@@ -87,11 +87,11 @@ pub(crate) struct Waits<'a> {
 
 impl<'a> Waits<'a> {
     pub(crate) fn new(
+        monitor: &'a Monitor,
         samples: &'a Samples<'a>,
         interpreters: Vec<Interpreter<'a>>,
         budget: &'a Budget,
     ) -> Self {
-        let monitor = samples.monitor;
         let subjects =
             interpreters.iter().map(|interpreter| tuples(interpreter, monitor.subjects())).collect();
         let mut waits = Waits {

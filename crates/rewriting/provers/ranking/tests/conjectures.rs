@@ -22,9 +22,9 @@ fn argument(text: &str, hints: &Hints) -> Result<Argument, Gap> {
     let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
     let monitor = Monitor::all(&protocol, goal).unwrap().remove(0);
 
-    let mut samples = Samples::new(&monitor);
+    let mut samples = Samples::new(&monitor.protocol, monitor.signature());
     samples.complete(budget).unwrap();
-    conjecture(&samples, &protocol.fairness, hints, budget)
+    conjecture(&monitor, &samples, &protocol.fairness, hints, budget)
 }
 
 #[test]

@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_protocol::instance::reference;
+use paramcheck_rewriting_protocol::instance::{Instance, reference};
 use paramcheck_rewriting_protocol::model::{Domain, Initial, Local, LocalId, Protocol, VariableId};
+use paramcheck_rewriting_ranking::Graph;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
 
 use super::features::{self, Feature, read_text};
-use super::walks::Walks;
 
 /// The maximum number of features in a condition.
 const MAX_WIDTH: usize = 3;
@@ -60,7 +60,7 @@ pub(super) fn equation(
     protocol: &Protocol,
     counter: VariableId,
     excluded: &BTreeSet<VariableId>,
-    samples: &[Walks<'_>],
+    samples: &[(Instance<'_>, &Graph)],
     budget: &Budget,
 ) -> Result<Option<String>, Stop> {
     let initial = match (protocol.counters.initial.get(&counter), &protocol.variables[counter].initial) {
@@ -73,7 +73,7 @@ pub(super) fn equation(
     let types = protocol.architecture.types.indices().filter(|ty| protocol.passive_type(*ty).is_none());
     for ty in types.sorted_by_key(|ty| protocol.counters.bounds.get(&counter) != Some(ty)) {
         let mut table = Table::new(protocol, counter, ty, excluded);
-        samples.iter().for_each(|walks| table.add(walks));
+        samples.iter().for_each(|(instance, graph)| table.add(instance, graph));
 
         for width in 0..=MAX_WIDTH {
             budget.check()?;
@@ -107,22 +107,19 @@ impl<'a> Table<'a> {
         Table { protocol, counter, names, features, rows: BTreeSet::new() }
     }
 
-    fn add(&mut self, Walks { instance, runs }: &Walks<'_>) {
+    fn add(&mut self, instance: &Instance<'_>, graph: &Graph) {
         let counted = &self.names[self.names.len() - 1].ty;
         for (id, slot) in instance.slots.enumerate().filter(|(_, slot)| slot.variable == self.counter) {
             let operands = slot.owner.map(reference).into_iter().chain(slot.indices.clone()).collect_vec();
-            for run in runs {
-                for state in run {
-                    let mut components: Vec<Class> = Vec::new();
-                    for component in instance.values(counted) {
-                        let names = [&operands[..], &[component]].concat();
-                        components.push(
-                            self.features.iter().map(|own| own.value(instance, &names, state)).collect(),
-                        );
-                    }
-                    components.sort();
-                    self.rows.insert(Row { components, value: state[id], initial: run[0][id] });
+            for (start, state) in graph.reached() {
+                let mut components: Vec<Class> = Vec::new();
+                for component in instance.values(counted) {
+                    let names = [&operands[..], &[component]].concat();
+                    components
+                        .push(self.features.iter().map(|own| own.value(instance, &names, state)).collect());
                 }
+                components.sort();
+                self.rows.insert(Row { components, value: state[id], initial: start[id] });
             }
         }
     }

@@ -75,7 +75,7 @@ struct Level {
 impl<'a> RankingProver<'a> {
     /// Creates a prover. It does no work yet.
     pub fn new(monitor: &'a Monitor) -> Self {
-        let samples = Samples::new(monitor);
+        let samples = Samples::new(&monitor.protocol, monitor.signature());
         RankingProver {
             monitor,
             samples,
@@ -109,10 +109,10 @@ impl<'a> RankingProver<'a> {
         budget: &Budget,
     ) -> Result<Ranking, NoRanking> {
         while level.tried < MAX_ARGUMENTS && self.blocked < MAX_BLOCKED {
-            let next = level
-                .pending
-                .take()
-                .map_or_else(|| conjecture(&self.samples, &level.granted, &self.hints, budget), Ok);
+            let next = level.pending.take().map_or_else(
+                || conjecture(self.monitor, &self.samples, &level.granted, &self.hints, budget),
+                Ok,
+            );
             let argument = match next {
                 Ok(argument) if self.failed.iter().any(|(known, _)| *known == argument) => {
                     // The new samples have not helped.

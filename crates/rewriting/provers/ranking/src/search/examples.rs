@@ -8,6 +8,7 @@ use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_translation::monitor::Monitor;
 
 use super::{Gap, Guess, Hints, Sampled, Search, with_search, written};
 use crate::samples::Samples;
@@ -75,19 +76,18 @@ pub struct Helpful {
 /// # Errors
 /// The budget is exhausted.
 pub fn confirm(
+    monitor: &Monitor,
     samples: &Samples<'_>,
     granted: &Fairness,
     argument: &Argument,
     lemma: Option<usize>,
     budget: &Budget,
 ) -> Result<Option<Example>, Stop> {
-    with_search(samples, granted, &Hints::default(), budget, |search| {
+    with_search(monitor, samples, granted, &Hints::default(), budget, |search| {
         for own in &argument.lemmas {
             let guess = own.claim.try_map(|set| {
                 let sampled = match own.claim {
-                    Claim::Disabled { action, .. } => {
-                        search.sampled_choices(&samples.monitor.actions[action], set)
-                    }
+                    Claim::Disabled { action, .. } => search.sampled_choices(&monitor.actions[action], set),
                     _ => search.sampled(set),
                 };
                 sampled.map(|set| set.unwrap_or_else(|| unreachable!("the argument has obligations")))

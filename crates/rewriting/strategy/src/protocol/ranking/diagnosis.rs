@@ -74,7 +74,7 @@ fn counterexample(
         });
     }
 
-    let mut samples = Samples::new(monitor);
+    let mut samples = Samples::new(&monitor.protocol, monitor.signature());
     samples.add(&found.tree, budget, |_| vec![found.state.clone()]).ok()?;
-    confirm(&samples, granted, argument, lemma, budget).ok()?
+    confirm(monitor, &samples, granted, argument, lemma, budget).ok()?
 }
