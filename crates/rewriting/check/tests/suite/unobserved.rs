@@ -22,9 +22,10 @@ fn merges(certificate: &Certificate) -> bool {
 
 fn proof(engine: &Direct<'_>, system: &System, error: &str) -> Certificate {
     let error = system.error_named(error).unwrap();
-    let certificate = *engine.prove_by(&error, &KINDS, u64::MAX, &Budget::unlimited()).unwrap();
+    let outcome = engine.decide(&error, &InvariantChoice::only(KINDS), &mut NoExplorer, &Budget::unlimited());
+    let Outcome::Proved { evidence: certificate, .. } = outcome else { panic!("{outcome:?}") };
     assert!(is_accepted(system, &certificate));
-    certificate
+    *certificate
 }
 
 fn is_accepted(system: &System, certificate: &Certificate) -> bool {

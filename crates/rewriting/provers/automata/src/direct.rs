@@ -90,22 +90,6 @@ impl Direct<'_> {
     ) -> Outcome {
         Search::new(self, error, invariants).advance(bounded_exploration, budget)
     }
-
-    /// Proves that no instance reaches `error`, using only invariants of these kinds and at most `effort`
-    /// joins.
-    pub fn prove_by(
-        &self,
-        error: &NamedError,
-        kinds: &[InvariantKind],
-        effort: u64,
-        budget: &Budget,
-    ) -> Option<Box<Certificate>> {
-        let mut session = Session::new(self, &error.formula, budget).ok()?;
-        let Ok(QueryResult::Proved(proof)) = session.prove(kinds, effort) else {
-            return None;
-        };
-        Some(session.certificate(error, proof))
-    }
 }
 
 /// The search for a proof of one error condition. After a limit on work, it resumes with all that it has learned.

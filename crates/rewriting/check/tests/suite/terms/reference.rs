@@ -7,6 +7,8 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_automata::direct::{Direct, Outcome};
+use paramcheck_rewriting_automata::outcome::NoExplorer;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
@@ -248,7 +250,9 @@ fn checker_refutes(system: &System, formula: &ErrorFormula) -> Option<bool> {
         let count = ErrorFormula::Count(Count { weights: vec![], comparison: Comparison::AtLeast, bound });
         NamedError { name: "e".to_owned(), formula: ErrorFormula::And(vec![formula.clone(), count]) }
     });
-    let mut certificate = Direct::new(system).prove_by(&never, &[], 5_000, &Budget::unlimited())?;
+    let engine = Direct::new(system).with_effort(5_000);
+    let outcome = engine.decide(&never, &InvariantChoice::only([]), &mut NoExplorer, &Budget::unlimited());
+    let Outcome::Proved { evidence: mut certificate, .. } = outcome else { return None };
     assert_eq!(check(system, &never, &certificate, &Budget::unlimited()), Ok(()), "{}", certificate.formula);
     certificate.formula = print_formula(system, &error.formula);
     for case in &mut certificate.cases {
