@@ -224,7 +224,7 @@ fn a_hard_property_does_not_starve_the_others_of_its_group() {
     }
 }
 
-/// Advice for an unknown result is computed last, but the results keep their order.
+/// Results keep their order, whichever is known first.
 #[cfg(target_os = "linux")]
 #[test]
 fn a_hard_property_does_not_starve_easy_ones() {

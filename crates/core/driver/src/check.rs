@@ -3,7 +3,7 @@
 //! Properties are decided group by group, and results are sent to a callback. Under a time limit, each group
 //! gets an equal share of the remaining time. A group that times out is retried with the time that the other
 //! groups did not use. Within a group, a hard property can hold up the joint search, so a part of the group's time
-//! is reserved for checking the undecided properties one by one. Advice for unknown results is computed last.
+//! is reserved for checking the undecided properties one by one.
 
 mod engines;
 mod slice;
@@ -102,7 +102,6 @@ pub fn check(
         finished: BTreeSet::new(),
         unrequested: BTreeSet::new(),
         blames_runtime_error: false,
-        unadvised: Vec::new(),
         warnings: Vec::new(),
     };
     let mut run = Run { model, options, budget, engines, results };
@@ -115,9 +114,7 @@ pub fn check(
         }
     }
     run.share_time(&groups)?;
-    run.report_runtime_error()?;
-    run.results.advise_unknown();
-    Ok(())
+    run.report_runtime_error()
 }
 
 /// Like [`check`], but returns the results, in the order of `properties`. Violated properties that were not
@@ -224,8 +221,6 @@ struct Results<'a, 'b> {
     unrequested: BTreeSet<PropertyId>,
     /// Whether some property is unknown because of a runtime error.
     blames_runtime_error: bool,
-    /// The unknown results whose advice has not been computed yet.
-    unadvised: Vec<(PropertyId, CheckResult)>,
     /// The warnings that have been reported. Several results may come with the same one.
     warnings: Vec<Diagnostic>,
 }
@@ -245,13 +240,13 @@ impl Run<'_, '_> {
             if open.is_empty() && position + 1 == count && !is_divisible {
                 return Ok(vec![group]);
             }
-            if self.run_slice(&group, length, count)? {
+            if self.run_slice(&group, length)? {
                 continue;
             }
 
             for &id in requested.iter().take(if is_divisible { MAX_SLICED } else { 0 }) {
                 if !self.results.finished.contains(&id) {
-                    self.run_slice(&[&[id], implied.as_slice()].concat(), length, count)?;
+                    self.run_slice(&[&[id], implied.as_slice()].concat(), length)?;
                 }
             }
             group.retain(|id| !self.results.finished.contains(id));
@@ -262,13 +257,13 @@ impl Run<'_, '_> {
         Ok(open)
     }
 
-    /// Returns whether `group`, one of `count`, was decided within a time slice.
-    fn run_slice(&mut self, group: &[PropertyId], length: Duration, count: usize) -> Result<bool, Failure> {
+    /// Returns whether `group` was decided within a time slice.
+    fn run_slice(&mut self, group: &[PropertyId], length: Duration) -> Result<bool, Failure> {
         let Some(results) = slice::run(self.budget, length, |budget| self.decide(group, budget)) else {
             return Ok(false);
         };
         for (id, decided) in results? {
-            self.results.finish(id, decided, count);
+            self.results.finish(id, decided);
         }
         Ok(true)
     }
@@ -280,7 +275,7 @@ impl Run<'_, '_> {
             || property(self.model, id)?.inclusion == Inclusion::IfViolated;
         if self.results.blames_runtime_error && !is_checked {
             for (id, decided) in self.decide(&[id], self.budget)? {
-                self.results.finish(id, decided, 1);
+                self.results.finish(id, decided);
             }
         }
         Ok(())
@@ -295,7 +290,7 @@ impl Run<'_, '_> {
             let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
             let (timed_out, done): (Vec<_>, Vec<_>) =
                 results.into_iter().partition(|(_, decided)| may_retry && has_timed_out(decided));
-            done.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, open));
+            done.into_iter().for_each(|(id, decided)| self.results.finish(id, decided));
             if !timed_out.is_empty() {
                 retries.push((timed_out, begin.elapsed()));
             }
@@ -308,7 +303,7 @@ impl Run<'_, '_> {
                 results =
                     self.decide_fairly(&results.iter().map(|(id, _)| *id).collect_vec(), count - position)?;
             }
-            results.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, count - position));
+            results.into_iter().for_each(|(id, decided)| self.results.finish(id, decided));
         }
         Ok(())
     }
@@ -337,7 +332,7 @@ impl Run<'_, '_> {
             if may_need_time(&decided) {
                 pending.push((id, decided));
             } else {
-                self.results.finish(id, decided, open + group.len());
+                self.results.finish(id, decided);
             }
         }
         let starved = pending.iter().map(|(id, _)| *id).filter(|id| requested.contains(id)).collect_vec();
@@ -350,7 +345,7 @@ impl Run<'_, '_> {
                     && let Some(index) = pending.iter().position(|(other, _)| *other == id)
                 {
                     drop(pending.remove(index));
-                    self.results.finish(id, decided, open + left);
+                    self.results.finish(id, decided);
                 }
             }
         }
@@ -376,7 +371,7 @@ impl Run<'_, '_> {
         let decided = self.engines.decide(self.model, &group, budget, &mut |id, result| {
             // The end of a slice may have cut a result short, and engines need the property about runtime errors in every call.
             if budget.check().is_ok() && result.property.inclusion != Inclusion::IfViolated {
-                results.finish(id, Ok(result), group.len());
+                results.finish(id, Ok(result));
             }
         })?;
         let all = group.into_iter().zip(decided);
@@ -385,8 +380,8 @@ impl Run<'_, '_> {
 }
 
 impl Results<'_, '_> {
-    /// Reports a final result. Computing its advice may use `1 / open` of the remaining time.
-    fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
+    /// Reports a final result.
+    fn finish(&mut self, id: PropertyId, decided: Decided) {
         let Ok(mut result) = decided else {
             return (self.events)(CheckEvent::Complete(id, Box::new(decided)));
         };
@@ -412,26 +407,12 @@ impl Results<'_, '_> {
         });
         self.warnings.extend_from_slice(&result.warnings);
         (self.events)(CheckEvent::Verdict(id, &result));
-        if result.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
-            self.unadvised.push((id, result));
-        } else {
-            self.complete(id, result, open);
-        }
-    }
 
-    fn advise_unknown(&mut self) {
-        let count = self.unadvised.len();
-        for (position, (id, result)) in std::mem::take(&mut self.unadvised).into_iter().enumerate() {
-            self.complete(id, result, count - position);
-        }
-    }
-
-    fn complete(&mut self, id: PropertyId, mut result: CheckResult, open: usize) {
         if self.plan.with_advice
-            && result.verdict() != Verdict::Proved
+            && result.verdict() == Verdict::Unknown
             && let Some(family) = self.model.family()
         {
-            family.advise(&mut result, self.options, &share(self.budget, open));
+            family.advise(&mut result, self.options);
         }
         (self.events)(CheckEvent::Complete(id, Box::new(Ok(result))));
     }

@@ -39,8 +39,8 @@ pub trait Family {
     /// Checks a certificate against this model. The certificate names the property that it proves.
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure>;
 
-    /// Adds advice, and details that are expensive to compute, to a violated or unknown result.
-    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget);
+    /// Adds advice to an unknown result.
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>);
 
     /// Explains a proof, or the potential counterexample of an unknown result, in the instance `shown`.
     fn explain(

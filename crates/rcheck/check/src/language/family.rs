@@ -362,7 +362,7 @@ impl Family for Agents {
     }
 
     /// The results already have their advice.
-    fn advise(&self, _: &mut CheckResult, _: &Options<'_>, _: &Budget) {}
+    fn advise(&self, _: &mut CheckResult, _: &Options<'_>) {}
 
     fn explain(
         &self,

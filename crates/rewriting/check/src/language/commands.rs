@@ -180,7 +180,7 @@ impl Family for RewritingModel {
         certificate::certify(self, certificate, budget)
     }
 
-    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, _: &Budget) {
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>) {
         advice::advise(self, result, options);
     }
 

@@ -178,8 +178,8 @@ impl Family for Sliced {
         model.certify(certificate, budget)
     }
 
-    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
-        self.owner(&result.property.name).advise(result, options, budget);
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>) {
+        self.owner(&result.property.name).advise(result, options);
     }
 
     fn explain(
