@@ -5,6 +5,7 @@
 
 mod features;
 mod guess;
+mod tuning;
 
 use std::collections::BTreeSet;
 

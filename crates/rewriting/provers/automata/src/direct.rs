@@ -70,9 +70,7 @@ use crate::kind::InvariantKind;
 use crate::outcome::{self, BoundedExplorer, Halt};
 use crate::strategy::{Attempt, Findings, InvariantChoice, Prover, QueryResult, run};
 use crate::summary::Plan;
-
-/// The number of joins after which an inconclusive attempt triggers [`Learner::restart`].
-const RESTART_EFFORT: u64 = 100_000;
+use crate::tuning::uniform_sets::RESTART_EFFORT;
 
 /// The engine's result. A proof carries its certificate.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;

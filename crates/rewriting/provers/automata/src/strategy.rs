@@ -11,16 +11,10 @@ mod run;
 pub use run::{Findings, Prover, QueryResult, run};
 
 use crate::kind::InvariantKind;
+use crate::tuning::rounds::{MAX_FIRST, MAX_LAST, MAX_SECOND};
 
 /// The number of states to explore in the instance of each potential counterexample.
 pub const SHALLOW_STATES: usize = 5_000;
-
-/// The maximum number of joins for each set of kinds in the first and in the second round.
-const MAX_FIRST: u64 = 100_000;
-const MAX_SECOND: u64 = 2_000_000;
-
-/// The maximum number of joins for a query with the last-resort kinds.
-const MAX_LAST: u64 = 2_000_000;
 
 /// The invariants that a proof may use.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -16,19 +16,9 @@ use paramcheck_rewriting_protocol::model::{
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
 use crate::print::{Level, Printer, name};
-
-/// The maximum number of values of a type, and of elements of an array, that get a set each.
-const MAX_VALUES: usize = 32;
-
-/// The maximum number of values of an enumeration whose subsets are all tried.
-const MAX_SUBSET_VALUES: usize = 6;
-
-/// The maximum number of components in a member of a set.
-const MAX_ARITY: usize = 3;
-
-/// The maximum number of sets of one kind, and of the tests of targets.
-const MAX_SETS: usize = 600;
-const MAX_TARGET_TESTS: usize = 64;
+use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
+use crate::tuning::subsets::MAX_SUBSET_VALUES;
+use crate::tuning::targets::MAX_TARGET_TESTS;
 
 /// The condition of the set of all tuples.
 pub(crate) const ALL: &str = "true";

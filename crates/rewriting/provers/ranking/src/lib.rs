@@ -13,6 +13,7 @@ pub mod orders;
 mod print;
 mod samples;
 mod search;
+pub mod tuning;
 mod waits;
 
 pub use samples::{Graph, Samples};

@@ -25,17 +25,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use crate::candidates::{Template, add_name, elements, subset_tests, value_tests};
 use crate::print::{Level, Printer, name};
 use crate::samples::{Graph, Samples};
-
-/// The maximum number of orders that are proposed.
-const MAX_ORDERS: usize = 2;
-
-/// The maximum numbers of relations and of phases for one component type.
-const MAX_RELATIONS: usize = 24;
-const MAX_PHASES: usize = 64;
-
-/// The number of instances that are examined for one type, and of states in each.
-const INSTANCES: usize = 3;
-const STATES: usize = 250;
+use crate::tuning::orders::{INSTANCES, MAX_ORDERS, MAX_PHASES, MAX_RELATIONS, STATES};
 
 /// The number of evaluations that count as one check of the budget.
 const EVALUATIONS_PER_CHECK: usize = 1_024;

@@ -17,29 +17,13 @@ use paramcheck_rewriting_unfolding::unfold::try_unfold;
 use rustc_hash::FxBuildHasher;
 use std::ops::Range;
 
-/// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
-const SIZES: usize = 4;
-const MAX_SIZES: usize = 8;
-
-/// The number of instances of one size that are sampled, and that are tried.
-const INSTANCES: usize = 4;
-const MAX_TREES: usize = 32;
-
-/// The number of initial states of an instance.
-const INITIAL_STATES: usize = 12;
-
-/// The maximum number of steps that are sampled in one instance, and of its transitions.
-const MAX_STEPS: usize = 3_000;
-
-/// The work for sampling one instance, in budget checks.
-const MAX_WORK: u64 = 500;
+use crate::tuning::samples::{
+    INITIAL_STATES, INSTANCES, MAX_SIZES, MAX_STEPS, MAX_TREES, MAX_WORK, SIZES, WALK,
+};
 
 /// The number of values in successors that count as one check of the budget. Each successor counts as `STEP_COST` more.
 const VALUES_PER_CHECK: usize = 2_000;
 const STEP_COST: usize = 40;
-
-/// The average length of a random walk.
-const WALK: u64 = 25;
 
 /// A step between two sampled states.
 pub(crate) struct Step {

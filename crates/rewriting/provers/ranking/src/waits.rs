@@ -12,9 +12,7 @@ use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use rustc_hash::FxHashMap;
 
 use crate::samples::Samples;
-
-/// The maximum number of choices of subjects in one instance.
-const MAX_SUBJECTS: usize = 9;
+use crate::tuning::samples::MAX_SUBJECTS;
 
 /// The number of operations on samples that count as one check of the budget.
 const OPERATIONS_PER_CHECK: u32 = 1_024;

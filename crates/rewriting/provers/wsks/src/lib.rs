@@ -45,6 +45,7 @@ pub mod print;
 pub mod query;
 pub mod simplify;
 pub mod tracks;
+mod tuning;
 
 // The evaluator belongs to the test suite; the unit tests of `simplify` need it as well.
 #[cfg(test)]

@@ -40,8 +40,7 @@ use rules::Rule;
 use tracks::Numbers;
 use write::write;
 
-/// On words, [`pays`] requires a set quantifier whose body has more tracks than this.
-const WIDE: usize = 30;
+use crate::tuning::simplification::WIDE;
 
 /// The limits of simplification.
 #[derive(Clone, Debug, PartialEq, Eq)]

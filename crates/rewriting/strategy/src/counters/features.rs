@@ -8,15 +8,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component};
 use paramcheck_rewriting_protocol::model::{Domain, Local, NONE, Protocol, Statement, Type, VariableId};
 
-/// The maximum number of features.
-const MAX_FEATURES: usize = 20;
-
-/// The maximum number of values of a range that are distinguished.
-const MAX_VALUES: u64 = 8;
-
-/// The maximum number of elements of one array that are read, and of terms.
-const MAX_ELEMENTS: usize = 32;
-const MAX_TERMS: usize = 200;
+use super::tuning::features::{MAX_ELEMENTS, MAX_FEATURES, MAX_TERMS, MAX_VALUES};
 
 /// A value that depends on a state and on the names.
 #[derive(Clone)]

@@ -15,9 +15,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
 
 use super::features::{self, Feature, read_text};
-
-/// The maximum number of features in a condition.
-const MAX_WIDTH: usize = 3;
+use super::tuning::conditions::MAX_WIDTH;
 
 /// The outcomes of some features for one component.
 type Class = Vec<i64>;

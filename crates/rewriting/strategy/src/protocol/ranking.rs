@@ -17,6 +17,7 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_ranking::tuning::arguments::{MAX_ARGUMENTS, MAX_BLOCKED};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
@@ -25,12 +26,6 @@ use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
 use self::restarts::Restarts;
 use super::clauses::{Claim, Searched, translating};
-
-/// The maximum number of arguments that are tried under one fairness assumption.
-const MAX_ARGUMENTS: usize = 6;
-
-/// The number of arguments whose helpful actions may block, after which the search ends.
-const MAX_BLOCKED: usize = 2;
 
 /// The reason why there is no proof.
 #[derive(Debug)]

@@ -19,16 +19,12 @@ use rustc_hash::FxHashMap;
 
 use super::{Learned, Learner, Query, Session};
 use crate::strategy::QueryResult;
+use crate::tuning::cases::{ATOM_FACTOR, CASE_COST};
 
 /// The maximum number of cases.
 const MAX_CASES: usize = 1_024;
 /// The maximum number of cases times the size of the error.
 const MAX_TOTAL_SIZE: usize = 4_000_000;
-
-/// The estimated factor by which each atom multiplies the cost of a proof, at least.
-const ATOM_FACTOR: u64 = 8;
-/// The estimated fixed cost of a case. An error with two small atoms is not worth splitting.
-const CASE_COST: u64 = ATOM_FACTOR * ATOM_FACTOR;
 
 /// Formulas whose union is `error`. The result is `error` alone unless splitting is estimated to be cheaper.
 pub(super) fn split(error: &ErrorFormula) -> Vec<ErrorFormula> {

@@ -25,6 +25,8 @@ use super::results::CellId;
 use super::sets::Sets;
 use crate::intern::Rows;
 use crate::outcome::Halt;
+use crate::tuning::batches::{BATCHES, EXPENSIVE};
+use crate::tuning::join_caches::PER_TABLE;
 
 /// A configuration of a symbol.
 #[derive(Clone, Debug)]
@@ -122,15 +124,8 @@ struct Joined {
     origin: Origin,
 }
 
-/// The total number of batches of failing configurations to collect, beyond those of the smallest size.
-const BATCHES: usize = 4;
-/// The approximate number of pairs of a Q and a production that share a join table. A single table would have
-/// poor locality.
-const PER_TABLE: u32 = 256;
 /// The number of element combinations that cost about as much as one join.
 const COMBINATIONS_PER_JOIN: u64 = 16;
-/// The number of joins above which a fixpoint counts as expensive.
-const EXPENSIVE: u64 = 100_000;
 
 /// A fixpoint computation: one query with the sets learned so far.
 pub(crate) struct Fixpoint<'f, 'a, E: Extension> {

@@ -19,10 +19,7 @@ use super::place::{PlaceId, Places};
 use super::results::{BLOCKED, CellId, Results, UNTRIED};
 use super::unobserved::Unobserved;
 use crate::intern::Rows;
-
-/// The maximum number of cached [`JoinedPlaces`]. In a larger cache, a lookup is slower than recomputing the
-/// result.
-const MAX_CACHED: usize = 14_000;
+use crate::tuning::join_caches::MAX_CACHED;
 
 /// The initial state of a component.
 #[derive(Clone, Copy, Debug)]

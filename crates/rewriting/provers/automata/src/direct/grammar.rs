@@ -23,6 +23,7 @@ use rustc_hash::FxHashMap;
 
 use super::place::{PlaceId, Places};
 use crate::summary::Site;
+use crate::tuning::join_order::LOOK_AHEAD;
 
 define_index! {
     /// A symbol of the binary grammar.
@@ -147,9 +148,6 @@ pub(crate) struct Grammar {
     /// For each rule, the positions of its instance atoms among all its atoms.
     instances: IndexVec<RuleId, Vec<usize>>,
 }
-
-/// The number of waiting parts that are considered for the next join. This suffices for handwritten rules.
-const LOOK_AHEAD: usize = 16;
 
 /// An atom of a rule, or a borrowed parameter, waiting to be joined.
 struct Part {

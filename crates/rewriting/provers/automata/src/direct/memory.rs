@@ -17,14 +17,11 @@ use rustc_hash::FxHashMap;
 use super::refute::catalog::{Catalog, Refuting};
 use super::refute::{self, Joins};
 use crate::kind::InvariantKind;
+use crate::tuning::catalogs::SEARCHES_BEFORE_CATALOG;
 
 /// The maximum number of cached instances, and of places and transitions in each.
 const MAX_INSTANCES: usize = 64;
 const MAX_NET: usize = 10_000;
-
-/// The number of searches for one kind in one instance after which a catalog is built. It costs about as much
-/// as these searches.
-const SEARCHES_BEFORE_CATALOG: usize = 16;
 
 /// The caches for one system.
 #[derive(Default)]

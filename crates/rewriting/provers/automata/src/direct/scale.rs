@@ -4,18 +4,8 @@ use itertools::Itertools;
 use paramcheck_rewriting_rules::system::System;
 
 use super::grammar::{Grammar, Production};
-
-/// The number of markings of a join's variables, per choice of their types, from which states are merged.
-/// Below it, merging gains little and makes certificates harder to read.
-const MIN_MARKINGS: usize = 64;
-
-/// The number of pairs of a production and a type for which the strategy's effort limits are tuned.
-const USUAL_BREADTH: usize = 1_000;
-
-/// The number of failing configurations of one size to learn from at once: the minimum, and the number per
-/// type of a variable.
-const MIN_BATCH: usize = 64;
-const BATCH_PER_TYPE: usize = 8;
+use crate::tuning::batches::{BATCH_PER_TYPE, MIN_BATCH};
+use crate::tuning::large_systems::{MIN_MARKINGS, USUAL_BREADTH};
 
 /// The parameters for one grammar.
 #[derive(Clone, Copy)]

@@ -2,9 +2,7 @@
 
 use crate::encoding::{EncodeError, Encoder, MAX_BOUND};
 use crate::formula::{FormulaId, NodeVariable, SetVariable};
-
-/// The largest bound that is encoded by quantifying nodes. Larger bounds use partial sums.
-const MAX_QUANTIFIED: u64 = 3;
+use crate::tuning::counting::MAX_QUANTIFIED;
 
 impl Encoder<'_> {
     /// Σ ≥ `bound` at one node: the conditions that hold there weigh at least that much together.

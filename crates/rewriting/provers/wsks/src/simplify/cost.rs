@@ -18,6 +18,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::graph::Node;
 use super::tracks::{Numbers, Tracks};
 use crate::formula::{Formula, FormulaId, Store, Variable};
+use crate::tuning::simplification::{ATOM, STEP};
 
 /// The order of a quantified variable: it ranges over nodes or over sets.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,10 +27,6 @@ enum Order {
     Second,
 }
 
-/// A step costs as much as this many nodes.
-const STEP: u64 = 60;
-/// The size of an atom's automaton.
-const ATOM: u64 = 6;
 /// Longer conjunctions are not reordered, because ordering takes quadratic time.
 const MAX_PRODUCT: usize = 100;
 /// Sizes saturate at this value.

@@ -7,16 +7,10 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_clauses::{Depth, Options, Outcome};
+use paramcheck_rewriting_ranking::tuning::restarts::{LONG_WORK, MAX_RESTARTS, RESTART_WORK};
 use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::protocol::clauses::{Claim, Searched, search, search_with};
-
-/// The work after which a failed search counts as long, and the work for one restart, in budget checks.
-const LONG_WORK: u64 = 8_000;
-const RESTART_WORK: u64 = 900;
-
-/// The number of restarts for all arguments together.
-const MAX_RESTARTS: u64 = 6;
 
 /// The restarts of one prover.
 #[derive(Default)]

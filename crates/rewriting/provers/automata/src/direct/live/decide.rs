@@ -17,9 +17,7 @@ use super::local::{Demand, DemandId, Profile, SlotId};
 use super::outline::{Counts, Group, Outline, Outlines};
 use super::query::{LOOKUPS_PER_JOIN, Query};
 use crate::outcome::Halt;
-
-/// The number of steps explored beyond the witness, for possibility properties.
-const LOOK_AHEAD: usize = 3;
+use crate::tuning::possibility::LOOK_AHEAD;
 
 /// The maximum number of ways to make one condition true.
 const MAX_WAYS: usize = 1 << 14;

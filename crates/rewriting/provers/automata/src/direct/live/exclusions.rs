@@ -24,14 +24,7 @@ use smallvec::SmallVec;
 use super::limit::Placing;
 use super::query::Query;
 use crate::outcome::Halt;
-
-/// The number of sizes, of trees per size, and of markings per tree that are sampled at first.
-const SIZES: usize = 3;
-const TREES: usize = 4;
-const MARKINGS: usize = 1_500;
-
-/// The number of orders in which the conditions of an exclusion are tried on other variables.
-const MAX_ORDERS: usize = 6;
+use crate::tuning::exclusions::{MARKINGS, MAX_ORDERS, SIZES, TREES};
 
 /// The components that a conjecture is about.
 #[derive(Clone, Debug, PartialEq, Eq)]

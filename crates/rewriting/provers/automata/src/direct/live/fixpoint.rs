@@ -28,9 +28,7 @@ use crate::direct::sets::Sets;
 use crate::intern::Numbered;
 use crate::outcome::Halt;
 use crate::summary::Site;
-
-/// The number of failing configurations to collect before learning from them.
-const BATCH: usize = 8;
+use crate::tuning::batches::LIMIT_BATCH;
 
 /// The abstraction of a partial limit, with its origin.
 #[derive(Clone)]
@@ -143,7 +141,7 @@ impl<'q> Fixpoint<'q> {
         self.found = Found::default();
         grammar.symbols.indices().try_for_each(|symbol| self.leaf(symbol))?;
         while let Some(Reverse((size, id))) = self.found.queue.pop() {
-            if self.found.failing.len() >= BATCH || (size > last && !self.found.failing.is_empty()) {
+            if self.found.failing.len() >= LIMIT_BATCH || (size > last && !self.found.failing.is_empty()) {
                 break;
             }
             last = size;
@@ -340,7 +338,7 @@ impl<'q> Fixpoint<'q> {
     fn insert(&mut self, new: Configuration) -> Result<(), Halt> {
         let is_limit = new.symbol == self.engine.grammar.root && self.is_whole(&new.outline);
         let Found { elements, configurations, antichains, failing, queue, .. } = &mut self.found;
-        if is_limit && failing.len() < BATCH && !self.sets.refutes(elements.get(new.elements)) {
+        if is_limit && failing.len() < LIMIT_BATCH && !self.sets.refutes(elements.get(new.elements)) {
             // Record it before it is covered, because each failure may yield a different refutation.
             failing.push(configurations.len());
             configurations.push(new.clone());

@@ -24,19 +24,10 @@ use crate::direct::{Direct, Outcome};
 use crate::kind::InvariantKind;
 use crate::outcome::{Halt, NoExplorer, Unfinished};
 use crate::strategy::InvariantChoice;
-
-/// The maximum number of joins for the early attempt with one label per transition.
-const MAX_EARLY: u64 = 5_000;
-/// The maximum number of joins to prove an exclusion, and to prove that no run ends.
-const MAX_EXCLUDING: u64 = 200_000;
-const MAX_ENDING: u64 = 2_000_000;
-/// The maximum numbers of exclusions, and of conjectures that are not proved.
-const MAX_EXCLUSIONS: usize = 48;
-const MAX_UNPROVED: usize = 12;
-/// The maximum number of traps and siphons.
-const MAX_CLOSED: usize = 10;
-/// The maximum number of changes to the preferred kinds, for each choice of labels.
-const MAX_PREFERENCES: usize = 12;
+use crate::tuning::closed_sets::MAX_CLOSED;
+use crate::tuning::early_labels::MAX_EARLY;
+use crate::tuning::exclusions::{MAX_ENDING, MAX_EXCLUDING, MAX_EXCLUSIONS, MAX_UNPROVED};
+use crate::tuning::preferences::MAX_PREFERENCES;
 
 /// The engine's result for a liveness property.
 #[derive(Clone, Debug)]

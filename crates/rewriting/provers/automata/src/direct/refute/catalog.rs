@@ -13,9 +13,7 @@ use paramcheck_rewriting_unfolding::net::Net;
 
 use super::Encoder;
 use crate::kind::InvariantKind;
-
-/// The maximum number of sets in a catalog.
-const MAX_SETS: usize = 64;
+use crate::tuning::catalogs::MAX_SETS;
 
 /// The invariants of a kind, the smallest first: per place 1 or 0.
 pub(crate) struct Catalog {

@@ -1,0 +1,115 @@
+//! The tuning constants of the proofs by sets and by limits, with one module for each heuristic.
+//!
+//! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
+//! the code that they describe.
+
+/// Attempts with ever more joins, so that one kind of invariant cannot hold up the others.
+pub(crate) mod rounds {
+    /// The maximum number of joins for each set of kinds in the first and in the second round.
+    pub(crate) const MAX_FIRST: u64 = 100_000;
+    pub(crate) const MAX_SECOND: u64 = 2_000_000;
+    /// The maximum number of joins for a query with the last-resort kinds.
+    pub(crate) const MAX_LAST: u64 = 2_000_000;
+}
+
+/// A restart that prefers sets with the same states for all components of a type.
+pub(crate) mod uniform_sets {
+    /// The number of joins after which an inconclusive attempt triggers the restart.
+    pub(crate) const RESTART_EFFORT: u64 = 100_000;
+}
+
+/// Proofs by cases, for an error with many atoms.
+pub(crate) mod cases {
+    /// The estimated factor by which each atom multiplies the cost of a proof, at least.
+    pub(crate) const ATOM_FACTOR: u64 = 8;
+    /// The estimated fixed cost of a case. An error with two small atoms is not worth splitting.
+    pub(crate) const CASE_COST: u64 = ATOM_FACTOR * ATOM_FACTOR;
+}
+
+/// Joins that keep the interface of a rule's parts narrow.
+pub(crate) mod join_order {
+    /// The number of waiting parts that are considered for the next join. This suffices for handwritten rules.
+    pub(crate) const LOOK_AHEAD: usize = 16;
+}
+
+/// Learning from many failures of one fixpoint.
+pub(crate) mod batches {
+    /// The number of failing configurations of one size to learn from at once: the minimum, and the number per
+    /// type of a variable.
+    pub(crate) const MIN_BATCH: usize = 64;
+    pub(crate) const BATCH_PER_TYPE: usize = 8;
+    /// The total number of batches of failing configurations to collect, beyond those of the smallest size.
+    pub(crate) const BATCHES: usize = 4;
+    /// The number of joins above which a fixpoint counts as expensive.
+    pub(crate) const EXPENSIVE: u64 = 100_000;
+    /// The number of failing configurations to collect before learning from them.
+    pub(crate) const LIMIT_BATCH: usize = 8;
+}
+
+/// Merged states and higher limits, for a system with many states or types.
+pub(crate) mod large_systems {
+    /// The number of markings of a join's variables, per choice of their types, from which states are merged.
+    /// Below it, merging gains little and makes certificates harder to read.
+    pub(crate) const MIN_MARKINGS: usize = 64;
+    /// The number of pairs of a production and a type for which the strategy's effort limits are tuned.
+    pub(crate) const USUAL_BREADTH: usize = 1_000;
+}
+
+/// Caches of joins that are small enough to be fast.
+pub(crate) mod join_caches {
+    /// The approximate number of pairs of a Q and a production that share a join table. A single table would have
+    /// poor locality.
+    pub(crate) const PER_TABLE: u32 = 256;
+    /// The maximum number of cached joins of places. In a larger cache, a lookup is slower than recomputing the
+    /// result.
+    pub(crate) const MAX_CACHED: usize = 14_000;
+}
+
+/// A list of all minimal sets of an instance, which serves many properties.
+pub(crate) mod catalogs {
+    /// The number of searches for one kind in one instance after which a catalog is built. It costs about as much
+    /// as these searches.
+    pub(crate) const SEARCHES_BEFORE_CATALOG: usize = 16;
+    /// The maximum number of sets in a catalog.
+    pub(crate) const MAX_SETS: usize = 64;
+}
+
+/// A brief attempt at a liveness property with one label for each transition.
+pub(crate) mod early_labels {
+    /// The maximum number of joins for the early attempt with one label per transition.
+    pub(crate) const MAX_EARLY: u64 = 5_000;
+}
+
+/// Safety lemmas that contradict a limit or the end of a run.
+pub(crate) mod exclusions {
+    /// The number of sizes, of trees per size, and of markings per tree that are sampled at first.
+    pub(crate) const SIZES: usize = 3;
+    pub(crate) const TREES: usize = 4;
+    pub(crate) const MARKINGS: usize = 1_500;
+    /// The number of orders in which the conditions of an exclusion are tried on other variables.
+    pub(crate) const MAX_ORDERS: usize = 6;
+    /// The maximum number of joins to prove an exclusion, and to prove that no run ends.
+    pub(crate) const MAX_EXCLUDING: u64 = 200_000;
+    pub(crate) const MAX_ENDING: u64 = 2_000_000;
+    /// The maximum numbers of exclusions, and of conjectures that are not proved.
+    pub(crate) const MAX_EXCLUSIONS: usize = 48;
+    pub(crate) const MAX_UNPROVED: usize = 12;
+}
+
+/// Traps and siphons that restrict the order of the steps in a limit.
+pub(crate) mod closed_sets {
+    /// The maximum number of traps and siphons.
+    pub(crate) const MAX_CLOSED: usize = 10;
+}
+
+/// Witnesses of preferred kinds.
+pub(crate) mod preferences {
+    /// The maximum number of changes to the preferred kinds, for each choice of labels.
+    pub(crate) const MAX_PREFERENCES: usize = 12;
+}
+
+/// Steps beyond the witness of a limit.
+pub(crate) mod possibility {
+    /// The number of steps explored beyond the witness, for possibility properties.
+    pub(crate) const LOOK_AHEAD: usize = 3;
+}

@@ -1,0 +1,76 @@
+//! The tuning constants of the search for rankings, with one module for each heuristic.
+//!
+//! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
+//! the code that they describe.
+
+/// Random walks in the smallest instances.
+pub(crate) mod samples {
+    /// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
+    pub(crate) const SIZES: usize = 4;
+    pub(crate) const MAX_SIZES: usize = 8;
+    /// The number of instances of one size that are sampled, and that are tried.
+    pub(crate) const INSTANCES: usize = 4;
+    pub(crate) const MAX_TREES: usize = 32;
+    /// The number of initial states of an instance.
+    pub(crate) const INITIAL_STATES: usize = 12;
+    /// The maximum number of steps that are sampled in one instance, and of its transitions.
+    pub(crate) const MAX_STEPS: usize = 3_000;
+    /// The work for sampling one instance, in budget checks.
+    pub(crate) const MAX_WORK: u64 = 500;
+    /// The average length of a random walk.
+    pub(crate) const WALK: u64 = 25;
+    /// The maximum number of choices of subjects in one instance.
+    pub(crate) const MAX_SUBJECTS: usize = 9;
+}
+
+/// Sets of tuples of components, by the values of variables.
+pub(crate) mod sets {
+    /// The maximum number of values of a type, and of elements of an array, that get a set each.
+    pub(crate) const MAX_VALUES: usize = 32;
+    /// The maximum number of components in a member of a set.
+    pub(crate) const MAX_ARITY: usize = 3;
+    /// The maximum number of sets of one kind.
+    pub(crate) const MAX_SETS: usize = 600;
+}
+
+/// Sets by several values of an enumeration.
+pub(crate) mod subsets {
+    /// The maximum number of values of an enumeration whose subsets are all tried.
+    pub(crate) const MAX_SUBSET_VALUES: usize = 6;
+}
+
+/// Sets by the target of a reference.
+pub(crate) mod targets {
+    /// The maximum number of tests of targets.
+    pub(crate) const MAX_TARGET_TESTS: usize = 64;
+}
+
+/// Orders from history.
+pub(crate) mod orders {
+    /// The maximum number of orders that are proposed.
+    pub(crate) const MAX_ORDERS: usize = 2;
+    /// The maximum numbers of relations and of phases for one component type.
+    pub(crate) const MAX_RELATIONS: usize = 24;
+    pub(crate) const MAX_PHASES: usize = 64;
+    /// The number of instances that are examined for one type, and of states in each.
+    pub(crate) const INSTANCES: usize = 3;
+    pub(crate) const STATES: usize = 250;
+}
+
+/// Further arguments after one has failed.
+pub mod arguments {
+    /// The maximum number of arguments that are tried under one fairness assumption.
+    pub const MAX_ARGUMENTS: usize = 6;
+    /// The number of arguments whose helpful actions may block, after which the search ends.
+    pub const MAX_BLOCKED: usize = 2;
+}
+
+/// Restarts of the clause engine with other samples.
+pub mod restarts {
+    /// The work after which a failed search counts as long, in budget checks.
+    pub const LONG_WORK: u64 = 8_000;
+    /// The work for one restart.
+    pub const RESTART_WORK: u64 = 900;
+    /// The number of restarts for all arguments together.
+    pub const MAX_RESTARTS: u64 = 6;
+}

@@ -1,0 +1,21 @@
+//! The tuning constants of the search for equations, with one module for each heuristic.
+//!
+//! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
+//! the code that they describe.
+
+/// Tests of the counted component, from the variables around it.
+pub(crate) mod features {
+    /// The maximum number of features.
+    pub(crate) const MAX_FEATURES: usize = 20;
+    /// The maximum number of values of a range that are distinguished.
+    pub(crate) const MAX_VALUES: u64 = 8;
+    /// The maximum number of elements of one array that are read, and of terms.
+    pub(crate) const MAX_ELEMENTS: usize = 32;
+    pub(crate) const MAX_TERMS: usize = 200;
+}
+
+/// Conditions that combine several features.
+pub(crate) mod conditions {
+    /// The maximum number of features in a condition.
+    pub(crate) const MAX_WIDTH: usize = 3;
+}
