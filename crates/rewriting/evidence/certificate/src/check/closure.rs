@@ -19,7 +19,7 @@ use paramcheck_rewriting_rules::rule::{
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::base::{Interner, Meter, Place, parameter_types, unpassed_parameters};
+use super::base::{Interner, Meter, Place, Tuple, parameter_types, unpassed_parameters};
 use super::extension::{Context, End, Extensions, Marking, NO_NOTES, Noted, Notes, Site};
 use super::formula::ErrorStates;
 use super::kind::Kind;
@@ -241,7 +241,7 @@ impl<'a> Closure<'a> {
         &mut self,
         rule_id: RuleId,
         rule: &Rule,
-        items: &mut Vec<(Vec<VariableId>, Item)>,
+        items: &mut Vec<(Tuple<VariableId>, Item)>,
     ) -> Result<Table, Stop> {
         let is_parameter = |variable: VariableId| variable.index() < rule.parameter_count;
         let everything = self.unit();

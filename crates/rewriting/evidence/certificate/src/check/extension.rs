@@ -58,7 +58,7 @@ pub(super) struct Site<'a> {
 /// An item that a join evaluates.
 pub(super) struct PlacedItem {
     /// The positions of its variables in the joined marking: those of the left group, then the new ones.
-    pub(super) positions: Vec<usize>,
+    pub(super) positions: Tuple<usize>,
     pub(super) item: Item,
 }
 

@@ -11,7 +11,7 @@ use paramcheck_rewriting_rules::system::System;
 use rustc_hash::FxHashSet;
 use smallvec::{SmallVec, smallvec};
 
-use super::base::{Part, Place};
+use super::base::{Part, Place, Tuple};
 use super::formula::Formula;
 use super::kind::Kind;
 use super::rejection::Section;
@@ -52,7 +52,7 @@ pub(super) enum Item {
         /// The interaction.
         id: InteractionId,
         /// Its ports.
-        ports: Vec<PortId>,
+        ports: Tuple<PortId>,
     },
     /// An interaction relates the components that it names, regardless of their states.
     Tie {
@@ -86,7 +86,7 @@ impl Query<'_> {
     }
 
     /// The unquantified interactions and the patterns of a rule, each with its variables.
-    pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Vec<VariableId>, Item)> {
+    pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Tuple<VariableId>, Item)> {
         let rule = &self.system.rules[rule_id];
         let mut items = Vec::new();
         for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| !one.is_quantified()) {

@@ -148,7 +148,7 @@ impl Plan {
         rule: RuleId,
         left: &[VariableId],
         right: &[VariableId],
-        items: &mut Vec<(Vec<VariableId>, Item)>,
+        items: &mut Vec<(Tuple<VariableId>, Item)>,
         is_needed: impl Fn(VariableId) -> bool,
     ) -> Plan {
         let find = |variables: &[VariableId], wanted| variables.iter().position(|known| *known == wanted);
@@ -169,13 +169,10 @@ impl Plan {
 
         // An item is evaluated as soon as the row has all its variables.
         let mut planned = Vec::new();
-        items.retain(|(variables, item)| {
-            let positions: Option<Vec<usize>> =
-                variables.iter().map(|variable| find(&joined, *variable)).collect();
-            let is_waiting = positions.is_none();
-            planned.extend(positions.map(|positions| PlacedItem { positions, item: item.clone() }));
-            is_waiting
-        });
+        for (variables, item) in items.extract_if(.., |(own, _)| own.iter().all(|one| joined.contains(one))) {
+            let positions = variables.iter().filter_map(|variable| find(&joined, *variable)).collect();
+            planned.push(PlacedItem { positions, item });
+        }
 
         // The result keeps the variables that are still needed, in the order of the rule.
         let mut kept: Vec<(VariableId, usize)> = Vec::new();
@@ -207,7 +204,7 @@ impl Plan {
     pub(super) fn cost(
         left: &[VariableId],
         right: &[VariableId],
-        items: &[(Vec<VariableId>, Item)],
+        items: &[(Tuple<VariableId>, Item)],
         is_needed: impl Fn(VariableId) -> bool,
     ) -> (usize, usize) {
         let joined = || left.iter().chain(right);
@@ -251,8 +248,8 @@ struct Memory {
     entries: FxHashMap<(u32, u32), Option<u32>>,
     /// Entry sets of the right table, grouped.
     groups: FxHashMap<EntrySetId, Tuple<Hashed>>,
-    /// Whether the transitions of an item (by position in the plan) keep an invariant.
-    keeps: FxHashMap<(usize, Agreement), bool>,
+    /// Whether the interactions of the plan keep an invariant with these parts in the joined row.
+    keeps: FxHashMap<Agreement, bool>,
 }
 
 impl Store<'_> {
@@ -375,12 +372,22 @@ impl Store<'_> {
         Ok(result)
     }
 
+    /// Whether the interactions of `plan` preserve an invariant that has these `parts` in the joined row.
+    fn keeps(&self, plan: &Plan, kind: Kind, parts: &[PartId]) -> bool {
+        plan.join.items.iter().all(|PlacedItem { positions, item }| {
+            let Item::Interaction { id, .. } = item else { return true };
+            let own: Tuple<&Part> =
+                positions.iter().map(|position| self.context.parts.get(parts[*position])).collect();
+            self.context.query.keeps(plan.join.rule, *id, kind, &own)
+        })
+    }
+
     /// The union of two sets of places. Returns `None` if they differ on shared variables, if a transition of
     /// the plan's interactions violates the invariant, or if the union can no longer refute a marking.
     fn join_entries(
         &mut self,
         plan: &Plan,
-        keeps: &mut FxHashMap<(usize, Agreement), bool>,
+        keeps: &mut FxHashMap<Agreement, bool>,
         left: u32,
         right: u32,
     ) -> Result<Option<u32>, Stop> {
@@ -413,17 +420,10 @@ impl Store<'_> {
         }
 
         // Each interaction that this join completes must preserve the invariant.
-        for (number, PlacedItem { positions, item }) in plan.join.items.iter().enumerate() {
-            let Item::Interaction { id, .. } = item else { continue };
-            let of_item: Tuple<PartId> = positions.iter().map(|position| parts[*position]).collect();
-            let is_kept = *keeps.entry((number, (kind, of_item))).or_insert_with_key(|(_, (_, of_item))| {
-                let of_item: Tuple<&Part> =
-                    of_item.iter().map(|part| self.context.parts.get(*part)).collect();
-                self.context.query.keeps(plan.join.rule, *id, kind, &of_item)
-            });
-            if !is_kept {
-                return Ok(None);
-            }
+        let is_kept =
+            keeps.entry((kind, parts)).or_insert_with_key(|(_, parts)| self.keeps(plan, kind, parts));
+        if !*is_kept {
+            return Ok(None);
         }
 
         let shape = Shape { kind, parts: kept, initial };
