@@ -68,10 +68,6 @@ impl Language for Toy {
         }
         Loaded { model: Some(Box::new(model)), ..Loaded::default() }
     }
-
-    fn format(&self, source: &SourceFile) -> Result<String, Vec<Diagnostic>> {
-        Ok(source.text.lines().map(|line| line.split_whitespace().join(" ") + "\n").collect())
-    }
 }
 
 fn malformed(span: Span) -> Diagnostic {
@@ -134,21 +130,15 @@ impl Counters {
             ["rule", name, tested, relation, bound, changed, increment] => {
                 let guard = self.guard(tested, relation, bound)?;
                 let counter = self.counter(changed);
-                self.rules.push(Rule {
-                    name: name.to_owned(),
-                    guard,
-                    counter,
-                    increment: increment.parse().ok()?,
-                });
+                let increment = increment.parse().ok()?;
+                self.rules.push(Rule { name: name.to_owned(), guard, counter, increment });
             }
             ["error", name, counter, relation, bound] | [name, "=", counter, relation, bound] => {
                 let guard = self.guard(counter, relation, bound)?;
                 self.errors.push(guard);
-                let name = name.to_owned();
                 let formula = format!("{counter} {relation} {bound}");
-                let group = self.properties.len();
-                let inclusion = Default::default();
-                self.properties.push(Property { name, kind: Kind::Error, formula, span, group, inclusion });
+                let property = Property::new(name, Kind::Error, formula, Default::default());
+                self.properties.push(Property { span, ..property });
             }
             _ => return None,
         }

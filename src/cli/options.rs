@@ -141,7 +141,9 @@ pub(super) fn add_languages(
     let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
         described(argument, infos().flat_map(choices).copied())
     };
+    let bounds_runs = !matches!(command.get_name(), "crosscheck" | "explore");
     command = command.mut_args(|argument| match argument.get_id().as_str() {
+        "max_steps" if !bounds_runs => argument.hide(true),
         "language" => {
             let names = all().map(|info| PossibleValue::new(info.name).hide(!supports(info)));
             argument.value_parser(PossibleValuesParser::new(names))

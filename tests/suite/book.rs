@@ -89,7 +89,11 @@ fn the_page_of_languages_is_current() {
     ];
     let introduction =
         "All languages share the [commands](commands.md). The table lists the values that each supports.";
-    check_page("languages.md", &format!("# Features by language\n\n{introduction}\n\n{}", rows.concat()));
+    let rest = include_str!("book/languages.txt");
+    check_page(
+        "languages.md",
+        &format!("# Features by language\n\n{introduction}\n\n{}{rest}", rows.concat()),
+    );
 }
 
 #[test]

@@ -18,6 +18,7 @@ mod crosscheck;
 mod draw;
 #[cfg(feature = "thorough")]
 mod engines;
+mod every_language;
 #[cfg(feature = "thorough")]
 mod exports;
 #[cfg(feature = "thorough")]

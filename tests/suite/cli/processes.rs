@@ -117,11 +117,11 @@ fn programs_are_written() {
 }
 
 #[test]
-fn a_large_automaton_is_not_blamed_on_the_state_limit() {
+fn the_state_limit_also_bounds_the_product_with_a_large_automaton() {
     let choices = itertools::join((0..70).map(|k| format!("a{k}.P")), " + ");
     let assumptions =
         itertools::join((0..70).map(|k| format!("(G F did a{k} -> G F did a{})", (k + 1) % 70)), " & ");
     let text = format!("P = {choices}; system P; check c = ltl ({assumptions}) -> G F did a0;");
-    let output = run_with(&["-", "--language", "ccs"], text).output_of(3);
-    assert!(output.contains("automaton") && !output.contains("--max-states"), "{output}");
+    let output = run_with(&["-", "--language", "ccs", "--max-states", "200"], text).output_of(3);
+    assert!(output.contains("the limit of 200 states"), "{output}");
 }

@@ -85,7 +85,7 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     let file = desk.folder.join("expected.toml");
     fs::write(&file, format!("[{model:?}]\n{name:?} = \"proved\"\n")).unwrap();
     desk.run(&["test", "."], "", 1);
-    let has_formatter = [".rws", ".rs", ".toy"].iter().any(|extension| model.ends_with(extension));
+    let has_formatter = [".rws", ".rs"].iter().any(|extension| model.ends_with(extension));
     assert_eq!(desk.run(&["fmt", model], "", if has_formatter { 0 } else { 2 }).is_empty(), !has_formatter);
     assert!(desk.run(&["report", model], "", 0).contains(name));
 

@@ -46,9 +46,6 @@ pub(crate) fn triples(
         let number = agents.len() as u32;
         let (scope, begin) = positions.agent(number, term, work)?;
         let mut own = of_agent(&operators, positions, scope, number, work)?;
-        for draft in &mut own {
-            draft.parts = draft.label().into_iter().collect();
-        }
         work.triple()?;
         let start = positions.offer();
         let first = Draft {
@@ -57,7 +54,6 @@ pub(crate) fn triples(
             exit: vec![begin],
             agents: vec![number],
             via: None,
-            parts: Vec::new(),
         };
         agents.push((term, begin, start));
         Ok(std::iter::once(first).chain(own).collect())

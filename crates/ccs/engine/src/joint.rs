@@ -23,16 +23,9 @@ pub(crate) struct Draft {
     pub(crate) agents: Vec<u32>,
     /// For a `tau` of two actions: the one with the smaller id.
     pub(crate) via: Option<LabelId>,
-    /// For a joint step of several agents, the label of each. Empty within an agent.
-    pub(crate) parts: Vec<LabelId>,
 }
 
 impl Draft {
-    /// The agents, with their labels.
-    fn participants(&self) -> impl Iterator<Item = (u32, Option<LabelId>)> {
-        self.agents.iter().enumerate().map(|(position, agent)| (*agent, self.parts.get(position).copied()))
-    }
-
     pub(crate) fn label(&self) -> Option<LabelId> {
         match self.action {
             Action::Step(label) => Some(label),
@@ -158,17 +151,15 @@ fn both(one: &Draft, other: &Draft, label: LabelId, work: &mut Work<'_>) -> Resu
     work.conditions(one.entry.len() + other.entry.len() + one.exit.len() + other.exit.len())?;
     let mut entry = [one.entry.as_slice(), &other.entry].concat();
     entry.sort_unstable();
-    let mut participants: Vec<(u32, Option<LabelId>)> =
-        one.participants().chain(other.participants()).collect();
-    participants.sort_unstable();
-    participants.dedup_by_key(|(agent, _)| *agent);
+    let mut agents = [one.agents.as_slice(), &other.agents].concat();
+    agents.sort_unstable();
+    agents.dedup();
     let synchronized = if label == tau() { one.label().min(other.label()) } else { None };
     Ok(Draft {
         entry,
         action: Action::Step(label),
         exit: [one.exit.as_slice(), &other.exit].concat(),
-        agents: participants.iter().map(|(agent, _)| *agent).collect(),
-        parts: participants.iter().filter_map(|(_, label)| *label).collect(),
+        agents,
         via: synchronized.or(one.via).or(other.via),
     })
 }
@@ -237,7 +228,6 @@ impl Builder<'_, '_, '_, '_> {
                         exit: vec![*target],
                         agents: agents.clone(),
                         via: None,
-                        parts: Vec::new(),
                     });
                 }
             }
@@ -265,14 +255,7 @@ impl Builder<'_, '_, '_, '_> {
                 self.work.triple()?;
                 self.work.conditions(entry.len())?;
                 entry.sort_unstable();
-                triples.push(Draft {
-                    entry,
-                    action: Action::Join,
-                    exit: vec![next],
-                    agents,
-                    via: None,
-                    parts: Vec::new(),
-                });
+                triples.push(Draft { entry, action: Action::Join, exit: vec![next], agents, via: None });
             }
         }
         Ok(())
@@ -311,7 +294,6 @@ impl Builder<'_, '_, '_, '_> {
                 exit: std::iter::once(id).chain(triple.exit.iter().copied()).collect(),
                 agents: vec![self.agent],
                 via: triple.via,
-                parts: Vec::new(),
             });
         }
         Ok(())

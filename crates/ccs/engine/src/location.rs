@@ -74,8 +74,8 @@ pub(crate) fn finish(
     }
     for draft in drafts.triples {
         let exit = locations.exit(&draft.exit, structure, work)?;
-        let Draft { entry, action, agents, via, parts, .. } = draft;
-        structure.triples.push(Triple { agents, via, parts, ..Triple::new(0, entry, action, exit) });
+        let Draft { entry, action, agents, via, .. } = draft;
+        structure.triples.push(Triple { agents, via, ..Triple::new(0, entry, action, exit) });
     }
     Ok(())
 }

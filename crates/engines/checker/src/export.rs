@@ -217,6 +217,14 @@ pub fn reject_fairness(format: &str, settings: &Settings) -> Result<(), Failure>
     Err(ignored_option(format, "--fairness"))
 }
 
+/// Rejects a bound on the length of runs, for a format that describes all of them.
+///
+/// # Errors
+/// There is a bound.
+pub fn reject_bound(format: &str, about: &About<'_>) -> Result<(), Failure> {
+    about.options.max_steps.map_or(Ok(()), |_| Err(ignored_option(format, "--max-steps")))
+}
+
 /// The failure for an option that may change a verdict, but that `format` cannot express.
 pub fn ignored_option(format: &str, option: &str) -> Failure {
     Failure::invalid(format!("{option} has no effect on `--as {format}`"), "omit it")

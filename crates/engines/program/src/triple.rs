@@ -163,9 +163,6 @@ pub struct Triple {
     pub agents: Vec<u32>,
     /// For a `tau` that synchronizes an action with its co-action, the one with the smaller id.
     pub via: Option<LabelId>,
-    /// The label of each participant's own step, before the operators above the agents apply; may be empty.
-    /// This is an untrusted hint for the comparison with the reference semantics.
-    pub parts: Vec<LabelId>,
 }
 
 /// The new location of a counter, depending on its current location.
@@ -203,17 +200,7 @@ impl Triple {
         let guard = Expression::TRUE;
         let assignments = Vec::new();
         let agents = vec![agent];
-        Triple {
-            entry,
-            guard,
-            action,
-            assignments,
-            exit,
-            cases: Vec::new(),
-            agents,
-            via: None,
-            parts: Vec::new(),
-        }
+        Triple { entry, guard, action, assignments, exit, cases: Vec::new(), agents, via: None }
     }
 
     /// Sets the guard and the assignments, dropping self-assignments.

@@ -111,6 +111,36 @@ fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
 }
 
 #[test]
+fn a_killed_run_is_resumed_to_the_exact_count_in_each_language() {
+    let models: [&[&str]; 6] = [
+        &["examples/philosophers/alt-philo-sym.rws", "--size", "16", "--reduction", "none"],
+        &["tests/cases/rewriting/cubicle/german.cub", "--size", "2", "--reduction", "none"],
+        &["examples/ccs/peterson.ccs"],
+        &["examples/chor/meeting.chor"],
+        &["tests/cases/labs/examples/leader.labs", "n=5"],
+        &["tests/cases/rcheck/models/allocation.rcp"],
+    ];
+    let counts = |run: &Run| {
+        let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
+        let space = &document["state_spaces"][0];
+        assert!(run.code == 0 && space["states"].is_string() && space["incomplete"].is_null(), "{run:?}");
+        ["states", "transitions", "deadlocks"].map(|key| space[key].clone())
+    };
+
+    for model in models {
+        let call = [&["explore", "--json"], model].concat();
+        let folder = folder("cluster-languages");
+        let (victim, others) = disturbed(&call, &folder, (1, 1), Signal::KILL);
+        wait(others.into_iter().chain([victim]));
+
+        let expected = counts(&run(&call));
+        for resumed in together(&resuming(&call, &folder), 3, 1) {
+            assert_eq!(counts(&resumed), expected, "{model:?}");
+        }
+    }
+}
+
+#[test]
 fn a_slow_process_does_no_harm() {
     let (slow, others) = disturbed(&SMALL, &folder("cluster-slow"), (2, 0), Signal::STOP);
     sleep(Duration::from_millis(scale::count(300, 1000)));

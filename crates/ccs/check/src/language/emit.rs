@@ -37,6 +37,9 @@ pub(super) fn emit(
 ) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
     export::reject_fairness(format, &model.settings)?;
+    if !export::is_program(format) {
+        export::reject_bound(format, about)?;
+    }
     if model.settings.schedule != Schedule::Any && !export::is_program(format) {
         return Err(export::ignored_option(format, "--schedule"));
     }

@@ -81,7 +81,6 @@ impl Builder {
             agents: vec![0],
             cases: Vec::new(),
             via: None,
-            parts: Vec::new(),
         });
         self
     }

@@ -173,11 +173,11 @@ impl<'a> Builder<'a> {
             (0, bound.max(1)),
             vec![0],
         ));
-        for Step { draft, .. } in
-            self.steps.iter_mut().filter(|step| matches!(step.draft.meaning, Meaning::Step(..)))
-        {
+        for Step { draft, .. } in &mut self.steps {
             draft.guard = all([draft.guard.clone(), at_most(variable(taken), number(bound - 1))]);
-            draft.assignments.push((taken, plus(variable(taken), number(1))));
+            if matches!(draft.meaning, Meaning::Step(..)) {
+                draft.assignments.push((taken, plus(variable(taken), number(1))));
+            }
         }
     }
 

@@ -39,6 +39,9 @@ pub(super) fn emit(
 ) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
     export::reject_fairness(format, &model.settings)?;
+    if !export::is_program(format) {
+        export::reject_bound(format, about)?;
+    }
     // Without an initial state, another tool would prove anything.
     check_start(&model.system)?;
 

@@ -295,6 +295,7 @@ impl Model for Agents {
     }
 
     fn emit(&self, format: &str, about: &About<'_>, _: &Budget) -> Result<Vec<u8>, Failure> {
+        paramcheck_checker::export::reject_bound(format, about)?;
         if format != RWS.name {
             return Err(self.needs_numbers(&format!("`--as {format}` needs a fixed number of agents")));
         }

@@ -10,7 +10,7 @@ use paramcheck_checker::{
     reference,
 };
 use paramcheck_driver::{Ending, Outline, confirm};
-use paramcheck_interface::{PropertyId, Reason, Trace, Unknown};
+use paramcheck_interface::{End, PropertyId, Reason, Trace, Unknown};
 use paramcheck_program::command::{self, Commands, Names, Path, SlotName, Symmetry};
 use paramcheck_program::expression::VariableId;
 use paramcheck_program::goal::{self, Part};
@@ -19,7 +19,7 @@ use paramcheck_rcheck_model::dialect;
 use paramcheck_rcheck_model::model::{Formula, Observation, Spec};
 use paramcheck_rcheck_model::semantics::initial::initial_states;
 use paramcheck_rcheck_model::semantics::step::{Halt, steps};
-use paramcheck_temporal::system::Fairness;
+use paramcheck_temporal::system::{self, Fairness};
 
 use super::model::RcheckModel;
 use super::semantics::{Clue, Rules};
@@ -117,11 +117,16 @@ impl Translation for Translated<'_> {
             }
         }
 
-        let confirmed =
+        let mut confirmed =
             confirm(&mut Rules::new(model), &outline, property, &model.properties[property.index()], budget)?;
         if let Some(doubt) = confirmed.doubt {
             return Ok(Finding::unknown(Unknown::new(Reason::RuntimeError, doubt)));
         }
+        // A bad prefix violates a formula whether or not the run could go on.
+        if matches!(model.goals[property], Goal::Spec(..)) && path.end == system::End::Open {
+            confirmed.trace.end = End::Open;
+        }
+
         let remarks = Vec::from_iter(confirmed.fault_span.map(|span| fault_position(&model.source, span)));
         Ok(Finding { remarks, warning, ..Finding::violated(confirmed.trace) })
     }

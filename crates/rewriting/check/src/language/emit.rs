@@ -31,9 +31,7 @@ pub(super) fn emit(
 ) -> Result<Vec<u8>, Failure> {
     let settings = &model.core.settings;
     export::reject_fairness(format, settings)?;
-    if about.options.max_steps.is_some() {
-        return Err(export::ignored_option(format, "--max-steps"));
-    }
+    export::reject_bound(format, about)?;
 
     let text = if is_of_instance(format) {
         return of_instance(model, format, about, budget);

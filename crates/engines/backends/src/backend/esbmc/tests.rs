@@ -38,7 +38,6 @@ pub(in crate::backend) fn round() -> Structure {
             agents: vec![0],
             cases: Vec::new(),
             via: None,
-            parts: Vec::new(),
         });
     }
     structure

@@ -58,7 +58,6 @@ fn triple(
         agents: agents.to_vec(),
         cases: Vec::new(),
         via: None,
-        parts: Vec::new(),
     }
 }
 

@@ -102,7 +102,6 @@ fn step(label: LabelId) -> Triple {
         cases: Vec::new(),
         agents: Vec::new(),
         via: None,
-        parts: Vec::new(),
     }
 }
 
