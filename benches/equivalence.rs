@@ -13,14 +13,14 @@ use std::process::Command;
 use merc_lts::LTS;
 use paramcheck_base::limits::Budget;
 use paramcheck_bench::measure;
-use paramcheck_ccs_model::semantics::explore::explore;
-use paramcheck_ccs_model::{Language, load};
+use paramcheck_ccs::semantics::explore::explore;
+use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_equivalence::refine::minimize;
 use paramcheck_reference::Lts;
 use paramcheck_reference::bisimulation::Bisimulation;
 use rustix::time::{ClockId, clock_gettime};
 
-#[path = "../crates/ccs/check/tests/suite/equivalence/models.rs"]
+#[path = "../crates/languages/ccs/tests/suite/equivalence/models.rs"]
 mod models;
 
 /// Returns the least CPU time of three runs in seconds, and a result.

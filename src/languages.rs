@@ -5,10 +5,10 @@ use paramcheck_interface::Language;
 /// All languages. The first is the default for files with an unknown extension.
 pub static ALL: &[&dyn Language] = &[
     &paramcheck_rewriting_check::Rewriting,
-    &paramcheck_ccs_check::CCS,
-    &paramcheck_ccs_check::CHOREOGRAPHY,
-    &paramcheck_labs_check::Labs,
-    &paramcheck_rcheck_check::Rcheck { rewriting: Some(&paramcheck_rewriting_check::Generated) },
+    &paramcheck_ccs::CCS,
+    &paramcheck_ccs::CHOREOGRAPHY,
+    &paramcheck_labs::Labs,
+    &paramcheck_rcheck::Rcheck { rewriting: Some(&paramcheck_rewriting_check::Generated) },
     &paramcheck_rewriting_check::Cubicle,
 ];
 

@@ -11,12 +11,12 @@ mod rewriting {
     pub(crate) mod systems;
 }
 #[cfg(any(feature = "distributed", feature = "thorough"))]
-#[path = "../../crates/ccs/check/tests/suite/processes/random.rs"]
+#[path = "../../crates/languages/ccs/tests/suite/processes/random.rs"]
 pub(super) mod random_ccs;
 #[cfg(any(feature = "distributed", feature = "thorough"))]
-#[path = "../../crates/labs/check/tests/suite/support/random.rs"]
+#[path = "../../crates/languages/labs/tests/suite/support/random.rs"]
 pub(super) mod random_labs;
-#[path = "../../crates/rcheck/check/tests/suite/support/random.rs"]
+#[path = "../../crates/languages/rcheck/tests/suite/support/random.rs"]
 pub(super) mod random_rcheck;
 
 use paramcheck_test_support::scale::{Tier, is_long};

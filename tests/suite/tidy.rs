@@ -119,14 +119,13 @@ fn dependencies(section: &str) -> BTreeMap<String, Vec<String>> {
 }
 
 fn group(folder: &str) -> &str {
-    folder.split('/').next().unwrap()
+    folder.trim_start_matches("languages/").split('/').next().unwrap()
 }
 
 /// Whether a crate is neither an engine nor a prover.
 fn is_trusted(folder: &str) -> bool {
     let names = [
         "/syntax",
-        "/model",
         "/logic",
         "/protocol",
         "/translation",
@@ -134,7 +133,6 @@ fn is_trusted(folder: &str) -> bool {
         "/unfolding",
         "/certificate",
         "/cubicle",
-        "/replication",
     ];
     group(folder) == "core" || names.iter().any(|name| folder.ends_with(name))
 }
@@ -145,6 +143,39 @@ fn dependencies_follow_the_architecture() {
         for used in used {
             assert!(group(&user) != "core" || group(&used) == "core", "{user} depends on {used}");
             assert!(!is_trusted(&user) || is_trusted(&used), "{user} depends on the engine {used}");
+        }
+    }
+}
+
+#[test]
+fn a_language_reaches_the_engines_only_through_the_checker() {
+    let all = dependencies("dependencies");
+    for language in ["ccs", "labs", "rcheck"] {
+        let mut engines = all[&format!("languages/{language}")].clone();
+        // LAbS has its own successor function.
+        engines.retain(|used| {
+            group(used) == "engines" && (language, used.as_str()) != ("labs", "engines/explicit")
+        });
+        assert!(engines.iter().eq(["engines/checker", "engines/program"]), "{language}: {engines:?}");
+    }
+}
+
+#[test]
+fn a_reference_semantics_is_independent_of_the_translation() {
+    let is_trusted = |name: &str| {
+        ["syntax", "semantics", "replication"].iter().any(|part| name.contains(&format!("/src/{part}")))
+    };
+    let mut files = files();
+    files.retain(|(name, _)| name.starts_with("crates/languages/") && is_trusted(name));
+    assert!(files.len() >= 90);
+
+    for (name, text) in files {
+        for line in text.lines().filter(|line| !line.trim_start().starts_with("//")) {
+            for path in
+                ["::program", "::language", "paramcheck_program", "paramcheck_checker", "paramcheck_explicit"]
+            {
+                assert!(!line.contains(path), "{name}: {line}");
+            }
         }
     }
 }

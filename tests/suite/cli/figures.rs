@@ -6,9 +6,9 @@ use std::path::Path;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_ccs_model::semantics::explore::{after, with_interpreter};
-use paramcheck_ccs_model::semantics::network::Interpreter;
-use paramcheck_ccs_model::{Language, load};
+use paramcheck_ccs::semantics::explore::{after, with_interpreter};
+use paramcheck_ccs::semantics::network::Interpreter;
+use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};

@@ -1,8 +1,8 @@
 //! LTL properties of LAbS: parsing, printing and verdicts.
 
 use insta::assert_snapshot;
-use paramcheck_labs_model::model::Modality;
-use paramcheck_labs_model::{Parameters, load};
+use paramcheck_labs::syntax::model::Modality;
+use paramcheck_labs::syntax::{Parameters, load};
 
 use super::{file, folder, run};
 

@@ -54,7 +54,7 @@ fn inputs(name: &str) -> PathBuf {
     file(
         &folder,
         "m.rcp",
-        format!("{}\nSPEC G false;\n", include_str!("../../../crates/rcheck/check/templates/agents.rcp")),
+        format!("{}\nSPEC G false;\n", include_str!("../../../crates/languages/rcheck/templates/agents.rcp")),
     );
     for line in ["ring.rs --error moved --trace trace.json", "m.rcp --trace run.json"] {
         let run = call(&folder, line, Stdio::null());

@@ -5,9 +5,9 @@ use std::path::Path;
 
 use itertools::Itertools;
 use paramcheck_base::random::Random;
-use paramcheck_ccs_model::Language::Ccs;
-use paramcheck_ccs_model::parser::parse;
-use paramcheck_ccs_model::print::print;
+use paramcheck_ccs::syntax::Language::Ccs;
+use paramcheck_ccs::syntax::parser::parse;
+use paramcheck_ccs::syntax::print::print;
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::{Session, output, program};
 

@@ -1,6 +1,6 @@
 //! All parsers report names in quotes in the same way.
 
-use paramcheck_ccs_model::Language;
+use paramcheck_ccs::syntax::Language;
 use paramcheck_rewriting_syntax::ast::data::SafetyKind;
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_rewriting_syntax::parser::parse_safety;
@@ -15,9 +15,9 @@ fn names_in_quotes_are_met_once() {
         ("component C { states a, b; init a; }", |text| parse(text).diagnostics),
         ("error two = #a + #b >= 2;", |text| parse_safety(text, SafetyKind::Error).1),
         ("P = (a.0 | 'b.0) \\ {a, b}; system P;", |text| {
-            paramcheck_ccs_model::parser::parse(text, Language::Ccs).diagnostics
+            paramcheck_ccs::syntax::parser::parse(text, Language::Ccs).diagnostics
         }),
-        ("system { spawn = A: 1, B: 2 }", |text| paramcheck_labs_model::parser::parse(text).diagnostics),
+        ("system { spawn = A: 1, B: 2 }", |text| paramcheck_labs::syntax::parser::parse(text).diagnostics),
     ];
     let mut cases = 0;
     for (text, read) in languages {

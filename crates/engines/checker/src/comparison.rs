@@ -4,9 +4,12 @@ use std::borrow::Cow;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_equivalence::compare::{Outcome, compare};
-use paramcheck_equivalence::{Error, Meter, Size};
+pub use paramcheck_equivalence::compare::classes;
+use paramcheck_equivalence::compare::{Outcome, compare, finer};
+pub use paramcheck_equivalence::{Error, Size};
+use paramcheck_equivalence::{Meter, compositional};
 use paramcheck_interface::{Bug, Detail, Failure, Reason, Unknown};
+use paramcheck_program::Structure;
 use paramcheck_reference::Lts;
 use paramcheck_reference::relation::{Equivalence, Relation};
 use rustc_hash::FxHashSet;
@@ -46,6 +49,14 @@ pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
         reason,
         format!("{text}; the largest graph had {states} states and {transitions} transitions"),
     ))
+}
+
+/// Composes the agents of a structure one by one, and minimizes each result as far as `relation` allows.
+///
+/// # Errors
+/// A limit is reached, or a minimization fails its check.
+pub fn minimized(structure: &Structure, relation: Relation, meter: &mut Meter<'_>) -> Result<Lts, Error> {
+    compositional::reduce(structure, finer(relation.equivalence), meter)
 }
 
 /// Returns the bisimilarity for a value of `--modulo`.

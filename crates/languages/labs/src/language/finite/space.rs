@@ -1,0 +1,151 @@
+//! The explicit searches of a LAbS system, and its proofs by value analysis.
+
+use std::cell::OnceCell;
+
+use paramcheck_base::limits::Budget;
+use paramcheck_checker::{
+    Declined, Finding, Limits, Proof, Risk, Sampler, Searched, Size, Space, Status, incomplete, within_bound,
+};
+use paramcheck_interface::{Detail, Options, PropertyId, Unknown};
+
+use super::sampler::Walks;
+use super::{always_true, detail, fault};
+use crate::language::semantics::Culprit;
+use crate::language::trace::fault_name;
+use crate::language::{LabsModel, Meaning};
+use crate::program::engine::{Engine, Outcome, is_reachability};
+use crate::program::reduce::Reductions;
+use crate::semantics::domain::Domain;
+use crate::semantics::inductive::implies;
+use crate::syntax::model::{Expr, Modality};
+
+/// The searches of one call.
+pub(super) struct Searches<'a> {
+    model: &'a LabsModel,
+    engine: Engine<'a>,
+    reductions: Reductions,
+    max_steps: Option<usize>,
+    budget: Budget,
+    risk: OnceCell<Risk>,
+}
+
+impl<'a> Searches<'a> {
+    pub(super) fn new(
+        model: &'a LabsModel,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Result<Self, Declined> {
+        Ok(Searches {
+            model,
+            engine: Engine::new(&model.system, model.rules, budget)
+                .map_err(|reason| model.declined(reason))?,
+            reductions: if options.reduction == Some("none") { Reductions::None } else { Reductions::All },
+            max_steps: options.max_steps,
+            budget: budget.clone(),
+            risk: OnceCell::new(),
+        })
+    }
+
+    /// Whether the untrusted values of the cells are an inductive invariant that implies `formula` and excludes runtime errors.
+    fn is_implied(&self, formula: &Expr) -> bool {
+        let sets = self
+            .engine
+            .values()
+            .iter()
+            .map(|set| Domain::new(set.intervals().iter().copied(), set.is_undefined));
+        implies(&self.model.system, self.model.rules, sets.collect(), formula, &self.budget).is_ok()
+    }
+}
+
+impl Space for Searches<'_> {
+    fn risk(&self) -> Risk {
+        *self.risk.get_or_init(|| {
+            if self.is_implied(&always_true().formula) {
+                Risk::None
+            } else if self.engine.may_grow() {
+                Risk::Growth
+            } else {
+                Risk::Any
+            }
+        })
+    }
+
+    fn is_shared(&self, id: PropertyId) -> bool {
+        self.model.written(id).is_none_or(|written| is_reachability(written, self.max_steps))
+    }
+
+    fn search(&self, id: PropertyId, limits: &Limits<'_>) -> Result<Searched, Declined> {
+        let Searches { model, ref engine, reductions, .. } = *self;
+        let outcome = match model.get(id)?.1 {
+            Meaning::Fault => engine.decide(&always_true(), reductions, limits),
+            Meaning::Deadlock => engine.deadlock(reductions, limits),
+            Meaning::Written(written) => {
+                if written.modality == Modality::Always
+                    && self.risk() == Risk::None
+                    && self.is_implied(&written.formula)
+                {
+                    return Ok(Searched {
+                        finding: Finding::new(Ok(Status::Proved(Proof::Values))),
+                        fault: None,
+                    });
+                }
+                engine.decide(written, reductions, limits)
+            }
+        };
+
+        let finding = match outcome.map_err(|reason| model.declined(reason))? {
+            Outcome::Holds(states) => {
+                Finding { states: states as usize, ..Finding::new(Ok(Status::Proved(Proof::Explored))) }
+            }
+            Outcome::Within(_) => Finding::unknown(within_bound(limits.depth.unwrap_or_default())),
+            Outcome::Unknown(reason) => Finding::unknown(incomplete(reason, limits.max_states)),
+            Outcome::Violated(evidence) => model.confirm(id, evidence, None, limits.depth, limits.budget)?,
+            Outcome::Fault(_, evidence) => {
+                let culprit = evidence.fault.clone().map_or(Culprit::Formula(id), Culprit::Step);
+                let found = model.confirm(fault(), evidence, Some(culprit), limits.depth, limits.budget)?;
+                return Ok(Searched {
+                    finding: Finding::unknown(Unknown::runtime_error()),
+                    fault: Some(found),
+                });
+            }
+        };
+
+        // The other searches stop where the property is settled.
+        let modality = model.written(id).map(|written| &written.modality);
+        let covers_all_states = matches!(modality, None | Some(Modality::Always | Modality::FairlyInfinite));
+        let fault = (finding.is_proved() && covers_all_states).then(|| finding.clone());
+        Ok(Searched { finding, fault })
+    }
+
+    fn count(&self, limits: &Limits<'_>) -> Result<Size, Declined> {
+        let counts = self.engine.explore(None, limits).map_err(|reason| self.model.declined(reason))?;
+        let mut details = vec![
+            detail("initial-states", counts.initial),
+            detail("stores", counts.stores),
+            detail("stuck-stores", counts.stuck_stores),
+        ];
+        if let Some(fault) = counts.fault {
+            details.push(Detail::new(
+                "runtime-error",
+                format!("{}; `check -p fault` shows a trace", fault_name(fault)),
+            ));
+        }
+
+        Ok(Size {
+            states: counts.states,
+            transitions: counts.transitions,
+            deadlocks: None,
+            incomplete: counts.incomplete.map(|reason| incomplete(reason, limits.max_states)),
+            details,
+        })
+    }
+
+    fn sampler(
+        &self,
+        properties: &[PropertyId],
+        steps: usize,
+        seed: u64,
+    ) -> Result<Box<dyn Sampler + '_>, Declined> {
+        Ok(Box::new(Walks::new(self.model, &self.engine, properties, steps, seed, &self.budget)?))
+    }
+}
