@@ -47,13 +47,14 @@ fn formulas_are_decided_under_each_schedule() {
 }
 
 #[test]
-fn other_verifiers_and_bounded_runs_are_unsupported() {
+fn liveness_has_programs_but_no_mcl_and_no_bounded_runs() {
     let text = format!("{COUNTERS} check {{ P = ltl G F x of 0 = 1 }}");
     let path = file(&folder("labs-ltl-refused"), "counters.labs", text);
-    for language in ["c", "promela", "smv", "mcl"] {
-        let errors = run(&["emit", &path, "--as", language, "-p", "P"]).errors_of(2);
-        assert!(errors.contains("`ltl` properties cannot be translated"), "{errors}");
+    for language in ["c", "promela", "smv"] {
+        run(&["emit", &path, "--as", language, "-p", "P"]).output_of(0);
     }
+    let errors = run(&["emit", &path, "--as", "mcl", "-p", "P"]).errors_of(2);
+    assert!(errors.contains("`ltl` properties cannot be translated"), "{errors}");
     assert!(run(&["check", &path, "--max-steps", "3"]).output_of(3).contains("omit --max-steps"));
 }
 

@@ -15,6 +15,10 @@ use crate::{Declined, Finding, Finite, Limits, Proof, Rechecker, Risk, Searched,
 const MIN_OVERFLOW_STATES: usize = 200_000;
 /// The maximum number of states that are searched for a runtime error on which no verdict depends.
 const MAX_INCIDENTAL_STATES: usize = 20_000;
+/// The maximum work of that search, since a single state can have any number of steps.
+const MAX_INCIDENTAL_WORK: u64 = 1 << 11;
+/// The maximum number of states that are searched for a runtime error if a variable grows. A counter of 16 bits overflows in fewer.
+const MAX_GROWTH_STATES: usize = 40_000;
 
 /// The searches of one call.
 struct Searches<'a> {
@@ -33,6 +37,7 @@ pub(super) fn decide(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Vec<Finding<Trace>>, Declined> {
+    let brief = &budget.with_work(MAX_INCIDENTAL_WORK);
     let limits = cluster::limits(model, options, budget);
     let space = cluster::start(model, options, &limits)?;
     let is_cluster = limits.job.is_some();
@@ -72,7 +77,7 @@ pub(super) fn decide(
         let mut finding = match findings.get(id) {
             // A later search may have found a runtime error in a formula.
             Some(finding) => searches.fault.iter().fold(finding.clone(), Finding::unless_faulty),
-            None => searches.fault_finding()?,
+            None => searches.fault_finding(brief)?,
         };
         searches.space.review(*id, &mut finding, budget);
         ordered.push(finding);
@@ -85,7 +90,7 @@ fn needs_fault(finding: &Finding<Trace>) -> bool {
     finding.is_proved() || finding.reason() == Some(Reason::RuntimeError)
 }
 
-impl Searches<'_> {
+impl<'a> Searches<'a> {
     /// Runs the search for a property, and keeps what it shows about runtime errors.
     fn search(&mut self, id: PropertyId, max_states: usize) -> Result<Finding<Trace>, Failure> {
         if let Err(stop) = cluster::roll_call(&self.limits) {
@@ -127,14 +132,16 @@ impl Searches<'_> {
                 Risk::Overflow => {
                     self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
                 }
-                Risk::Growth => self.search_beyond(MIN_OVERFLOW_STATES, Assumption::NoLaterError)?,
+                Risk::Growth => self
+                    .search_beyond(self.limits.max_states.min(MAX_GROWTH_STATES), Assumption::NoLaterError)?,
                 Risk::None | Risk::Any => self.search_for_faults(self.limits.max_states)?,
             },
         };
         finding = finding.unless_faulty(self.fault.insert(fault));
 
         // Bounded runs give some properties another meaning.
-        let is_small = finding.states <= recheck::MAX_STATES && finding.assumption.is_none();
+        let is_small =
+            finding.states <= recheck::MAX_STATES && finding.assumption != Some(Assumption::NoOverflow);
         if matches!(finding.status, Ok(Status::Proved(Proof::Explored)))
             && is_small
             && self.limits.depth.is_none()
@@ -162,7 +169,8 @@ impl Searches<'_> {
     }
 
     /// Returns the finding for the property about runtime errors.
-    fn fault_finding(&mut self) -> Result<Finding<Trace>, Failure> {
+    /// If they have not been searched for, it does so within the `brief` budget.
+    fn fault_finding(&mut self, brief: &'a Budget) -> Result<Finding<Trace>, Failure> {
         Ok(match &self.fault {
             Some(fault) if fault.assumption == Some(Assumption::NoLaterError) => {
                 Finding::unknown(not_searched())
@@ -170,8 +178,9 @@ impl Searches<'_> {
             Some(fault) if fault.assumption.is_some() => Finding::unknown(open_overflow()),
             Some(fault) => fault.clone(),
             None => {
+                self.limits.budget = brief;
                 let finding = self.search_for_faults(self.limits.max_states.min(MAX_INCIDENTAL_STATES))?;
-                if finding.reason() == Some(Reason::StateLimit) {
+                if matches!(finding.reason(), Some(Reason::StateLimit | Reason::WorkLimit)) {
                     Finding::unknown(not_searched())
                 } else {
                     finding
