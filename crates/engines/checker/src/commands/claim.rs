@@ -67,8 +67,10 @@ impl Builder<'_> {
         if !assumptions.optional.is_empty() {
             self.end_for_good();
         }
-        // The letter of the last state is read with the step that leaves it.
-        self.bound(max_steps.map(|steps| steps.saturating_add(1)));
+        // The letter of the last state is read with the step that leaves it. The atoms about that step must not count.
+        let is_within = self.bound(max_steps.map(|steps| steps.saturating_add(1)));
+        let is_known = |atom: &Atom| if matches!(atom, Atom::Takes(_)) { is_within.clone() } else { TRUE };
+        let known = claim.atoms.iter().map(is_known).collect_vec();
 
         // An automaton that accepts nothing has no initial state, so it starts in an extra state without transitions.
         let dead = automaton.states.len() as i64;
@@ -78,7 +80,7 @@ impl Builder<'_> {
             self.encoder.state_variable(Variable::shared("claim at".to_owned(), (0, dead.max(1)), initial));
         let is_due = self.encoder.flag("claim is due".to_owned());
         let mut observer =
-            Observer { reads: transitions(&automaton, state, &letter), automaton, state, is_due };
+            Observer { reads: transitions(&automaton, state, &letter, &known), automaton, state, is_due };
         let violated = match shape {
             Shape::Lasso => self.lasso(&mut observer, &assumptions.units)?,
             Shape::Prefix => {
@@ -235,14 +237,20 @@ impl Builder<'_> {
 }
 
 /// Returns the transitions of an automaton with their marks. Each clears the letter, which would otherwise add states.
-fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) -> Vec<(Draft, u64)> {
+/// `known` has, for each atom, the condition under which it may be tested.
+fn transitions(
+    automaton: &Automaton,
+    state: VariableId,
+    letter: &[VariableId],
+    known: &[Expression],
+) -> Vec<(Draft, u64)> {
     let mut drafts = Vec::new();
     for (source, transitions) in (0..).zip(&automaton.states) {
         for transition in transitions {
             let mut guard = vec![is(state, source)];
             for ((atom, flag), holds) in (0..).zip(letter).cartesian_product([false, true]) {
                 if transition.cube.implies(&Cube::literal(AtomId(atom), holds)) {
-                    guard.push(is(*flag, holds.into()));
+                    guard.extend([is(*flag, holds.into()), known[atom as usize].clone()]);
                 }
             }
 

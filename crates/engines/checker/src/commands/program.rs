@@ -165,20 +165,23 @@ impl<'a> Builder<'a> {
     }
 
     /// Counts the steps, and disables them at the bound. The conditions that were built earlier do not notice that.
-    pub(super) fn bound(&mut self, max_steps: Option<usize>) {
-        let Some(max_steps) = max_steps else { return };
+    /// Returns the condition that the bound has not been reached.
+    pub(super) fn bound(&mut self, max_steps: Option<usize>) -> Expression {
+        let Some(max_steps) = max_steps else { return TRUE };
         let bound = i64::try_from(max_steps).unwrap_or(i64::MAX).min(i64::MAX / 2);
         let taken = self.encoder.state_variable(Variable::shared(
             "steps taken".to_owned(),
             (0, bound.max(1)),
             vec![0],
         ));
+        let is_below = at_most(variable(taken), number(bound - 1));
         for Step { draft, .. } in &mut self.steps {
-            draft.guard = all([draft.guard.clone(), at_most(variable(taken), number(bound - 1))]);
+            draft.guard = all([draft.guard.clone(), is_below.clone()]);
             if matches!(draft.meaning, Meaning::Step(..)) {
                 draft.assignments.push((taken, plus(variable(taken), number(1))));
             }
         }
+        is_below
     }
 
     pub(super) fn state_condition(

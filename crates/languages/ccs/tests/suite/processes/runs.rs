@@ -136,3 +136,19 @@ fn a_state_limit_makes_no_unfair_cycle_look_fair() {
         }
     }
 }
+
+#[test]
+fn a_step_beyond_the_bound_is_no_violation() {
+    for check in ["always !did c", "ltl G [[c]] false"] {
+        let model = &*scheduled(&format!("system a.b.c.0; check p = {check};"), Ccs, Schedule::Any);
+        for engine in ["explicit", "bdd"] {
+            let found = [2, 3].map(|bound| {
+                let options = Options { max_steps: Some(bound), ..Options::default() };
+                let decided =
+                    model.checker(engine, &options).unwrap().decide(&[id(model, "p")], &Budget::unlimited());
+                steps(&decided.unwrap().remove(0).unwrap())
+            });
+            assert_eq!(found, [None, Some(3)], "{engine}: {check}");
+        }
+    }
+}
