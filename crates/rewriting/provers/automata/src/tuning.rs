@@ -74,12 +74,6 @@ pub(crate) mod catalogs {
     pub(crate) const MAX_SETS: usize = 64;
 }
 
-/// A brief attempt at a liveness property with one label for each transition.
-pub(crate) mod early_labels {
-    /// The maximum number of joins for the early attempt with one label per transition.
-    pub(crate) const MAX_EARLY: u64 = 5_000;
-}
-
 /// Safety lemmas that contradict a limit or the end of a run.
 pub(crate) mod exclusions {
     /// The number of sizes, of trees per size, and of markings per tree that are sampled at first.
@@ -88,6 +82,8 @@ pub(crate) mod exclusions {
     pub(crate) const MARKINGS: usize = 1_500;
     /// The number of orders in which the conditions of an exclusion are tried on other variables.
     pub(crate) const MAX_ORDERS: usize = 6;
+    /// The maximum number of joins to prove such a sibling.
+    pub(crate) const MAX_SIBLING: u64 = 5_000;
     /// The maximum number of joins to prove an exclusion, and to prove that no run ends.
     pub(crate) const MAX_EXCLUDING: u64 = 200_000;
     pub(crate) const MAX_ENDING: u64 = 2_000_000;

@@ -59,7 +59,7 @@ pub(super) struct Query<'a> {
     pub(super) fairness: Fairness,
     pub(super) numbering: Numbering,
     /// The number of joins that remain.
-    pub(super) effort: Cell<u64>,
+    effort: Cell<u64>,
 }
 
 /// The precision and the lemmas of one attempt.

@@ -25,8 +25,7 @@ use crate::kind::InvariantKind;
 use crate::outcome::{Halt, NoExplorer, Unfinished};
 use crate::strategy::InvariantChoice;
 use crate::tuning::closed_sets::MAX_CLOSED;
-use crate::tuning::early_labels::MAX_EARLY;
-use crate::tuning::exclusions::{MAX_ENDING, MAX_EXCLUDING, MAX_EXCLUSIONS, MAX_UNPROVED};
+use crate::tuning::exclusions::{MAX_ENDING, MAX_EXCLUDING, MAX_EXCLUSIONS, MAX_SIBLING, MAX_UNPROVED};
 use crate::tuning::preferences::MAX_PREFERENCES;
 
 /// The engine's result for a liveness property.
@@ -96,7 +95,6 @@ pub(super) fn run(query: &Query<'_>, is_real: &mut dyn FnMut(&Limit) -> bool) ->
 
 impl<'q> Attempts<'q> {
     fn all(&mut self) -> Result<Option<Box<LivenessCertificate>>, Halt> {
-        let mut is_first = true;
         loop {
             let is_refined = match settle(self.query, &self.setting)? {
                 Settled::Proved(mut certificate) => {
@@ -109,9 +107,7 @@ impl<'q> Attempts<'q> {
                     self.history.lemmas.len() > certificate.lemmas.len()
                 }
                 Settled::Failed(failure) => {
-                    !(self.is_real)(self.history.limit.insert(failure.limit()))
-                        && (std::mem::take(&mut is_first) && self.try_finer_labels()?
-                            || self.refine(&failure)?)
+                    !(self.is_real)(self.history.limit.insert(failure.limit())) && self.refine(&failure)?
                 }
             };
             if !is_refined {
@@ -127,19 +123,6 @@ impl<'q> Attempts<'q> {
         self.setting.labels == Labels::Ports
             && !self.query.problem.violation.is_exhaustive
             && (is_coarse || !statements.is_empty())
-    }
-
-    /// Switches to one label per transition if a brief attempt shows that this suffices.
-    fn try_finer_labels(&mut self) -> Result<bool, Halt> {
-        if !self.has_finer_labels() {
-            return Ok(false);
-        }
-        let query = self.query;
-        let finer = Setting { labels: Labels::Transitions, ..self.setting.clone() };
-        let effort = query.effort.replace(MAX_EARLY);
-        let suffices = matches!(within_effort(settle(query, &finer))?, Some(Settled::Proved(_)));
-        query.effort.set(effort);
-        Ok(suffices.then(|| self.setting = finer).is_some())
     }
 
     fn samples(&mut self) -> Result<&mut Samples<'q>, Halt> {
@@ -237,7 +220,7 @@ impl<'q> Attempts<'q> {
                         && let Safety::Proved(proof) = self.check(
                             &excluded(system, std::slice::from_ref(&sibling)),
                             self.simple,
-                            MAX_EARLY,
+                            MAX_SIBLING,
                         )?
                     {
                         self.add_lemma(sibling, *proof);
