@@ -2,8 +2,12 @@
 //!
 //! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
 //! the code that they describe. Work is in the units of [`Effort`](crate::effort::Effort).
+//!
+//! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
 
 /// The instances that the backward search samples.
+///
+/// Without larger ones for links, `examples/variables/chang-roberts.rws` takes 3 times the work.
 pub(crate) mod first_instances {
     /// The maximum number of instances of one size that are opened together.
     pub(crate) const MAX_TREES: usize = 16;
@@ -16,6 +20,8 @@ pub(crate) mod first_instances {
 }
 
 /// Random walks that prefer new states and rare actions.
+///
+/// Without the preference, `lemmas/twopc.rws` takes up to 1.8 times the work, depending on the seed.
 pub(crate) mod walks {
     /// The maximum number of steps of one walk.
     pub(crate) const WALK: usize = 30;
@@ -26,12 +32,16 @@ pub(crate) mod walks {
 }
 
 /// Walks that begin at a sample with a new triple of values.
+///
+/// Without them, `lemmas/twopc.rws` takes 2 to 3 times the work.
 pub(crate) mod novelty {
     /// The number of samples that are kept for each feature.
     pub(crate) const RECENT: usize = 4;
 }
 
 /// Walks that draw a few steps of each action, instead of listing all.
+///
+/// Without them, `inference/noisy-links.rws` takes over 3 times as long.
 pub(crate) mod draws {
     /// The number of successors of a state above which the walks in its instance no longer list them.
     pub(crate) const MAX_LISTED: usize = 64;
@@ -40,6 +50,8 @@ pub(crate) mod draws {
 }
 
 /// Walks that begin at a sample with a rare combination of values.
+///
+/// Without them, `cubicle/hierarchical_snoop_cygc_nodata.cub` takes 1.7 times the work.
 pub(crate) mod outliers {
     /// The percentage of the walks with `Focus::Outliers` that begin at an outlier.
     pub(crate) const OUTLIER_PERCENT: u64 = 60;
@@ -48,6 +60,9 @@ pub(crate) mod outliers {
 }
 
 /// Walks that avoid the actions that have produced most samples.
+///
+/// They are meant for a model with a step that flips a flag, as the stability test adds to
+/// `cubicle/chandra_toueg.cub`. The unedited file does not need them.
 pub(crate) mod dominant_actions {
     /// An action is *dominant* if it has more than this multiple of the mean number of results, and more than this
     /// percentage of the samples.
@@ -58,6 +73,8 @@ pub(crate) mod dominant_actions {
 }
 
 /// Walks that favor some components and actions.
+///
+/// No model is known to need them; `quorums/paxos-no-lemma.rws` gains at most a fifth.
 pub(crate) mod swarm {
     /// The maximum number of steps of one walk, per component.
     pub(crate) const LENGTH: usize = 6;
@@ -66,6 +83,9 @@ pub(crate) mod swarm {
 }
 
 /// Further walks of the backward search, when its guesses go wrong.
+///
+/// Without the first kind, `variables/ewd840.rws` takes 1.7 times the work, and without the second, 1.4
+/// times.
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;
@@ -74,6 +94,8 @@ pub(crate) mod resampling {
 }
 
 /// Weaker generalization after many wrong guesses.
+///
+/// Without it, `cubicle/hirr_pvcoherence_nodata.cub` takes 1.9 times the work.
 pub(crate) mod caution {
     /// The number of wrong guesses after which the samples count as unreliable.
     pub(crate) const CAUTIOUS_AFTER: usize = 10;
@@ -84,12 +106,16 @@ pub(crate) mod caution {
 }
 
 /// Guesses about components with as few links between them as possible.
+///
+/// Without them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed.
 pub(crate) mod distant_components {
     /// The number of places in the open instances among which the relations of an escape are chosen.
     pub(crate) const MAX_EMBEDDINGS: usize = 100;
 }
 
 /// Samples that result from ignoring a guard, if no real step refutes a guess.
+///
+/// Without the walks from them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed.
 pub(crate) mod ghosts {
     /// The number of samples in a duty in which its step is tried.
     pub(crate) const MAX_HITS: usize = 12;
@@ -98,6 +124,8 @@ pub(crate) mod ghosts {
 }
 
 /// Case distinctions that name a component that can move.
+///
+/// Without them, `examples/variables/chain-replication.rws` takes 2.3 times the work.
 pub(crate) mod deadlock_splits {
     /// The maximum number of nested splits.
     pub(crate) const MAX_SPLITS: usize = 7;
@@ -106,12 +134,17 @@ pub(crate) mod deadlock_splits {
 }
 
 /// Case distinctions on the values in an error state.
+///
+/// Without them, `examples/variables/chang-roberts.rws` takes 1.5 times the work.
 pub(crate) mod named_values {
     /// The number of variables of an error state whose values a split may name.
     pub(crate) const MAX_NAMED: usize = 6;
 }
 
 /// Refutations that use old elements and cheap premises first.
+///
+/// Generations bound the refutations of inference, as for `relational/paxos.rws`. No model is known to need
+/// the prices.
 pub(crate) mod generations {
     /// The generation of the elements that most refutations stay within.
     pub(crate) const GENERATION: usize = 2;
@@ -122,6 +155,8 @@ pub(crate) mod generations {
 }
 
 /// Refutations that name a new element only if an unsatisfiable core asks for it.
+///
+/// Without them, `inference/citations.rws` takes over 3 times as long.
 pub(crate) mod directed {
     /// The generation at which a chain of elements counts as endless.
     pub(crate) const MAX_GENERATION: usize = 12;
@@ -132,6 +167,8 @@ pub(crate) mod directed {
 }
 
 /// Ever longer attempts at the obligations of the invariants as they are written.
+///
+/// `relational/abd-lemmas.rws` is proved this way. Inference does not find its lemmas.
 pub(crate) mod as_written {
     /// The work of a brief attempt, and of one with a least element.
     pub(crate) const BRIEF_WORK: u64 = 1_000_000;
@@ -149,6 +186,9 @@ pub(crate) mod as_written {
 }
 
 /// The unbalanced instances that inference samples.
+///
+/// With balanced ones only, `relational/paxos.rws` takes 3.7 times the work. If the large ones are opened at
+/// once, `inference/multicast-trees.rws` takes over 3 times as long.
 pub(crate) mod profiles {
     /// The number of trees of one size among which instances are chosen.
     pub(crate) const MAX_TREES: usize = 250;
@@ -183,6 +223,8 @@ pub(crate) mod profiles {
 }
 
 /// The walks between the obligations of inference.
+///
+/// No model is known to need more than the first walks.
 pub(crate) mod inference_walks {
     /// The ratio of the other work to that of the walks. It doubles whenever they refute no guess.
     pub(crate) const PATIENCE: u64 = 2;
@@ -193,6 +235,8 @@ pub(crate) mod inference_walks {
 }
 
 /// Tests of a claim in small instances, before and between its refutations.
+///
+/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.5 times the work.
 pub(crate) mod screening {
     /// The work for encoding the steps of one instance.
     pub(crate) const ENCODING_WORK: u64 = 5_000_000;
@@ -210,12 +254,17 @@ pub(crate) mod screening {
 }
 
 /// Giving up a guess that keeps relying on claims without a proof.
+///
+/// No model is known to need this.
 pub(crate) mod setbacks {
     /// The number of setbacks at which a guess is given up.
     pub(crate) const MAX_SETBACKS: usize = 2;
 }
 
 /// Rounds of guesses with more and more defined atoms.
+///
+/// Without atoms, `inference/best-bid.rws` is not proved. Without their penalty, `quorums/paxos-no-lemma.rws`
+/// takes over 3 times as long.
 pub(crate) mod atoms {
     /// The work of one round in the first pass. If that ends a round, there is another pass with twice as much.
     pub(crate) const ROUND_WORK: u64 = 150_000_000;
@@ -232,6 +281,8 @@ pub(crate) mod atoms {
 }
 
 /// Guesses and refutations that follow the true cells of an array with many indices.
+///
+/// Without these guesses, `relational/sharded-store.rws` is not proved.
 pub(crate) mod wide_arrays {
     /// The number of indices from which an array is *wide*, like a set of messages.
     pub(crate) const WIDE_ARITY: usize = 3;
@@ -242,6 +293,8 @@ pub(crate) mod wide_arrays {
 }
 
 /// Guesses and shape clauses from the last model of a failed refutation.
+///
+/// Without these guesses, `quorums/paxos-no-lemma.rws` takes over 3 times as long.
 pub(crate) mod structures {
     /// The number of elements of a structure that are examined.
     pub(crate) const MAX_EXAMINED_ELEMENTS: usize = 9;
@@ -252,6 +305,8 @@ pub(crate) mod structures {
 }
 
 /// Attempts with one instance of the least-element law at a time.
+///
+/// Without them, `deadlock` of `induction/clh-lemmas.rws` takes over 3 times as long.
 pub(crate) mod least_elements {
     /// The maximum number of instances that are tried for one error.
     pub(crate) const MAX_TRIED: usize = 40;

@@ -2,8 +2,12 @@
 //!
 //! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
 //! the code that they describe.
+//!
+//! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
 
 /// Random walks in the smallest instances.
+///
+/// Every ranking is fitted to them, such as that of `rankings/tickets.rws`.
 pub(crate) mod samples {
     /// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
     pub(crate) const SIZES: usize = 4;
@@ -24,6 +28,8 @@ pub(crate) mod samples {
 }
 
 /// Sets of tuples of components, by the values of variables.
+///
+/// With single components only, `termination` of `progress/atomic-commit.rws` is not proved.
 pub(crate) mod sets {
     /// The maximum number of values of a type, and of elements of an array, that get a set each.
     pub(crate) const MAX_VALUES: usize = 32;
@@ -34,18 +40,24 @@ pub(crate) mod sets {
 }
 
 /// Sets by several values of an enumeration.
+///
+/// No model is known to need them.
 pub(crate) mod subsets {
     /// The maximum number of values of an enumeration whose subsets are all tried.
     pub(crate) const MAX_SUBSET_VALUES: usize = 6;
 }
 
 /// Sets by the target of a reference.
+///
+/// No model is known to need them.
 pub(crate) mod targets {
     /// The maximum number of tests of targets.
     pub(crate) const MAX_TARGET_TESTS: usize = 64;
 }
 
 /// Orders from history.
+///
+/// Without them, `deadlock` of `induction/clh-lemmas.rws` is not proved.
 pub(crate) mod orders {
     /// The maximum number of orders that are proposed.
     pub(crate) const MAX_ORDERS: usize = 2;
@@ -58,6 +70,8 @@ pub(crate) mod orders {
 }
 
 /// Further arguments after one has failed.
+///
+/// No model is known to need them.
 pub mod arguments {
     /// The maximum number of arguments that are tried under one fairness assumption.
     pub const MAX_ARGUMENTS: usize = 6;
@@ -66,6 +80,8 @@ pub mod arguments {
 }
 
 /// Restarts of the clause engine with other samples.
+///
+/// They are meant for the edited models of the stability test. No unedited model is known to need them.
 pub mod restarts {
     /// The work after which a failed search counts as long, in budget checks.
     pub const LONG_WORK: u64 = 8_000;

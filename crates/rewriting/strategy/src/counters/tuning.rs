@@ -2,8 +2,12 @@
 //!
 //! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
 //! the code that they describe.
+//!
+//! Models outside `examples` are in `tests/cases/rewriting`.
 
 /// Tests of the counted component, from the variables around it.
+///
+/// The equation of `counters/sense.rws` compares a variable of the component with a shared one.
 pub(crate) mod features {
     /// The maximum number of features.
     pub(crate) const MAX_FEATURES: usize = 20;
@@ -15,6 +19,8 @@ pub(crate) mod features {
 }
 
 /// Conditions that combine several features.
+///
+/// The equation of `counters/election.rws` needs two.
 pub(crate) mod conditions {
     /// The maximum number of features in a condition.
     pub(crate) const MAX_WIDTH: usize = 3;
