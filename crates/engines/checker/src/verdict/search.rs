@@ -45,8 +45,7 @@ pub(super) fn decide(
     let (shared, alone): (Vec<PropertyId>, Vec<_>) =
         ordinary.partition(|id| is_cluster && space.is_shared(**id));
 
-    let fault = (space.risk() == Risk::None).then(|| Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
-    let mut searches = Searches { model, space, limits, rechecker: model.rechecker(), fault };
+    let mut searches = Searches { model, space, limits, rechecker: model.rechecker(), fault: None };
     let mut findings = BTreeMap::new();
     for id in shared {
         findings.insert(id, searches.search(id, limits.max_states)?);
@@ -113,6 +112,9 @@ impl<'a> Searches<'a> {
     }
 
     fn search_for_faults(&mut self, max_states: usize) -> Result<Finding<Trace>, Failure> {
+        if self.space.risk() == Risk::None {
+            return Ok(Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
+        }
         let Some(id) = self.model.fault() else {
             unreachable!("a model with runtime errors has a property for them")
         };

@@ -12,7 +12,7 @@ pub(super) static ALL: &[&dyn paramcheck_interface::Language] = &[&CCS, &CHOREOG
 
 /// Processes with one or two agents that can take at most one step.
 pub(super) const BARREN: [&str; 7] =
-    ["0", "a.0 \\ {a}", "a.0 \\ {a} | 0", "0 | 0", "(0 | 0); 0", "(a.0 | b.0) \\ {a, b}", "tau.0"];
+    ["0", "(a.0) \\ {a}", "(a.0) \\ {a} | 0", "0 | 0", "(0 | 0); 0", "(a.0 | b.0) \\ {a, b}", "tau.0"];
 
 /// A model with the given process and several properties.
 pub(super) fn barren(system: &str) -> String {

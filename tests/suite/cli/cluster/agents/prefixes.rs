@@ -5,7 +5,7 @@ use paramcheck_interface::{End, Kind, Model, Options, Reason, Status};
 use paramcheck_test_support::scale::{every, seeds};
 use paramcheck_test_support::simulate;
 use paramcheck_test_support::symbolic::{counts, method};
-use paramcheck_test_support::verdicts::steps;
+use paramcheck_test_support::verdicts::{reason, steps};
 use serde_json::Value;
 
 use super::losses::Failing;
@@ -52,7 +52,7 @@ fn result(cluster: Option<&dyn Cluster>, model: &dyn Model, name: &str, options:
         return format!("violated in {}{stops}", trace.steps.len());
     }
     match (&found[0].status, steps(&found[1])) {
-        (_, Some(steps)) => format!("fault in {steps}"),
+        (_, Some(steps)) if reason(&found[0]) != Some(Reason::LostProcess) => format!("fault in {steps}"),
         (Status::Unknown { unknown }, _) => format!("{:?}", unknown.reason),
         _ => format!("proved, {}", method(&found[0])),
     }

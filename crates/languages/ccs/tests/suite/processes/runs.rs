@@ -55,7 +55,7 @@ fn the_first_and_last_positions_count() {
     assert!(!holds("eventually (did a & can a)") && holds("eventually (did a & can b)"));
     assert!(holds("deadlock"));
     assert_eq!(
-        violation("system a.(b.0 \\ {b}); check deadlock;", Schedule::Any),
+        violation("system a.((b.0) \\ {b}); check deadlock;", Schedule::Any),
         Some(("a".to_owned(), None))
     );
 }

@@ -80,10 +80,8 @@ impl Space for Searches<'_> {
             Meaning::Fault => engine.decide(&always_true(), reductions, limits),
             Meaning::Deadlock => engine.deadlock(reductions, limits),
             Meaning::Written(written) => {
-                if written.modality == Modality::Always
-                    && self.risk() == Risk::None
-                    && self.is_implied(&written.formula)
-                {
+                if written.modality == Modality::Always && self.is_implied(&written.formula) {
+                    self.risk.get_or_init(|| Risk::None);
                     return Ok(Searched {
                         finding: Finding::new(Ok(Status::Proved(Proof::Values))),
                         fault: None,
