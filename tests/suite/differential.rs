@@ -155,9 +155,12 @@ fn rcheck_text(seed: u64, specs: usize, as_rcheck: bool) -> String {
 #[test]
 fn rcheck() {
     for as_rcheck in [false, true] {
-        compare("random.rcp", seeds(180, 250), &[("runtime error", 6), ("shortest path", 20)], |seed| {
-            (rcheck_text(seed, 3, as_rcheck), rcheck_settings(seed, as_rcheck))
-        });
+        compare(
+            "random.rcp",
+            seeds(180, 250),
+            &[("runtime error", if as_rcheck { 3 } else { 6 }), ("shortest path", 20)],
+            |seed| (rcheck_text(seed, 3, as_rcheck), rcheck_settings(seed, as_rcheck)),
+        );
     }
 }
 

@@ -311,7 +311,7 @@ pub enum Risk {
     None,
     /// An integer that the language does not bound may overflow 64 bits.
     Overflow,
-    /// A variable may grow until it overflows, so that no search can expect to see all states. There may be other errors too.
+    /// A variable may grow until it overflows, so that no search can expect to see all states. There are no other errors.
     Growth,
     /// There may be others.
     Any,

@@ -134,9 +134,10 @@ impl<'a> Searches<'a> {
                 Risk::Overflow => {
                     self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
                 }
-                Risk::Growth => self
-                    .search_beyond(self.limits.max_states.min(MAX_GROWTH_STATES), Assumption::NoLaterError)?,
-                Risk::None | Risk::Any => self.search_for_faults(self.limits.max_states)?,
+                Risk::Growth if self.limits.max_states >= MAX_GROWTH_STATES => {
+                    self.search_beyond(MAX_GROWTH_STATES, Assumption::NoLaterError)?
+                }
+                Risk::None | Risk::Growth | Risk::Any => self.search_for_faults(self.limits.max_states)?,
             },
         };
         finding = finding.unless_faulty(self.fault.insert(fault));

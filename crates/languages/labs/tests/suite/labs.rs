@@ -397,3 +397,25 @@ fn scoped_properties_have_the_expected_counterexamples() {
     assert_eq!((shown(0), shown(1), shown(2), shown(3)), (Some(2), Some(2), None, Some(2)));
     assert!(decision.results[2].verdict() == Verdict::Proved);
 }
+
+#[test]
+fn a_proof_disregards_only_a_distant_overflow() {
+    for (step, max_states, is_proved) in [
+        ("y = 0 -> y <- 1 / (1 - y)", 40_000, true),
+        ("y <- 1 / (2000 - x)", 40_000, false),
+        ("y <- 0", 500, false),
+    ] {
+        let system = Specimen::new(&format!(
+            "system {{ spawn = A: 2 }}
+            agent A {{ interface = x: 0; y: 0  Behavior = (x <- x + 1; Behavior) ++ ({step}; Behavior) }}
+            check {{ P = fairly exists A a, x of a = 1 }}"
+        ));
+        let options = Options { max_states: Some(max_states), ..Options::default() };
+        let result = decide(&system, Rules::default(), &options).unwrap().results.remove(0);
+        assert_eq!(
+            (reason(&result).is_none(), result.scope.assumption.is_some()),
+            (is_proved, is_proved),
+            "{step}"
+        );
+    }
+}

@@ -16,7 +16,7 @@ use crate::language::{LabsModel, Meaning};
 use crate::program::engine::{Engine, Outcome, is_reachability};
 use crate::program::reduce::Reductions;
 use crate::semantics::domain::Domain;
-use crate::semantics::inductive::implies;
+use crate::semantics::inductive::{implies, only_overflows};
 use crate::syntax::model::{Expr, Modality};
 
 /// The searches of one call.
@@ -48,12 +48,16 @@ impl<'a> Searches<'a> {
 
     /// Whether the untrusted values of the cells are an inductive invariant that implies `formula` and excludes runtime errors.
     fn is_implied(&self, formula: &Expr) -> bool {
-        let sets = self
-            .engine
+        implies(&self.model.system, self.model.rules, self.sets(), formula, &self.budget).is_ok()
+    }
+
+    /// Returns the values of each cell, according to the engine's analysis.
+    fn sets(&self) -> Vec<Domain> {
+        self.engine
             .values()
             .iter()
-            .map(|set| Domain::new(set.intervals().iter().copied(), set.is_undefined));
-        implies(&self.model.system, self.model.rules, sets.collect(), formula, &self.budget).is_ok()
+            .map(|set| Domain::new(set.intervals().iter().copied(), set.is_undefined))
+            .collect()
     }
 }
 
@@ -62,7 +66,9 @@ impl Space for Searches<'_> {
         *self.risk.get_or_init(|| {
             if self.is_implied(&always_true().formula) {
                 Risk::None
-            } else if self.engine.may_grow() {
+            } else if self.engine.may_grow()
+                && only_overflows(&self.model.system, self.model.rules, self.sets(), &self.budget).is_ok()
+            {
                 Risk::Growth
             } else {
                 Risk::Any
