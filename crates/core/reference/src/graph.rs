@@ -149,14 +149,6 @@ impl<S, L> Graph<S, L> {
         path
     }
 
-    /// The states that are reachable through `allowed` states only, in breadth-first order.
-    pub fn reachable_within(&self, allowed: &[bool]) -> Numbering<usize> {
-        let successors = |state: &usize| {
-            self.transitions[*state].iter().filter(|(_, to)| allowed[*to]).map(|(_, to)| ((), *to))
-        };
-        Graph::of((0..self.initial).filter(|state| allowed[*state]), successors).states
-    }
-
     /// For each state, whether it can reach a goal. The other states are the largest closed set without a goal.
     pub fn can_reach(&self, is_goal: &[bool]) -> Vec<bool> {
         let edges = (0..)
