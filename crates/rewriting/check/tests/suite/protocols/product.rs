@@ -362,7 +362,7 @@ fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckRe
         Options { max_states: Some(max_states), invariants: Some("trap,mutex"), ..Options::default() };
     match check_with_defaults(model, &[id], &options, &Budget::unlimited().with_work(10_000)) {
         Err(paramcheck_interface::Failure::Input(_) | paramcheck_interface::Failure::Stopped(_)) => None,
-        results => results.unwrap().pop(),
+        results => results.unwrap().into_iter().next(),
     }
 }
 
