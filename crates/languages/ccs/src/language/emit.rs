@@ -7,6 +7,7 @@ use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 
 use super::model::ProcessModel;
+use crate::program::encode;
 use crate::semantics::explore::explore;
 use crate::syntax::model::System;
 use crate::syntax::{Language, show};
@@ -49,7 +50,9 @@ pub(super) fn emit(
         "peers" if system.language == Language::Chor => peers(system, budget),
         "lts" => export::lts(&explore(system, about.options.state_limit(), budget).lts, about, budget),
         _ if format == export::TRIPLES.name || export::is_program(format) => {
-            return export::emit(model, format, about, budget);
+            // A system that has too many triples exceeds a limit, whatever the format.
+            return export::emit(model, format, about, budget)
+                .map_err(|failure| encode(system, budget).err().map_or(failure, export::not_encoded));
         }
         _ => Err(model.info.no_such_output(format)),
     };
