@@ -24,7 +24,7 @@ fn triples_and_programs_are_written() {
     let path = file(&folder("rcheck-emit"), "choice.rcp", CHOICE);
     insta::assert_snapshot!("rcheck-triples", run(&["emit", &path, "--as", "triples"]).output_of(0));
     for format in ["c", "chc", "promela", "smv"] {
-        for (property, name) in [("2", "spec_2"), ("deadlock", "deadlock")] {
+        for (property, name) in [("2", "SPEC 2"), ("deadlock", "deadlock")] {
             // Without fairness, a SPEC is translated directly to SMV.
             let fairness = if format == "smv" { "weak" } else { "none" };
             let program =

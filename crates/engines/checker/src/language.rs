@@ -366,6 +366,8 @@ pub struct Judged {
     pub steps: u64,
     /// The properties that it violates.
     pub violated: Vec<PropertyId>,
+    /// The properties that cannot be evaluated on it, each with the reason.
+    pub undecided: Vec<(PropertyId, Unknown)>,
     /// Whether it has a runtime error.
     pub is_faulty: bool,
 }

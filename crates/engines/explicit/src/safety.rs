@@ -8,6 +8,7 @@ use std::ops::ControlFlow;
 
 use paramcheck_base::limits::Stop;
 use paramcheck_temporal::system::End;
+use rustc_hash::FxHashSet;
 
 use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;
@@ -29,7 +30,20 @@ pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
 
 /// Like [`bad_prefix`], but a counterexample is a run of the product.
 pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) -> Report {
-    let mut reached = search(product, vec![Goal::of_halt(|halt| halt == VIOLATION)], limits);
+    let goals = vec![Goal::of_halt(|halt| halt == VIOLATION)];
+    let mut reached = match limits.depth {
+        Some(_) => search(&FreeRepeats(product), goals, limits),
+        None => search(product, goals, limits),
+    };
+    if let Some(run) = reached.goals[0].run.as_mut().filter(|_| limits.depth.is_some()) {
+        let last = run.positions[run.positions.len() - 1].0.words();
+        if product.cursor().successors(last, None, &mut |_, _| ControlFlow::Continue(())).halt
+            != Some(VIOLATION)
+        {
+            run.end = End::Stops;
+        }
+    }
+
     let pairs = reached.states;
     let mut states = reached.states;
     let is_preferred = limits.prefers_faults && reached.fault.is_some();
@@ -77,6 +91,53 @@ fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -
         reached.own_states().map(|pair| product.state(pair)).chain(frontier),
         limits.budget,
     )
+}
+
+/// A product, or its cursor, that follows all repetitions of a dead state at once. They are not steps, so a bound on
+/// the depth must not count them.
+struct FreeRepeats<T>(T);
+
+impl Source for FreeRepeats<&Product<'_>> {
+    fn initial(&self) -> Vec<Packed> {
+        Source::initial(self.0)
+    }
+
+    fn hints(&self) -> Hints {
+        self.0.hints
+    }
+
+    fn worker(&self) -> Box<dyn Worker + Send + '_> {
+        Box::new(FreeRepeats(self.0.cursor()))
+    }
+}
+
+impl Worker for FreeRepeats<Cursor<'_>> {
+    fn successors(
+        &mut self,
+        from: &[u64],
+        last: Option<Action>,
+        each: &mut (dyn FnMut(Action, &[u64]) -> ControlFlow<()> + '_),
+    ) -> Expanded {
+        let mut open = Vec::new();
+        let expanded = self.0.successors(from, last, &mut |action, pair| {
+            open.extend((action == REPEAT).then(|| Packed::from_words(pair)));
+            each(action, pair)
+        });
+
+        let mut seen = FxHashSet::default();
+        while let Some(pair) = open.pop() {
+            let mut follow = |action, target: &[u64]| {
+                open.extend((action == REPEAT).then(|| Packed::from_words(target)));
+                ControlFlow::Continue(())
+            };
+            if seen.insert(pair.clone())
+                && self.0.successors(pair.words(), None, &mut follow).halt == Some(VIOLATION)
+            {
+                return Expanded::halted(VIOLATION);
+            }
+        }
+        expanded
+    }
 }
 
 impl Source for Product<'_> {

@@ -74,17 +74,24 @@ impl<V> Sampler<V> for Walks<'_, V> {
         let (last, _) = &run.positions[steps];
 
         let mut violated = Vec::new();
+        let mut undecided = Vec::new();
         for (property, test) in &self.tests {
             let is_violated = match test {
                 Test::Deadlock => {
                     run.end == End::Stops && !self.system.holds(&self.system.program.is_terminated, last)
                 }
-                Test::Claim(evaluator) => evaluator.is_violated(&run)?,
+                Test::Claim(evaluator) => match evaluator.is_violated(&run) {
+                    Err(why) if why.reason.stop().is_none() => {
+                        undecided.push((*property, why));
+                        false
+                    }
+                    result => result?,
+                },
                 Test::Rejected(_) => false,
             };
             violated.extend(is_violated.then_some(*property));
         }
-        Ok(Judged { steps: steps as u64, violated, is_faulty })
+        Ok(Judged { steps: steps as u64, violated, undecided, is_faulty })
     }
 
     fn confirm(&self, number: u64, property: PropertyId) -> Result<Finding<V>, Declined> {

@@ -28,6 +28,8 @@ struct Tally<V> {
     held: usize,
     /// The first counterexample.
     found: Option<Finding<V>>,
+    /// The reason why the property could not be evaluated on some run.
+    undecided: Option<Unknown>,
 }
 
 /// Generates [`Options::simulate`] runs, and returns a finding for each property. `fault` is the one about runtime errors.
@@ -46,8 +48,10 @@ pub fn simulate<V>(
         .ok_or_else(|| Failure::invalid("random runs need a maximum length", "add --max-steps N"))?;
     let ordinary = properties.iter().copied().filter(|id| Some(*id) != fault).collect_vec();
     let sampler = &*space.sampler(&ordinary, steps, options.seed)?;
-    let mut tallies =
-        properties.iter().map(|&property| Tally { property, held: 0, found: None }).collect_vec();
+    let mut tallies = properties
+        .iter()
+        .map(|&property| Tally { property, held: 0, found: None, undecided: None })
+        .collect_vec();
 
     budget.progress.enter(Phase::Exploring);
     let progress = AtomicU64::new(0);
@@ -77,7 +81,7 @@ pub fn simulate<V>(
     let open =
         stopped.unwrap_or_else(|| Unknown::new(Reason::Bounded, "no counterexample among the random runs"));
     let mut findings = Vec::new();
-    for Tally { property, held, found } in tallies {
+    for Tally { property, held, found, undecided } in tallies {
         if Some(property) != fault
             && let Some(why) = sampler.rejection(property)
         {
@@ -85,7 +89,7 @@ pub fn simulate<V>(
             continue;
         }
         let why = if held < runs as usize { Unknown::runtime_error() } else { open.clone() };
-        let mut finding = found.unwrap_or_else(|| Finding::unknown(why));
+        let mut finding = found.unwrap_or_else(|| Finding::unknown(undecided.unwrap_or(why)));
         finding.details.push(frequency(held, runs as usize, options.seed));
         findings.push(finding);
     }
@@ -100,6 +104,10 @@ impl<V> Tally<V> {
         run: &Judged,
         fault: Option<PropertyId>,
     ) -> Result<(), Failure> {
+        if let Some((_, why)) = run.undecided.iter().find(|(id, _)| *id == self.property) {
+            self.undecided = Some(why.clone());
+            return Ok(());
+        }
         let is_violated =
             if Some(self.property) == fault { run.is_faulty } else { run.violated.contains(&self.property) };
         self.held += usize::from(!is_violated && !run.is_faulty);

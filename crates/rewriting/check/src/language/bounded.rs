@@ -62,6 +62,7 @@ impl Engine for Bounded<'_> {
 
         let mut instances =
             selected.all(&model.core.system, model.subject().signature(all.iter().map(|own| own.goal)));
+        let mut examined = 0;
         while all.iter().any(Progress::is_open)
             && let Some(net) = instances.next(budget).transpose()
         {
@@ -71,7 +72,14 @@ impl Engine for Bounded<'_> {
                 Ok(findings) => findings,
                 Err(declined) => vec![declined.finding()?; open.len()],
             };
-            for (own, finding) in open.into_iter().zip(findings) {
+            examined += usize::from(!findings.is_empty());
+            for (own, mut finding) in open.into_iter().zip(findings) {
+                // Each instance has its own distribution of runs, so frequencies are not added up.
+                for detail in finding.details.iter_mut().filter(|own| own.key == "simulation" && examined > 1)
+                {
+                    detail.text = format!("in the last of {examined} simulated instances, {}", detail.text);
+                    detail.value["instances"] = examined.into();
+                }
                 own.finding = Some(finding);
             }
         }

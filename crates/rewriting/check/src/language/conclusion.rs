@@ -333,13 +333,22 @@ impl Call<'_> {
 
     /// Concludes a result, after deciding `fault` if necessary.
     fn finish(&mut self, id: PropertyId, provisional: Provisional) -> Result<CheckResult, Failure> {
-        let Concluder { model, engine, .. } = self.checker;
-        if provisional.needs_fault(model) && self.fault.is_none() {
+        let Concluder { model, engine, options, .. } = self.checker;
+        // A runtime error also hides runs from a search of all bounded runs.
+        let is_bounded = options.max_steps.is_some()
+            && options.simulate.is_none()
+            && model.can_fault
+            && !model.is_fault(&provisional.result.property)
+            && matches!(&provisional.result.status, Status::Unknown { unknown } if unknown.reason == Reason::Bounded);
+        if (is_bounded || provisional.needs_fault(model)) && self.fault.is_none() {
             let fault = model.find(FAULT).ok_or_else(|| Bug::new("the model lacks the property `fault`"))?;
             self.fault = Some(engine.decide_premise(fault, self.budget)?);
         }
 
         let mut result = conclude(model, provisional, self.fault.as_ref())?;
+        if is_bounded && self.fault.as_ref().is_some_and(|fault| fault.result.trace().is_some()) {
+            result = withdrawn(result, Unknown::runtime_error());
+        }
         if result.verdict() == Verdict::Proved && model.has_default_bound {
             result = self.without_bounds(id, result)?;
         }

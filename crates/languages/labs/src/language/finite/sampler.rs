@@ -63,6 +63,7 @@ impl Sampler for Walks<'_> {
         Ok(Judged {
             steps: run.steps,
             violated: violated.chain(self.deadlock.filter(|_| run.is_deadlock)).collect(),
+            undecided: Vec::new(),
             is_faulty: run.without_value.is_some() || matches!(run.end, End::Fault(..)),
         })
     }
