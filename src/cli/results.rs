@@ -12,7 +12,7 @@ use paramcheck_interface::{Bug, CheckResult, Options, PropertyId};
 use super::error::Error;
 use super::model::Subject;
 use super::session::Session;
-use super::supervisor;
+use super::supervisor::{self, progress};
 
 /// The callback that receives results. It gets the search's budget for further work on a result.
 pub(super) type Receiver<'a> = dyn FnMut(&mut Session, Arc<CheckResult>, &Budget) -> Result<(), Error> + 'a;
@@ -92,8 +92,10 @@ impl Task<'_> {
                     }
                     session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
                 }
+                CheckEvent::Interim(result) => progress::note(result),
                 // Only results for parameterized models have to wait for advice.
                 CheckEvent::Verdict(_, result) if model.family().is_some() => {
+                    progress::withdraw_note(&result.property.name);
                     session.hold(&Arc::new(result.clone()))
                 }
                 CheckEvent::Verdict(..) => {}

@@ -17,8 +17,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress, STACK_BYTES};
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
-    Settings, Status, Trace, Verdict,
+    CheckResult, CheckedBy, Detail, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId,
+    Selection, Settings, Status, Trace, Verdict,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -87,6 +87,13 @@ pub enum StreamEvent {
         property: String,
         /// The current activity.
         text: String,
+    },
+    /// A counterexample to induction for a property that is still being checked.
+    Interim {
+        /// The name of the property.
+        property: String,
+        /// The details, as in a result.
+        details: Vec<Detail>,
     },
     /// The verdict for a property.
     Verdict {
@@ -293,6 +300,12 @@ impl CheckJob<'_> {
         let has_advice = plan.with_advice && model.family().is_some();
         driver::check(model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
+            CheckEvent::Interim(CheckResult { property, details, .. }) => {
+                (self.emit)(StreamEvent::Interim {
+                    property: property.name.clone(),
+                    details: details.clone(),
+                });
+            }
             CheckEvent::Verdict(_, result) => report(result),
             CheckEvent::Complete(_, checked) => match *checked {
                 Ok(result) if has_advice && result.verdict() != Verdict::Proved => {

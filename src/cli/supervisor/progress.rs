@@ -11,7 +11,8 @@ use std::time::{Duration, Instant};
 
 use paramcheck_base::limits::{Phase, Progress};
 use paramcheck_driver::text;
-use paramcheck_text::printable;
+use paramcheck_interface::CheckResult;
+use paramcheck_text::printable::{self, Color};
 
 use super::{PROGRESS, lock};
 
@@ -32,6 +33,14 @@ struct Task {
     begin: Instant,
 }
 
+/// An interim result, which is printed once, above the line.
+struct Note {
+    property: String,
+    details: String,
+    is_printed: bool,
+}
+
+static NOTES: Mutex<Vec<Note>> = Mutex::new(Vec::new());
 static TASK: Mutex<Option<Task>> = Mutex::new(None);
 static IS_DRAWN: AtomicBool = AtomicBool::new(false);
 
@@ -47,7 +56,36 @@ pub(in crate::cli) fn show(title: &str) {
 /// Stops showing progress.
 pub(in crate::cli) fn hide() {
     *lock(&TASK) = None;
+    lock(&NOTES).clear();
     drop(erase());
+}
+
+/// Prints the details of an interim result when the line is next drawn, so a check that ends at once prints none.
+pub(in crate::cli) fn note(result: &CheckResult) {
+    let details = text::details(&result.details, &text::Style::default());
+    let mut notes = lock(&NOTES);
+
+    // Several properties may rely on the same lemma.
+    if !details.is_empty() && notes.iter().all(|note| note.details != details) {
+        notes.push(Note { property: result.property.name.clone(), details, is_printed: false });
+    }
+}
+
+/// Forgets the interim result of a property that has its verdict.
+pub(in crate::cli) fn withdraw_note(property: &str) {
+    lock(&NOTES).retain(|note| note.property != property);
+}
+
+/// Returns the lines of the notes that have not been printed yet.
+fn new_notes() -> String {
+    let mut lines = String::new();
+    for note in lock(&NOTES).iter_mut().filter(|note| !note.is_printed) {
+        note.is_printed = true;
+        lines +=
+            &format!("  checking  {}: searching for the missing invariants (Ctrl-C stops)\n", note.property);
+        lines += &note.details;
+    }
+    printable::filter(&lines, Color::Off).to_string()
 }
 
 fn draw() {
@@ -66,7 +104,7 @@ fn draw() {
             _ => continue,
         };
         IS_DRAWN.store(true, Ordering::Relaxed);
-        let _ = write!(error, "{CLEAR}{text}");
+        let _ = write!(error, "{CLEAR}{}{text}", new_notes());
     }
 }
 

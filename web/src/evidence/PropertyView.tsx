@@ -1,7 +1,7 @@
 /** A property with its verdict. It expands to show the evidence. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Evidence, Outcome, Property } from "../api";
+import type { Detail, Evidence, Outcome, Property } from "../api";
 import { Badge } from "../parts/Badge";
 import { Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
@@ -20,6 +20,8 @@ interface Props {
   isStale?: boolean;
   /** The current activity, while more results may still arrive. */
   progress?: string;
+  /** The findings about the current version. They are shown until it has a verdict. */
+  interim?: Detail[];
   source: Source;
   isOpen: boolean;
   onToggle: () => void;
@@ -33,6 +35,7 @@ export function PropertyView({
   evidence,
   isStale,
   progress,
+  interim = [],
   source,
   isOpen,
   onToggle,
@@ -46,6 +49,8 @@ export function PropertyView({
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
   const details = outcome?.result.details ?? [];
+  const early = current ? [] : statesOf(interim);
+  const activity = [early[0]?.summary, progress].filter(Boolean).join("; ");
   const repeatsName = [listed.property, `pattern ${listed.property}`].includes(listed.formula);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
@@ -57,16 +62,22 @@ export function PropertyView({
             <b>{listed.property}</b> {!repeatsName && <code class="claim">{listed.formula}</code>}
             <span class="faint">
               <Prose
-                text={
-                  current ? finding(listed, current.summary) : (progress ?? "not checked for this version")
-                }
+                text={current ? finding(listed, current.summary) : activity || "not checked for this version"}
               />
             </span>
           </span>
           {current && <span class="faint small">{duration(current.result.time_ms)}</span>}
         </button>
       </h2>
-      {isOpen && (outcome || progress) && (
+      {isOpen && early.length > 0 && (
+        <div class="evidence stack">
+          {early.map((state) => (
+            <Induction {...state} />
+          ))}
+          {progress && <Waiting text="Searching for the missing invariants" />}
+        </div>
+      )}
+      {isOpen && early.length === 0 && (outcome || progress) && (
         <div class="evidence stack" inert={isStale}>
           {children}
           <Remarks remarks={[...(outcome?.result.remarks ?? []), ...gapOf(details)]} />

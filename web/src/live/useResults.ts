@@ -1,6 +1,6 @@
 /** The results for a model, recomputed whenever it changes. */
 import { useMemo, useState } from "preact/hooks";
-import type { Evidence, ModelText, Outcome, Overview, Property } from "../api";
+import type { Detail, Evidence, ModelText, Outcome, Overview, Property } from "../api";
 import { asError, useStateOf, useWork } from "../util/hooks";
 import { check, type Update } from "./client";
 
@@ -14,6 +14,8 @@ interface Row {
   outcome?: Outcome;
   evidence?: Evidence;
   progress?: string;
+  /** The findings about the current version, until it has a verdict. */
+  interim?: Detail[];
 }
 
 interface Received {
@@ -88,11 +90,14 @@ function applyUpdate(received: Received, update: Update, model: ModelText): Rece
         ...earlier.get(listed.property),
         listed,
         progress: undefined,
+        interim: undefined,
       }));
       return { about: update.model, rows };
     }
     case "progress":
       return change(update.property, { progress: update.text });
+    case "interim":
+      return change(update.property, { interim: update.details });
     case "verdict": {
       const { result } = update.outcome;
       // A runtime error is reported even though it is not a listed property.

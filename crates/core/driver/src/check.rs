@@ -72,6 +72,8 @@ pub enum Order {
 pub enum CheckEvent<'a> {
     /// Work on a property has started or restarted.
     Started(PropertyId),
+    /// A property is still open, but the result's details may already help: a counterexample to induction.
+    Interim(&'a CheckResult),
     /// A property has its final verdict. Advice may still be added.
     Verdict(PropertyId, &'a CheckResult),
     /// The last event for a property. It is sent for every requested property, and for a runtime error that was found.
@@ -369,6 +371,10 @@ impl Run<'_, '_> {
             (results.events)(CheckEvent::Started(*id));
         }
         let decided = self.engines.decide(self.model, &group, budget, &mut |id, result| {
+            if result.stop().is_some() {
+                return (results.events)(CheckEvent::Interim(&result));
+            }
+
             // The end of a slice may have cut a result short, and engines need the property about runtime errors in every call.
             if budget.check().is_ok() && result.property.inclusion != Inclusion::IfViolated {
                 results.finish(id, Ok(result));

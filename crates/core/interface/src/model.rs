@@ -97,6 +97,8 @@ pub trait Checker {
     /// Like [`Checker::decide`], but may pass a final result to `report` while it still works on other properties. The
     /// entry that it returns for that property is then ignored, unless it is a [`Bug`].
     ///
+    /// A reported result with a [`CheckResult::stop`] is not final. Its details show what is known while the work goes on.
+    ///
     /// # Errors
     /// See [`Checker::decide`].
     fn decide_and_report(

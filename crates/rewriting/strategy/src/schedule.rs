@@ -24,7 +24,8 @@ const FURTHER_ROUNDS: usize = 40;
 /// The number of rules, interactions and transitions up to which the allowances apply as they are given.
 const USUAL_SIZE: usize = 200;
 
-/// The receiver of a decision, as soon as it is known. It gets all tasks, and the position of the decided one.
+/// The receiver of a decision, or of a counterexample to induction for an open task, as soon as it is known. It gets all
+/// tasks, and the position of that one.
 pub type Report<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize);
 
 /// Returns the names that `--skip` accepts: methods, attempts of the clause engine, and kinds of sets.
@@ -154,13 +155,15 @@ pub(crate) struct Scheduler<'p, 's> {
     states: Vec<RowState<'p, 's>>,
     /// The first round that [`Scheduler::advance`] has not run.
     next_round: usize,
+    /// The positions of the tasks whose counterexample to induction has been reported.
+    diagnosed: BTreeSet<usize>,
 }
 
 impl<'p, 's> Scheduler<'p, 's> {
     pub(crate) fn new(problem: &'p Problem<'s>, ids: &[PropertyId]) -> Self {
         let tasks = ids.iter().map(|id| Task::new(problem.subject, *id)).collect();
         let states = TABLE.iter().map(|_| RowState::default()).collect();
-        Scheduler { problem, tasks, states, next_round: 0 }
+        Scheduler { problem, tasks, states, next_round: 0, diagnosed: BTreeSet::new() }
     }
 
     /// Gives some methods their remaining turns up to the end of `round`, on a problem that another method has derived.
@@ -274,6 +277,8 @@ impl<'p, 's> Scheduler<'p, 's> {
             for state in &mut self.states {
                 state.each.remove(&position);
             }
+            announce(&self.tasks, position)?;
+        } else if task.counterexample_to_induction().is_some() && self.diagnosed.insert(position) {
             announce(&self.tasks, position)?;
         }
         Ok(())

@@ -13,7 +13,8 @@ use paramcheck_rewriting_automata::record::QueryRecord;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Extension};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
-use paramcheck_rewriting_clauses::Outcomes;
+use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis};
+use paramcheck_rewriting_clauses::{Outcome, Outcomes};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
@@ -296,6 +297,19 @@ impl<'a> Task<'a> {
             Obstacle::Sets(unresolved, None) if self.decision.is_none() => Some(&**unresolved),
             _ => None,
         })
+    }
+
+    /// Returns the counterexample to induction that the clause engine has found, if the property is still open.
+    pub fn counterexample_to_induction(&self) -> Option<&Counterexample> {
+        for obstacle in self.obstacles.iter().filter(|_| self.decision.is_none()) {
+            if let Obstacle::Clauses(outcomes, position) = obstacle
+                && let Outcome::Unknown(_, Some(Diagnosis::NotInductive(found))) =
+                    &outcomes.outcomes[*position]
+            {
+                return Some(found);
+            }
+        }
+        None
     }
 
     /// Records an obstacle, in place of an earlier one of its kind.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::grouped;
-use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId};
+use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Unknown};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::problem::{Problem, Storage};
 use paramcheck_rewriting_strategy::schedule::solve;
@@ -15,10 +15,10 @@ use paramcheck_rewriting_strategy::{EngineChoice, Tuning};
 use paramcheck_text::diagnostic::Diagnostic;
 use serde_json::json;
 
-use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
+use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support, Timing};
 use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{counterexample, proofs, unknown, warnings, words};
+use super::{counterexample, induction, proofs, unknown, warnings, words};
 
 /// The time allowed for rechecking a counterexample on a net after the budget is exhausted.
 const EVIDENCE_TIME: Duration = Duration::from_millis(500);
@@ -47,12 +47,19 @@ impl Engine for AllSizes<'_> {
         let mut results = BTreeMap::new();
         let solved = solve(problem, properties, budget, &mut |tasks, position| {
             let task = &tasks[position];
+            if task.decision.is_none() {
+                let provisional =
+                    Provisional::new(self.interim(problem, task, budget), self.support(problem, task));
+                return report(Early { id: task.id, provisional, timing: Timing::Interim });
+            }
+
             let remains =
                 |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
             if let Ok(result) = results.entry(task.id).or_insert(self.result(problem, task, budget)) {
                 let provisional = Provisional::new(result.clone(), self.support(problem, task));
                 let may_be_shown = tasks.iter().any(remains) && !problem.lacks_start();
-                report(Early { id: task.id, provisional, may_be_shown });
+                let timing = if may_be_shown { Timing::Now } else { Timing::Later };
+                report(Early { id: task.id, provisional, timing });
             }
         });
         let tasks = solved.map_err(|invalid| model.failure(invalid))?;
@@ -114,6 +121,22 @@ impl AllSizes<'_> {
         }
         result.details.extend(attempts(task));
         Ok(CheckResult { evidence: Some(Arc::new(evidence)), elapsed: task.elapsed, ..result })
+    }
+
+    /// Words the counterexample to induction of an open task.
+    fn interim(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> CheckResult {
+        let mut result = self.model.result(task.property, task.goal, Unknown::from(Stop::Interrupted).into());
+        if let Some((view, found)) = problem.translated().zip(task.counterexample_to_induction()) {
+            let claim = &view.claims[found.property];
+            result.details.extend(induction::detail(
+                self.model,
+                view.translation.protocol,
+                claim,
+                found,
+                budget,
+            ));
+        }
+        result
     }
 
     fn support(&self, problem: &Problem<'_>, task: &Task<'_>) -> Support {

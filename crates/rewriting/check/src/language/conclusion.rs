@@ -198,8 +198,17 @@ pub(super) enum Purpose {
 pub(super) struct Early {
     pub(super) id: PropertyId,
     pub(super) provisional: Provisional,
-    /// Whether it may be shown now. Otherwise, it may have to carry warnings that are found later.
-    pub(super) may_be_shown: bool,
+    pub(super) timing: Timing,
+}
+
+/// The time at which an [`Early`] result may be shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Timing {
+    Now,
+    /// It may have to carry warnings that are found later.
+    Later,
+    /// Now, but only as an interim result: the property is still open.
+    Interim,
 }
 
 /// A method that searches for proofs and counterexamples.
@@ -248,6 +257,11 @@ impl Checker for Concluder<'_> {
         // If the engine works on `fault` anyway, early proofs wait for it.
         let mut waiting = Vec::new();
         let results = self.engine.decide(properties, Purpose::Report, budget, &mut |early| {
+            if early.timing == Timing::Interim {
+                assert!(early.provisional.result.stop().is_some(), "an interim result has no verdict");
+                return report(early.id, early.provisional.result);
+            }
+
             if model.is_fault(&early.provisional.result.property) {
                 call.fault = Some(early.provisional.clone());
             }
@@ -256,7 +270,7 @@ impl Checker for Concluder<'_> {
             for early in waiting.extract_if(.., |early| is_due || !early.provisional.needs_fault(model)) {
                 // A failure recurs when the same result is concluded below.
                 if let Ok(result) = call.finish(early.id, early.provisional)
-                    && early.may_be_shown
+                    && early.timing == Timing::Now
                     && result.stop().is_none()
                 {
                     report(early.id, result);

@@ -16,7 +16,7 @@ use paramcheck_rewriting_strategy::protocol::not_built;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use super::bounded::tasks;
-use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
+use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support, Timing};
 use super::model::RewritingModel;
 use super::{counterexample, warnings};
 
@@ -42,7 +42,7 @@ impl Engine for Foreign<'_> {
             let result = decided
                 .map(|result| Provisional::new(result, Support::new(self.model, &starts, Coverage::All)));
             if let Ok(provisional) = result.clone() {
-                report(Early { id, provisional, may_be_shown: false });
+                report(Early { id, provisional, timing: Timing::Later });
             }
             results.push(result);
         }

@@ -204,7 +204,7 @@ impl Reporter<'_> {
 }
 
 /// Describes a counterexample to induction for `claim`. Returns `None` if the budget is exhausted.
-fn detail(
+pub(super) fn detail(
     model: &RewritingModel,
     protocol: &Protocol,
     claim: &Claim<'_>,

@@ -108,6 +108,11 @@ impl Effort {
         }
     }
 
+    /// Returns the rest of the allowance.
+    pub(crate) fn left(&self) -> u64 {
+        self.limit.get().saturating_sub(self.spent.get())
+    }
+
     pub(crate) fn spent(&self) -> u64 {
         self.spent.get()
     }

@@ -39,6 +39,8 @@ const BROAD_WORK: u64 = 100_000_000;
 const HISTORY_WORK: u64 = 200_000_000;
 /// The work of both methods after which the invariants are tried as written for the second and last time.
 const SECOND_PASS: u64 = 60_000_000;
+/// The work of [`Prover::diagnose_as_written`].
+const EARLY_DIAGNOSIS_WORK: u64 = 2_000_000;
 
 /// One of the two methods that alternate.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -246,6 +248,37 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
+    /// Looks briefly for counterexamples to the induction of the invariants as written, so that the user need not wait for
+    /// [`Prover::diagnose`]. It works on copies, so it has no effect on later turns.
+    ///
+    /// # Errors
+    /// A limit of the budget other than work is reached.
+    pub fn diagnose_as_written(&mut self, budget: &Budget) -> Result<(), Stop> {
+        self.forget_stale_diagnoses();
+        let Prover { search, endings, diagnoses, .. } = self;
+        if !self.has_begun || search.wanted(endings).iter().all(|position| diagnoses[*position].is_some()) {
+            return Ok(());
+        }
+
+        let effort = std::mem::replace(&mut search.effort, Effort::new(budget));
+        search.effort.allow(EARLY_DIAGNOSIS_WORK);
+        let samples = self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).clone();
+        let ended =
+            Inferrer::with_samples(samples, search, endings).diagnose_as_written(search, endings, diagnoses);
+        search.effort = effort;
+        search.effort.unless_spent(ended).map(drop)
+    }
+
+    /// Removes the counterexamples to induction whose property has been decided since.
+    fn forget_stale_diagnoses(&mut self) {
+        for diagnosis in &mut self.diagnoses {
+            diagnosis.take_if(|diagnosis| match diagnosis {
+                Diagnosis::NotInductive(found) => !Ending::is_open(self.endings[found.property].as_ref()),
+                Diagnosis::GaveUp(_) => false,
+            });
+        }
+    }
+
     /// Looks for a counterexample to induction for each open property that is wanted. This has a small allowance of its
     /// own, and ignores the work limit of `budget`.
     ///
@@ -260,10 +293,13 @@ impl<'a> Prover<'a> {
             self.second_pass()?;
         }
 
+        self.forget_stale_diagnoses();
         let Prover { search, endings, .. } = self;
         if !search.wanted(endings).is_empty() {
             let inferrer = self.inferrer.get_or_insert_with(|| Inferrer::new(search, endings));
-            self.diagnoses = inferrer.diagnose(search, endings)?;
+            for (known, found) in self.diagnoses.iter_mut().zip(inferrer.diagnose(search, endings)?) {
+                *known = found.or(known.take());
+            }
         }
         for (position, diagnosis) in
             self.diagnoses.iter_mut().enumerate().filter(|(_, found)| found.is_none())

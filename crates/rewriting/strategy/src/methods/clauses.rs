@@ -86,7 +86,7 @@ impl<'p, 's> Search<'p, 's> {
         }
 
         turn.budget.progress.enter(Phase::Proving);
-        let mut searched = self.prover.advance(turn.budget)?;
+        let mut searched = self.prover.advance_with_diagnosis(turn.budget)?;
         if turn.is_last || self.prover.is_exhausted() {
             searched = self.prover.diagnose(turn.budget)?;
         }

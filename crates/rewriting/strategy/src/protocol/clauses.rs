@@ -175,6 +175,13 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
+    /// Like [`ClauseProver::advance`], followed by [`Prover::diagnose_as_written`].
+    pub(crate) fn advance_with_diagnosis(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        let _ = self.prover.advance(budget);
+        let _ = self.prover.diagnose_as_written(budget);
+        self.results(budget)
+    }
+
     /// Returns the results, with a diagnosis of each open claim that is wanted. The work limit of `budget` is ignored.
     ///
     /// # Errors

@@ -120,7 +120,7 @@ impl Prover<'_, '_> {
     }
 
     /// Returns a smallest counterexample to the property, or else to an invariant that prevents one.
-    fn nearest_counterexample(
+    pub(super) fn nearest_counterexample(
         &mut self,
         position: usize,
         width: Option<usize>,

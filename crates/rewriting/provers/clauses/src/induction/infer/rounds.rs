@@ -93,7 +93,11 @@ fn backward_proofs(endings: &Endings) -> usize {
 
 impl<'a> Inferrer<'a> {
     pub(crate) fn new(search: &Search<'a>, endings: &Endings) -> Self {
-        let mut samples = search.samples.clone();
+        Self::with_samples(search.samples.clone(), search, endings)
+    }
+
+    /// Like [`Inferrer::new`], with other samples than those of `search`.
+    pub(crate) fn with_samples(mut samples: Samples<'a>, search: &Search<'a>, endings: &Endings) -> Self {
         samples.forget_ghosts();
         Inferrer {
             samples,
@@ -167,6 +171,35 @@ impl<'a> Inferrer<'a> {
         endings: &mut Endings,
     ) -> Result<Vec<Option<Diagnosis>>, Stop> {
         self.with_prover(search, endings, |prover| prover.diagnoses())
+    }
+
+    /// Fills in the missing `diagnoses` of wanted properties that have a counterexample to induction in a sampled instance.
+    /// Unlike [`Inferrer::diagnose`], it makes no guess, and leaves the theory as it is.
+    ///
+    /// # Errors
+    /// The allowance or the budget is exhausted.
+    pub(crate) fn diagnose_as_written(
+        mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+        diagnoses: &mut [Option<Diagnosis>],
+    ) -> Result<(), Stop> {
+        self.with_prover(search, endings, |prover| {
+            // The small instances may suffice if the work is too little for the large ones.
+            let work = prover.search.effort.left() / 2;
+            prover.search.effort.allow(work);
+            let encoded = prover.encode_instances();
+            prover.search.effort.unless_spent(encoded)?;
+
+            prover.search.effort.allow(work);
+            for position in prover.search.wanted(prover.endings).into_iter().take(MAX_DIAGNOSES) {
+                if diagnoses[position].is_none() {
+                    diagnoses[position] =
+                        prover.nearest_counterexample(position, None)?.map(Diagnosis::NotInductive);
+                }
+            }
+            Ok(())
+        })
     }
 }
 
