@@ -1,7 +1,8 @@
 //! The strategy for all sizes: `cargo bench -p paramcheck-bench --bench strategy`, after `cargo build --release`.
 //!
-//! The first table shows what each method is worth: it is skipped on the properties that it decides. The second shows
-//! what a harmless edit costs. The argument `methods` or `edits` selects one of them.
+//! The argument `work`, `methods` or `edits` selects one of three tables. The first shows the time of a unit of work in each
+//! method, and needs an idle machine. The second shows what each method is worth: it is skipped on the properties that it
+//! decides. The third shows what a harmless edit costs.
 
 #![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
 
@@ -24,9 +25,14 @@ const LIMITS: Limits = Limits { time: Duration::from_secs(20), memory_kib: 4 << 
 /// The maximum number of properties on which a method is skipped, until one shows that it is needed.
 const MAX_TRIALS: usize = 12;
 
+/// The work of a method on a model from which its time is measured.
+const LEAST_WORK: f64 = 200.0;
+
 /// The decided properties of one run, and its CPU time in seconds.
 struct Checked {
     results: Vec<Value>,
+    /// The turns on all properties, including the undecided ones.
+    turns: Vec<Value>,
     seconds: f64,
 }
 
@@ -45,7 +51,16 @@ impl Checked {
         let document = serde_json::from_slice(&fs::read(&output).expect("the output")).unwrap_or(Value::Null);
         fs::remove_file(output).expect("the file can be removed");
         let results = document["results"].as_array().into_iter().flatten();
+
+        // A joint turn is listed for each of its properties.
+        let mut turns = Vec::new();
+        for turn in results.clone().flat_map(attempts) {
+            if turn["time_ms"].is_number() && !turns.contains(turn) {
+                turns.push(turn.clone());
+            }
+        }
         Checked {
+            turns,
             results: results.filter(|result| result["verdict"] != "unknown").cloned().collect(),
             seconds,
         }
@@ -89,17 +104,54 @@ fn add_models(folder: &Path, models: &mut Vec<PathBuf>) {
     }
 }
 
+fn attempts(result: &Value) -> &[Value] {
+    let mut details = result["details"].as_array().into_iter().flatten();
+    let listed =
+        details.find(|detail| detail["key"] == "attempts").and_then(|detail| detail["value"].as_array());
+    listed.map_or(&[], Vec::as_slice)
+}
+
+/// Returns the microseconds per unit of a method's turns in one run, unless they are too short to tell.
+fn unit_time(run: &Checked, method: &str) -> Option<f64> {
+    let mut work = 0.0;
+    let mut milliseconds = 0.0;
+    for turn in run.turns.iter().filter(|turn| turn["method"] == method) {
+        work += turn["work"].as_f64().expect("a number");
+        milliseconds += turn["time_ms"].as_f64().expect("a number");
+    }
+    (work >= LEAST_WORK).then(|| 1e3 * milliseconds / work)
+}
+
+fn print_work(runs: &BTreeMap<PathBuf, Checked>) {
+    println!(
+        "| Method | Models | µs per unit: lowest tenth | Median | Highest tenth |\n| --- | --: | --: | --: | --: |"
+    );
+    let mut medians = Vec::new();
+    for method in ["search", "probe", "sets", "clauses", "limits", "ranking", "equations"] {
+        let mut times: Vec<_> = runs.values().filter_map(|run| unit_time(run, method)).collect();
+        times.sort_by(f64::total_cmp);
+        let [low, median, high] = [1, 5, 9].map(|tenths| times[times.len() * tenths / 10]);
+        println!("| `{method}` | {} | {low:.0} | {median:.0} | {high:.0} |", times.len());
+        medians.push(median);
+    }
+
+    medians.sort_by(f64::total_cmp);
+    println!("\nThe medians differ by a factor of {:.1}.\n", medians[medians.len() - 1] / medians[0]);
+}
+
 /// Returns the values of `--skip` that would take away the evidence of a result.
 fn methods_behind(result: &Value) -> Vec<String> {
-    let mut details = result["details"].as_array().into_iter().flatten();
-    let attempts =
-        details.find(|detail| detail["key"] == "attempts").and_then(|detail| detail["value"].as_array());
-    let Some(attempts @ [.., last]) = attempts.map(Vec::as_slice) else { return Vec::new() };
+    let attempts @ [.., last] = attempts(result) else { return Vec::new() };
 
     let mut methods = vec![text(&last["method"]).to_owned()];
     if last["method"] == "clauses" {
         let useful = attempts.iter().filter(|attempt| text(&attempt["outcome"]).starts_with("decided"));
-        methods.extend(useful.map(|attempt| text(&attempt["method"]).to_owned()));
+        for attempt in useful {
+            let parts: Vec<_> = text(&attempt["method"]).split('/').take(2).collect();
+            if parts[0] == "clauses" && !["sampling", "hints"].contains(&parts[1]) {
+                methods.push(parts.join("/"));
+            }
+        }
     } else if last["method"] == "sets" {
         let kinds = result["proof"]["invariants"].as_array().into_iter().flatten();
         methods.extend(kinds.map(|kind| format!("sets/{}", text(kind))));
@@ -169,10 +221,15 @@ fn main() {
     }
     let runs = models.iter().map(|model| (model.clone(), Checked::new(model, &[]))).collect();
 
-    if !std::env::args().any(|argument| argument == "edits") {
+    let table = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
+    let is_selected = |name| table.as_ref().is_none_or(|table| table == name);
+    if is_selected("work") {
+        print_work(&runs);
+    }
+    if is_selected("methods") {
         print_methods(&runs);
     }
-    if !std::env::args().any(|argument| argument == "methods") {
+    if is_selected("edits") {
         print_edits(&runs);
     }
 }

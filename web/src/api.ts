@@ -990,6 +990,12 @@ export type StreamEvent = {
   /** The current activity. */
   text: string;
 } | {
+  event: "interim";
+  /** The details, as in a result. */
+  details: Array<Detail>;
+  /** The name of the property. */
+  property: string;
+} | {
   event: "verdict";
   /** The result. */
   outcome: Outcome;

@@ -254,3 +254,19 @@ scenario("a counterexample to induction is a table", async (page) => {
   await see(page, ".induction li", "answer()");
   await shoot(page, "protocol-induction");
 });
+
+scenario("a counterexample to induction is shown before the verdict", async (page) => {
+  // The response is cut after the first one, so that the test does not race with the proof.
+  await page.route("**/check", async (route) => {
+    const response = await route.fetch({ timeout: 0 });
+    const events = (await response.text()).split("\n");
+    const early = events.slice(0, 1 + events.findIndex((event) => event.includes('"event":"interim"')));
+    await route.fulfill({ response, body: [...early, '{"event":"done"}', ""].join("\n") });
+  });
+  await page.goto(server.address);
+  await upload(page, "Open a file", "store.rws", read("tests/cases/rewriting/relational/sharded-store.rws"));
+  const header = page.locator(".property h2 button", { hasText: "is not preserved" }).first();
+  if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
+  await see(page, ".induction mark", "→");
+  await shoot(page, "protocol-early-induction");
+});

@@ -98,7 +98,10 @@ mod with_mona {
             groups.join(" & ")
         );
         let ask = |engine| {
-            run_with(&["-q", "-", "--error", "wide", "--skip", "exhaustive", "--engine", engine], &model)
+            run_with(
+                &["-q", "-", "--error", "wide", "--skip", "search/exhaustive", "--engine", engine],
+                &model,
+            )
         };
         assert!(ask("direct").output_of(3).contains("not supported"));
         for engine in scale::every(3, 1, ["all", "mona", "direct,mona"]) {

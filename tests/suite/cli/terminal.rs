@@ -72,3 +72,18 @@ fn a_long_run_of_a_debug_build_names_the_fast_program_once() {
     let expected = usize::from(env!("PARAMCHECK_PROFILE") == "debug");
     assert_eq!(text.matches("`cargo install --path .`").count(), expected, "{text}");
 }
+
+#[test]
+fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
+    // The property is true but has no proof, so the run lasts until it is ended.
+    let Pseudoterminal { controller, terminal } = pseudoterminal(80);
+    let arguments = ["examples/variables/lamport-mutex.rws", "-p", "deadlock", "--time-limit", "1000"];
+    let mut child = command(&arguments).stderr(terminal).spawn_watched().unwrap();
+
+    let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
+    let header = lines.find(|line| line.contains("checking  deadlock"));
+    let first = lines.next();
+    child.kill().unwrap();
+    child.wait().unwrap();
+    assert!(header.is_some() && first.as_ref().unwrap().contains("counterexample to induction"), "{first:?}");
+}

@@ -17,6 +17,8 @@ use crate::table::{MAX_STATES, RowId, Table};
 
 /// The work between two checks of the limits, in edges.
 const PACE: usize = 1 << 12;
+/// The number of budget checks that this work counts as, so that one takes about as long as in a breadth-first search.
+const CHECKS_PER_PACE: usize = 10;
 /// The number of pairs in the first round of [`Order::NearestFirst`], and its growth from round to round.
 const FIRST_ROUND: usize = 1 << 12;
 const GROWTH: usize = 8;
@@ -132,8 +134,7 @@ impl<'a> Graph<'a> {
         if self.work < PACE {
             return Ok(());
         }
-        self.work = 0;
-        self.budget.check()?;
+        self.budget.spend((std::mem::take(&mut self.work) * CHECKS_PER_PACE / PACE) as u64)?;
         self.budget.progress.set(self.table.len() as u64);
         match self.memory {
             Some(memory) if self.table.bytes_with(PACE) + self.other_bytes > memory => Err(Stop::Memory),

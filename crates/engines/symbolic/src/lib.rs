@@ -46,7 +46,7 @@ pub enum Outcome<I> {
 }
 
 /// The amount of work between two checks of the budget.
-const WORK_PER_CHECK: u64 = 1 << 12;
+const WORK_PER_CHECK: u64 = 1 << 6;
 
 /// The work that a search may still do. One unit is about the cost of one node of a decision diagram.
 struct Meter<'a> {
@@ -57,10 +57,11 @@ struct Meter<'a> {
 impl Meter<'_> {
     fn spend(&mut self, work: u64) -> Result<(), Stop> {
         let left = self.left.checked_sub(work).ok_or(Stop::Work)?;
-        if std::mem::replace(&mut self.left, left) / WORK_PER_CHECK != left / WORK_PER_CHECK {
+        let checks = std::mem::replace(&mut self.left, left) / WORK_PER_CHECK - left / WORK_PER_CHECK;
+        if checks > 0 {
             let (_, done) = self.budget.progress.get();
-            self.budget.progress.set(done + WORK_PER_CHECK);
-            self.budget.check()?;
+            self.budget.progress.set(done + checks * WORK_PER_CHECK);
+            self.budget.spend(checks - 1)?;
         }
         Ok(())
     }

@@ -7,7 +7,7 @@
 //!
 //! | layer | modules |
 //! | --- | --- |
-//! | the loop | [`schedule`] |
+//! | the loop | [`schedule`], and `work` for its unit |
 //! | the methods | `methods`, [`counters`] for their equations, and [`remarks`] for facts that change no verdict |
 //! | their input and output | [`subject`], [`problem`], [`task`], [`Tuning`] |
 //! | many instances | [`instances`], which also serves fixed sizes |
@@ -30,6 +30,7 @@ mod systems;
 pub mod task;
 mod tuning;
 mod verdict;
+mod work;
 
 pub use paramcheck_rewriting_automata::strategy::InvariantChoice;
 pub use paramcheck_rewriting_successors::nets::system::Reach;

@@ -8,13 +8,11 @@ use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_automata::direct::live::{self as engine, Limit, LivenessOutcome};
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
+use paramcheck_rewriting_automata::tuning::fairness_levels::MAX_EFFORT_BELOW;
 use paramcheck_rewriting_certificate::check::live::{Claim, check_claim};
 use paramcheck_rewriting_successors::nets::system::search::reachable;
 
 use crate::recheck::accepted;
-
-/// The maximum number of joins per proof attempt below the last fairness level. Only the budget limits that one.
-const MAX_EFFORT_BELOW: u64 = 300_000;
 
 /// Tries to prove `claim`, with less effort unless its fairness level `is_last`. The checker has accepted the proof.
 /// The search ends early at a limit of fair runs that `is_real`.

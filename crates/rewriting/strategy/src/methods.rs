@@ -1,4 +1,4 @@
-//! The methods for all sizes, and the table of their allowances.
+//! The methods for all sizes, and their shares of the work.
 //!
 //! A method is a file in this folder and a row of [`TABLE`]. It asks the [`Problem`] for a view, works until the budget
 //! of its [`Turn`] is exhausted, and keeps what it has learned for its next turn. It returns only checked evidence.
@@ -8,51 +8,46 @@ use paramcheck_rewriting_protocol::property::Goal;
 
 use crate::problem::Problem;
 use crate::task::{Attempt, Ending, Task};
+use crate::tuning::rounds::ROUNDS;
+use crate::work::with_part;
 use Properties::{All, Liveness, Safety};
+use Role::{Prover, Search, SetProver};
 use Start::{Each, Joint};
 
 mod clauses;
 mod equations;
-mod exhaustive;
-mod guided;
-mod instances;
 mod limits;
 mod mona;
+mod probe;
 mod ranking;
+mod search;
 mod sets;
-mod sizes;
-mod suspects;
-mod types;
 
-/// The number of rounds with default allowances.
-pub(crate) const ROUNDS: usize = 6;
-
-/// The allowance that leaves a method to its own limits.
-pub(crate) const FULL: u64 = u64::MAX;
-
-/// The methods in the order of their turns, with an allowance for each round; 0 means no turn. Round 0 is only for
-/// properties of the architecture. `docs/internals/strategy.md` shows what each row is worth.
+/// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: &[Row] = &[
-    Row::search("instances",  Safety,   Joint(instances::safety),  [    0,  3_000,      0,  30_000,       0, FULL]),
-    Row::search("lassos",     Liveness, Each(instances::liveness), [    0,  1_500,      0,  10_000,       0, FULL]),
-    Row::prover("types",      Safety,   Each(types::start),        [    0,   FULL,      0,       0,       0, FULL]),
-    Row::prover("mona",       Safety,   Each(mona::start),         [ FULL,   FULL,      0,       0,       0,    0]),
-    Row::prover("equations",  All,      Joint(equations::start),   [    0,   FULL,   FULL,    FULL,    FULL,    0]),
-    Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    400,    600,   4_000,  25_000,    0]),
-    Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500, 30_000,  40_000,  70_000,    0]),
-    Row::prover("sets",       Safety,   Each(sets::start),         [4_000,  1_500, 30_000,  60_000, 110_000,    0]),
-    Row::prover("limits",     Liveness, Each(limits::start),       [    0,  2_000, 12_000,  40_000, 200_000,    0]),
-    Row::prover("hints",      All,      Each(guided::hints),       [    0,  8_000,  8_000,  12_000,   8_000, 5_000]),
-    Row::prover("ranking",    Liveness, Each(ranking::start),      [    0,  2_000,  6_000,  25_000,  80_000,    0]),
-    Row::prover("orders",     Liveness, Each(guided::orders),      [    0,      0, 16_000,   6_000,       0,    0]),
-    Row::prover("orders",     Safety,   Each(guided::orders),      [    0,      0,      0,  10_000,       0,    0]),
-    Row::prover("projection", Liveness, Each(limits::control),     [    0, 12_000, 40_000,       0, 200_000,    0]),
-    Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),
-    Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
-    Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 32_000,  20_000,  20_000,    0]),
-    Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
-    Row::search("ic3",        Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),
+pub(crate) const TABLE: [Row; 8] = [
+    Row { name: "search",    share: Some(2),  role: Search,    properties: All,      start: Joint(search::start) },
+    Row { name: "mona",      share: None,     role: SetProver, properties: Safety,   start: Each(mona::start) },
+    Row { name: "clauses",   share: Some(15), role: Prover,    properties: Safety,   start: Joint(clauses::start) },
+    Row { name: "sets",      share: Some(8),  role: SetProver, properties: Safety,   start: Each(sets::start) },
+    Row { name: "limits",    share: Some(6),  role: Prover,    properties: Liveness, start: Each(limits::start) },
+    Row { name: "ranking",   share: Some(10), role: Prover,    properties: Liveness, start: Each(ranking::start) },
+    Row { name: "equations", share: None,     role: Prover,    properties: All,      start: Joint(equations::start) },
+    Row { name: "probe",     share: Some(5),  role: Search,    properties: All,      start: Each(probe::start) },
+];
+
+/// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
+pub(crate) const PARTS: [&str; 10] = [
+    "search/exhaustive",
+    "probe/ic3",
+    "clauses/orders",
+    "sets/control",
+    "sets/cone",
+    "limits/control",
+    "limits/cone",
+    "ranking/lemmas",
+    "ranking/orders",
+    "ranking/plain",
 ];
 
 /// A method that works on one property. A closure is one, and its captured variables are its state.
@@ -65,32 +60,40 @@ pub(crate) type JointMethod<'p, 's> =
 
 /// The limits of one turn.
 pub(crate) struct Turn<'a> {
-    /// The budget. For a prover, its work limit is the allowance.
+    /// The budget. Its work limit is the part of the method's share that it has not spent yet.
     pub(crate) budget: &'a Budget,
-    /// The round.
+    /// The round, from 0.
     pub(crate) round: usize,
-    /// For a search, the allowance.
-    pub(crate) states: usize,
+    /// Whether the method is left to its own limits.
+    pub(crate) is_unlimited: bool,
+}
+
+impl Turn<'_> {
     /// Whether the method may get no further turn, so that it should say why it has failed.
-    pub(crate) is_last: bool,
+    pub(crate) fn is_last(&self) -> bool {
+        self.round + 1 >= ROUNDS
+    }
 }
 
 /// One method in the table.
 pub(crate) struct Row {
     /// The name in `--verbose`, in JSON and in `--skip`.
     pub(crate) name: &'static str,
+    /// The multiple of a round's budget that it gets. MONA cannot pause, and `equations` only runs other methods.
+    pub(crate) share: Option<u64>,
     pub(crate) role: Role,
     pub(crate) properties: Properties,
     pub(crate) start: Start,
-    pub(crate) allowances: [u64; ROUNDS],
 }
 
-/// The purpose of a method, which determines the unit of its allowances.
+/// The purpose of a method.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// It searches for proofs. Its unit is the budget check, and `--time-limit` gives it further rounds.
+    /// It searches for proofs.
     Prover,
-    /// It searches instances. Its unit is the state, and `--max-states` sets its own limit.
+    /// It searches for proofs by sets of states, so it comes first for a property of the architecture.
+    SetProver,
+    /// It searches instances, and `--max-states` sets its own limit.
     Search,
 }
 
@@ -105,31 +108,13 @@ pub(crate) enum Properties {
 /// The function that creates the state of a method.
 #[derive(Clone, Copy)]
 pub(crate) enum Start {
-    /// Each property has its own state and allowance.
+    /// Each property has its own state and share.
     Each(for<'p, 's> fn(&'p Problem<'s>) -> Method<'p, 's>),
-    /// The properties share them.
+    /// The properties have one state. Safety properties also take their turns together, with one share.
     Joint(for<'p, 's> fn(&'p Problem<'s>) -> JointMethod<'p, 's>),
 }
 
 impl Row {
-    const fn prover(
-        name: &'static str,
-        properties: Properties,
-        start: Start,
-        allowances: [u64; ROUNDS],
-    ) -> Row {
-        Row { name, role: Role::Prover, properties, start, allowances }
-    }
-
-    const fn search(
-        name: &'static str,
-        properties: Properties,
-        start: Start,
-        allowances: [u64; ROUNDS],
-    ) -> Row {
-        Row { name, role: Role::Search, properties, start, allowances }
-    }
-
     /// Whether the method applies to this kind of property.
     pub(crate) fn applies_to(&self, goal: &Goal) -> bool {
         match goal {
@@ -139,4 +124,36 @@ impl Row {
             }
         }
     }
+}
+
+/// A method on one of its inputs, such as a product or a guide.
+struct Input<'p, 's> {
+    /// One of [`PARTS`].
+    name: &'static str,
+    method: Method<'p, 's>,
+}
+
+/// Returns the method that divides each turn equally among the `inputs` that have not ended. The last one gets what the
+/// others leave.
+fn over_inputs<'p, 's>(problem: &'p Problem<'s>, mut inputs: Vec<Input<'p, 's>>) -> Method<'p, 's> {
+    inputs.retain(|input| !problem.tuning.skips(input.name));
+    Box::new(move |task, turn| {
+        let count = inputs.len();
+        let mut ending = Ending::Declined(None);
+        for (done, mut input) in std::mem::take(&mut inputs).into_iter().enumerate() {
+            let attempt = with_part(turn.budget, count - done, |budget| {
+                (input.method)(task, &Turn { budget, ..*turn })
+            });
+            match &attempt {
+                Ok(_) | Err(Ending::Bug(_) | Ending::Invalid(_)) => return attempt,
+                Err(Ending::Paused | Ending::Waiting | Ending::Postponed) => inputs.push(input),
+                Err(Ending::Declined(Some(obstacle))) => task.note(obstacle.clone()),
+                Err(Ending::Declined(None) | Ending::Exhausted) => {}
+            }
+            if let Err(latest) = attempt {
+                ending = std::cmp::max_by_key(ending, latest, Ending::prospect);
+            }
+        }
+        Err(ending)
+    })
 }

@@ -5,8 +5,9 @@
 //! | instances | the nets of the trivial product, or else guarded commands |
 //! | a system without variables | the trivial product, or else a product for one property |
 //! | a theory | the translation of the model |
-//! | a model without counters | the reduced model, with its obligations |
-//! | guides | the model with history variables, hints and monitors |
+//!
+//! Two changes of the model come before a view: `guides` add history variables and hints, and `reduced` replaces counters
+//! by counts.
 
 mod guides;
 mod lemmas;
@@ -17,7 +18,7 @@ mod theory;
 
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
-pub(crate) use search::{IC3, RANDOM_RUNS, Searched, checks_for};
+pub(crate) use search::Probe;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
@@ -33,7 +34,7 @@ use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::product::Product;
 
-use crate::instances::sizes::searched_sizes;
+use crate::instances::sizes::{largest_size, searched_sizes};
 use crate::instances::sweep::Observations;
 use crate::subject::Subject;
 use crate::task::Ending;
@@ -66,6 +67,8 @@ impl<T> Lazy<T> {
 pub struct Storage {
     reduced: Lazy<Box<reduced::Reduced>>,
     orders: Lazy<Vec<Order>>,
+    safety_with_sets: OnceCell<Vec<Guide>>,
+    safety_with_orders: OnceCell<Vec<Guide>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
 }
 
@@ -99,6 +102,8 @@ pub struct Problem<'s> {
     /// The engine for the trivial product. It serves all properties.
     decider: Option<Rc<Decider<'s>>>,
     theory: Lazy<TheoryView<'s>>,
+    theories_with_sets: Lazy<Vec<TheoryView<'s>>>,
+    theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
@@ -120,6 +125,8 @@ impl<'s> Problem<'s> {
             views: subject.goals.iter().map(|_| OnceCell::new()).collect(),
             decider: subject.trivial.map(|product| Rc::new(Decider::new(&product.system))),
             theory: Lazy::default(),
+            theories_with_sets: Lazy::default(),
+            theories_with_orders: Lazy::default(),
             reduced: OnceCell::new(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
@@ -133,8 +140,14 @@ impl<'s> Problem<'s> {
         self.sizes.get_or_init(|| searched_sizes(self.subject.protocol)).clone()
     }
 
+    /// Whether the search of [`Problem::sizes`] counts as a proof, because the model has no other instances.
+    pub(crate) fn is_exhaustible(&self) -> bool {
+        let is_wanted = self.tuning.is_unrestricted() && !self.tuning.skips("search/exhaustive");
+        is_wanted && largest_size(self.subject.architecture()) == Some(*self.sizes().end())
+    }
+
     /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of
-    /// states usually prove it long before clauses would, so they get a head start.
+    /// states usually prove it long before clauses would, so they come first in each round.
     pub(crate) fn is_architectural(&self, goal: &Goal) -> bool {
         let Goal::Safety(Violation::Condition(error)) = goal else { return false };
         let protocol = self.subject.protocol;

@@ -10,7 +10,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use crate::Status;
 use crate::instances::sweep::Query;
 use crate::live::{granted, strongest};
-use crate::problem::Problem;
+use crate::problem::{Probe, Problem};
 use crate::task::Task;
 
 /// The allowance of each search, in states.
@@ -69,7 +69,7 @@ pub fn more_fairness(
         let assumption = Assumption::PerAction(fairness);
         let mut query = problem.query(task);
         query.assumptions = vec![assumption.clone()];
-        violating = match problem.search_instance(tree, query, 10 * STATES, &[], budget).ok()? {
+        violating = match problem.search_instance(tree, query, 10 * STATES, Probe::Exhaustive, budget).ok()? {
             Status::Violated(_) => Some(tree.clone()),
             Status::Proved(()) if problem.subject.protocol.has_passive_types() => return None,
             Status::Proved(()) => smallest_violation(problem, task, assumption, budget),

@@ -1,39 +1,36 @@
-//! The loop: the methods take turns, round after round, with growing allowances.
+//! The loop: in each round, every method gets its share of a budget that doubles.
 //!
-//! Allowances count work and not time, so the same input gives the same result on every machine.
+//! The budget counts work and not time, so the same input gives the same result on every machine.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
 use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_driver::schedule::{self, take_turns};
 use paramcheck_driver::share;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_protocol::property::Goal;
 
-use crate::methods::{FULL, JointMethod, Method, ROUNDS, Role, Row, Start, TABLE, Turn};
+use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
 use crate::problem::Problem;
 use crate::subject::Invalid;
-use crate::task::{Attempt, Decision, Ending, Record, Task};
+use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
+use crate::tuning::rounds::{FIRST_BUDGET, ROUNDS, USUAL_SIZE};
 
-/// The number of further rounds if the user has lifted the allowances. Each doubles them.
-const FURTHER_ROUNDS: usize = 40;
-
-/// The number of rules, interactions and transitions up to which the allowances apply as they are given.
-const USUAL_SIZE: usize = 200;
+/// A number of rounds that no run completes.
+const MAX_ROUNDS: usize = 46;
 
 /// The receiver of a decision, or of a counterexample to induction for an open task, as soon as it is known. It gets all
 /// tasks, and the position of that one.
 pub type Report<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize);
 
-/// Returns the names that `--skip` accepts: methods, attempts of the clause engine, and kinds of sets.
+/// Returns the names that `--skip` accepts: the methods and their parts.
 pub fn method_names() -> Vec<String> {
     let attempts = paramcheck_rewriting_clauses::ATTEMPTS.iter().map(|name| format!("clauses/{name}"));
     let choice = crate::InvariantChoice::default();
     let kinds = choice.kinds().into_iter().chain(choice.last_resort).map(|kind| format!("sets/{kind}"));
-    TABLE.iter().map(|row| row.name.to_owned()).dedup().chain(attempts).chain(kinds).collect()
+    TABLE.iter().map(|row| row.name).chain(PARTS).map(str::to_owned).chain(attempts).chain(kinds).collect()
 }
 
 /// Decides the properties `ids` for all sizes, and returns one task for each. If `budget` is exhausted, these have the
@@ -65,23 +62,31 @@ pub fn solve<'s>(
         Ok(())
     };
 
-    take_turns::<_, (), Invalid>(&turns(problem), |turn| {
-        if scheduler.tasks[..ids.len()].iter().all(|task| task.decision.is_some()) || budget.check().is_err()
-        {
-            return Ok(ControlFlow::Break(()));
+    let typed = scheduler.tasks.iter().positions(|task| task.decision.is_some()).collect_vec();
+    for slot in (0..MAX_ROUNDS).flat_map(slots) {
+        if scheduler.tasks[..ids.len()].iter().all(|task| task.decision.is_some()) || is_spent(budget) {
+            break;
         }
 
-        scheduler.take(turn, budget, announce)?;
+        scheduler.take(slot, budget, announce)?;
         for id in problem.requested.take() {
             if scheduler.tasks.iter().all(|task| task.id != id) {
                 scheduler.tasks.push(Task::new(problem.subject, id));
             }
         }
-        Ok(ControlFlow::Continue(()))
-    })?;
+    }
 
+    // A limit must not lose a proof.
+    for task in scheduler.tasks.iter_mut().filter(|task| task.decision.is_none()) {
+        task.decision = task.held_back.take().map(|proof| Ok(Proof::Exhaustive(proof).into()));
+    }
+
+    // A report needs an initial state, which the search has usually found by now.
+    for position in typed {
+        announce(&scheduler.tasks, position)?;
+    }
     for (row, state) in TABLE.iter().zip(&scheduler.states) {
-        for &position in state.paused.iter().filter(|_| row.role == Role::Prover) {
+        for &position in state.paused.iter().filter(|_| row.role != Role::Search) {
             scheduler.tasks[position].is_cut_short = true;
         }
     }
@@ -89,41 +94,74 @@ pub fn solve<'s>(
     Ok(scheduler.tasks)
 }
 
-/// A cell of the table.
+/// Whether a limit has been reached. Unlike [`Budget::check`], this costs no work.
+fn is_spent(budget: &Budget) -> bool {
+    budget.with_work(budget.work.left()).check().is_err()
+}
+
+/// The place of a turn in the schedule.
 #[derive(Clone, Copy)]
 struct Slot {
     row: usize,
     round: usize,
+    /// Whether it comes before the order of the table, and is only for properties of the architecture.
+    is_early: bool,
 }
 
-/// Lists all turns with their allowances.
-fn turns(problem: &Problem<'_>) -> Vec<schedule::Turn<Slot>> {
-    // Even an easy proof visits all of the model many times.
-    let system = problem.subject.architecture();
-    let rules: usize = system.rules.iter().map(|rule| 1 + rule.interactions.len()).sum();
-    let transitions: usize = system.types.iter().map(|ty| ty.transitions.len()).sum();
-    let scale = (rules + transitions).div_ceil(USUAL_SIZE) as u64;
+/// Lists the turns of a round.
+fn slots(round: usize) -> impl Iterator<Item = Slot> {
+    let early = TABLE.iter().positions(|row| row.role == Role::SetProver);
+    let early = early.map(move |row| Slot { row, round, is_early: true });
 
-    let mut turns = Vec::new();
-    let rounds = if problem.tuning.is_lifted() { ROUNDS + FURTHER_ROUNDS } else { ROUNDS };
-    for round in 0..rounds {
-        for (position, row) in TABLE.iter().enumerate() {
-            let allowance = match (row.role, row.allowances.get(round)) {
-                (Role::Search, Some(states)) => *states,
-                (Role::Search, None) => 0,
-                (Role::Prover, Some(work)) => work.saturating_mul(scale),
-                (Role::Prover, None) => {
-                    let largest = row.allowances.into_iter().fold(0, u64::max);
-                    largest.saturating_mul(scale).saturating_mul(2 << (round - ROUNDS))
+    // The long searches of the last round must not delay a proof.
+    let rows = (0..TABLE.len()).sorted_by_key(|row| round + 1 == ROUNDS && TABLE[*row].role == Role::Search);
+    early.chain(rows.map(move |row| Slot { row, round, is_early: false }))
+}
+
+/// The work that a method may do.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Allowance {
+    Units(u64),
+    Unlimited,
+}
+
+impl Allowance {
+    const NOTHING: Allowance = Allowance::Units(0);
+
+    /// Returns the allowance of a method in all rounds up to that of `slot`.
+    fn up_to(slot: Slot, problem: &Problem<'_>) -> Allowance {
+        let row = &TABLE[slot.row];
+        let tuning = problem.tuning;
+        if tuning.skips(row.name) {
+            return Allowance::NOTHING;
+        }
+        if slot.round >= ROUNDS {
+            match row.role {
+                Role::Search if tuning.sweep_states.is_some() || problem.is_exhaustible() => {
+                    return Allowance::Unlimited;
                 }
-            };
-            if allowance > 0 && !problem.tuning.skipped.iter().any(|name| name == row.name) {
-                let work = (allowance < FULL).then_some(allowance);
-                turns.push(schedule::Turn { method: Slot { row: position, round }, work });
+                Role::Search if tuning.uses_all_time => {}
+                Role::Prover | Role::SetProver if tuning.is_lifted() => {}
+                _ => return Allowance::NOTHING,
             }
         }
+
+        // Even an easy proof visits all of the model many times.
+        let system = problem.subject.architecture();
+        let rules: usize = system.rules.iter().map(|rule| 1 + rule.interactions.len()).sum();
+        let transitions: usize = system.types.iter().map(|ty| ty.transitions.len()).sum();
+        let first = FIRST_BUDGET * (rules + transitions).div_ceil(USUAL_SIZE) as u64;
+
+        let budgets = first.saturating_mul((2 << slot.round) - 1);
+        row.share.map_or(Allowance::Unlimited, |share| Allowance::Units(budgets.saturating_mul(share)))
     }
-    turns
+
+    fn without(self, spent: u64) -> Allowance {
+        match self {
+            Allowance::Units(units) => Allowance::Units(units.saturating_sub(spent)),
+            Allowance::Unlimited => Allowance::Unlimited,
+        }
+    }
 }
 
 /// The state of one method between its turns. Tasks are given by their positions.
@@ -135,6 +173,8 @@ struct RowState<'p, 's> {
     paused: BTreeSet<usize>,
     /// The tasks that it has given up.
     ended: BTreeSet<usize>,
+    /// The work of its turns on each task.
+    spent: BTreeMap<usize, u64>,
 }
 
 /// The cost of a turn.
@@ -161,17 +201,20 @@ pub(crate) struct Scheduler<'p, 's> {
 
 impl<'p, 's> Scheduler<'p, 's> {
     pub(crate) fn new(problem: &'p Problem<'s>, ids: &[PropertyId]) -> Self {
-        let tasks = ids.iter().map(|id| Task::new(problem.subject, *id)).collect();
+        let mut tasks = ids.iter().map(|id| Task::new(problem.subject, *id)).collect_vec();
+        for task in tasks.iter_mut().filter(|task| problem.subject.is_typed(task.goal)) {
+            task.decision = Some(Ok(Proof::Types.into()));
+        }
+
         let states = TABLE.iter().map(|_| RowState::default()).collect();
         Scheduler { problem, tasks, states, next_round: 0, diagnosed: BTreeSet::new() }
     }
 
     /// Gives some methods their remaining turns up to the end of `round`, on a problem that another method has derived.
     pub(crate) fn advance(&mut self, methods: &[&str], round: usize, budget: &Budget) -> Result<(), Invalid> {
-        for turn in turns(self.problem) {
-            let is_due = (self.next_round..=round).contains(&turn.method.round);
-            if is_due && methods.contains(&TABLE[turn.method.row].name) && budget.check().is_ok() {
-                self.take(turn, budget, &mut |_, _| Ok(()))?;
+        for slot in (self.next_round..=round).flat_map(slots) {
+            if methods.contains(&TABLE[slot.row].name) && !is_spent(budget) {
+                self.take(slot, budget, &mut |_, _| Ok(()))?;
             }
         }
         self.next_round = round + 1;
@@ -188,52 +231,69 @@ impl<'p, 's> Scheduler<'p, 's> {
     }
 
     /// Gives one method its turn on all tasks that it may still decide.
-    fn take(
-        &mut self,
-        turn: schedule::Turn<Slot>,
-        budget: &Budget,
-        announce: Announce<'_, 's>,
-    ) -> Result<(), Invalid> {
-        let number = turn.method.row;
-        let row = &TABLE[number];
-        let open = self.tasks.iter().positions(|task| task.decision.is_none() && row.applies_to(task.goal));
-        let mut due = open.filter(|position| !self.states[number].ended.contains(position)).collect_vec();
-        if turn.method.round == 0 {
-            due.retain(|position| self.problem.is_architectural(self.tasks[*position].goal));
-        }
-        if due.is_empty() || row.role == Role::Prover && self.problem.lacks_start() {
+    fn take(&mut self, slot: Slot, budget: &Budget, announce: Announce<'_, 's>) -> Result<(), Invalid> {
+        let row = &TABLE[slot.row];
+        let total = Allowance::up_to(slot, self.problem);
+        if total == Allowance::NOTHING || row.role != Role::Search && self.problem.lacks_start() {
             return Ok(());
         }
 
-        match row.start {
-            Start::Joint(start) => {
-                let method = self.states[number].joint.get_or_insert_with(|| start(self.problem));
-                let (attempts, cost) = run(row, turn, budget, |turn| method(&mut self.tasks, &due, turn));
-                let attempts = attempts.unwrap_or_else(|ending| vec![Err(ending); due.len()]);
-                for (position, attempt) in due.into_iter().zip_eq(attempts) {
-                    self.record(number, position, attempt, cost, announce)?;
-                }
+        let groups = self.groups(slot);
+        for (done, due) in groups.iter().enumerate() {
+            let state = &mut self.states[slot.row];
+            let spent =
+                due.iter().filter_map(|position| state.spent.get(position)).copied().fold(0, u64::max);
+            let allowance = total.without(spent);
+            if allowance == Allowance::NOTHING {
+                continue;
             }
-            Start::Each(start) => {
-                // A property relies on more lemmas than each of its lemmas does, so these come first.
-                due.sort_by_cached_key(|position| {
-                    reachable([self.tasks[*position].id], |id| self.problem.lemmas(id).into_iter()).len()
-                });
 
-                for (done, &position) in due.iter().enumerate() {
-                    // Without a limit on work, only its share of the time keeps one proof from starving the others.
-                    let is_unlimited = row.role == Role::Prover && turn.work.is_none();
-                    let budget = share(budget, if is_unlimited { due.len() - done } else { 1 });
+            // MONA has no limit on work, so only its share of the time keeps one proof from starving the others.
+            let shares_time = row.role == Role::SetProver && allowance == Allowance::Unlimited;
+            let budget = &share(budget, if shares_time { groups.len() - done } else { 1 });
 
-                    let method =
-                        self.states[number].each.entry(position).or_insert_with(|| start(self.problem));
-                    let (attempt, cost) =
-                        run(row, turn, &budget, |turn| method(&mut self.tasks[position], turn));
-                    self.record(number, position, attempt, cost, announce)?;
+            let (attempts, cost) = run(slot, allowance, budget, |turn| match row.start {
+                Start::Joint(start) => {
+                    let method = state.joint.get_or_insert_with(|| start(self.problem));
+                    method(&mut self.tasks, due, turn).unwrap_or_else(|ending| vec![Err(ending); due.len()])
                 }
+                Start::Each(start) => {
+                    let method = state.each.entry(due[0]).or_insert_with(|| start(self.problem));
+                    vec![method(&mut self.tasks[due[0]], turn)]
+                }
+            });
+            for (&position, attempt) in due.iter().zip_eq(attempts) {
+                self.record(slot.row, position, attempt, cost, announce)?;
             }
         }
         Ok(())
+    }
+
+    /// Returns the positions of the tasks that are due in `slot`, in groups that take their turn together.
+    fn groups(&self, slot: Slot) -> Vec<Vec<usize>> {
+        let row = &TABLE[slot.row];
+        let mut together = Vec::new();
+        let mut alone = Vec::new();
+        for (position, task) in self.tasks.iter().enumerate() {
+            let is_open = task.decision.is_none() && !self.states[slot.row].ended.contains(&position);
+            if !is_open
+                || !row.applies_to(task.goal)
+                || slot.is_early && !self.problem.is_architectural(task.goal)
+            {
+                continue;
+            }
+            match (row.start, task.goal) {
+                (Start::Joint(_), Goal::Safety(_)) => together.push(position),
+                _ => alone.push(position),
+            }
+        }
+
+        // A property relies on more lemmas than each of its lemmas does, so these come first.
+        alone.sort_by_cached_key(|position| {
+            reachable([self.tasks[*position].id], |id| self.problem.lemmas(id).into_iter()).len()
+        });
+        let together = (!together.is_empty()).then_some(together);
+        together.into_iter().chain(alone.into_iter().map(|position| vec![position])).collect()
     }
 
     /// Records the result of a turn of the method in `row`.
@@ -247,15 +307,17 @@ impl<'p, 's> Scheduler<'p, 's> {
     ) -> Result<(), Invalid> {
         let task = &mut self.tasks[position];
         task.elapsed += cost.time;
-        if let Some(outcome) = outcome(&attempt) {
+        if let Some(outcome) = outcome(&attempt, cost) {
             task.log.push(Record {
                 method: TABLE[row].name.to_owned(),
                 work: cost.work,
                 outcome: outcome.to_owned(),
+                time: Some(cost.time),
             });
         }
 
         let state = &mut self.states[row];
+        *state.spent.entry(position).or_default() += cost.work;
         state.paused.remove(&position);
         match attempt {
             Ok(decision) => task.decision = Some(Ok(decision)),
@@ -287,32 +349,30 @@ impl<'p, 's> Scheduler<'p, 's> {
 
 /// Calls a method within the allowance of its turn.
 fn run<T>(
-    row: &Row,
-    turn: schedule::Turn<Slot>,
+    slot: Slot,
+    allowance: Allowance,
     budget: &Budget,
     method: impl FnOnce(&Turn<'_>) -> T,
 ) -> (T, Cost) {
-    let allowance = turn.work.unwrap_or(FULL);
-    let states = usize::try_from(allowance).unwrap_or(usize::MAX);
-    let is_last = row.allowances.iter().skip(turn.method.round + 1).all(|later| *later == 0);
-
+    let units = if let Allowance::Units(units) = allowance { units } else { u64::MAX };
     let begin = Instant::now();
-    budget.bounded(if row.role == Role::Prover { allowance } else { FULL }, |budget| {
+    budget.bounded(units, |budget| {
         let granted = budget.work.left();
-        let result = method(&Turn { budget, round: turn.method.round, states, is_last });
+        let result =
+            method(&Turn { budget, round: slot.round, is_unlimited: allowance == Allowance::Unlimited });
         (result, Cost { work: granted - budget.work.left(), time: begin.elapsed() })
     })
 }
 
 /// Returns the entry in the log, unless the method has done nothing.
-fn outcome(attempt: &Attempt) -> Option<&'static str> {
+fn outcome(attempt: &Attempt, cost: Cost) -> Option<&'static str> {
     match attempt {
         Ok(Decision::Proved(_)) => Some("proved"),
         Ok(Decision::Violated(_)) => Some("violated"),
         Err(Ending::Paused) => Some("paused"),
-        Err(Ending::Waiting) => Some("waiting"),
+        Err(Ending::Waiting | Ending::Postponed) => (cost.work > 0).then_some("waiting"),
         Err(Ending::Exhausted) => Some("exhausted"),
         Err(Ending::Declined(Some(_))) => Some("declined"),
-        Err(Ending::Postponed | Ending::Declined(None) | Ending::Bug(_) | Ending::Invalid(_)) => None,
+        Err(Ending::Declined(None) | Ending::Bug(_) | Ending::Invalid(_)) => None,
     }
 }

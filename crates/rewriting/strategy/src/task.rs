@@ -43,6 +43,8 @@ pub struct Task<'a> {
     pub goal: &'a Goal,
     /// The checked evidence, or the internal error; `None` while the property is open.
     pub decision: Option<Result<Decision, Bug>>,
+    /// A proof without a certificate. It decides the property unless a prover finds a better one soon.
+    pub(crate) held_back: Option<Exhaustive>,
     /// The latest obstacle of each kind.
     pub obstacles: Vec<Obstacle>,
     /// Whether a prover still had work to do when its last allowance ended.
@@ -247,10 +249,12 @@ pub enum CounterGap {
 pub struct Record {
     /// The name of the method, as in `sets` or `clauses/induction`.
     pub method: String,
-    /// The work, in budget checks.
+    /// The work, in the unit of all methods.
     pub work: u64,
     /// The outcome, in a few words.
     pub outcome: String,
+    /// The time, if this is a whole turn.
+    pub time: Option<Duration>,
 }
 
 impl<'a> Task<'a> {
@@ -260,6 +264,7 @@ impl<'a> Task<'a> {
             property: &subject.properties[id.index()],
             goal: &subject.goals[id.index()],
             decision: None,
+            held_back: None,
             obstacles: Vec::new(),
             is_cut_short: false,
             explored: Explored::default(),
@@ -332,7 +337,10 @@ impl<'a> Task<'a> {
             return only_on_instances();
         } else if let Err(stop) = budget.check() {
             return stop.into();
-        } else if self.is_cut_short {
+        }
+
+        let has_lacked_work = self.gap.as_ref().is_some_and(|gap| gap.why.reason == Reason::WorkLimit);
+        if self.is_cut_short || has_lacked_work && self.explored.up_to_size == 0 {
             return Unknown::new(
                 Reason::WorkLimit,
                 "not proved within the default allowance (--time-limit raises it)",
@@ -350,6 +358,7 @@ impl<'a> Task<'a> {
 
         // If not even the smallest instances were searched, their limit is what the user needs to know.
         match &self.gap {
+            Some(_) if has_lacked_work => not_proved(),
             Some(gap) if self.explored.up_to_size == 0 || gap.why.reason != Reason::StateLimit => {
                 gap.why.clone()
             }
@@ -366,7 +375,7 @@ pub(crate) type Attempt = Result<Decision, Ending>;
 pub(crate) enum Ending {
     /// The method has nothing to work on yet.
     Postponed,
-    /// The method can go on once another has proved a lemma.
+    /// The method waits for another, as for the proof of a lemma.
     Waiting,
     /// The allowance has ended. The method can go on in its next turn.
     Paused,
@@ -378,6 +387,20 @@ pub(crate) enum Ending {
     Bug(Bug),
     /// The model cannot be checked at all.
     Invalid(Invalid),
+}
+
+impl Ending {
+    /// Ranks the ends of a turn by how much remains to be tried.
+    pub(crate) fn prospect(&self) -> u8 {
+        match self {
+            Ending::Bug(_) | Ending::Invalid(_) | Ending::Declined(None) => 0,
+            Ending::Declined(Some(_)) => 1,
+            Ending::Exhausted => 2,
+            Ending::Postponed => 3,
+            Ending::Waiting => 4,
+            Ending::Paused => 5,
+        }
+    }
 }
 
 /// Declines unless `condition` holds.

@@ -13,6 +13,28 @@ const MAX_STATES: usize = 1_000_000;
 /// The default of [`Tuning::sweep_states`].
 const SWEEP_STATES: usize = 300_000;
 
+/// The budget that doubles. The shares are in [`TABLE`](crate::methods::TABLE).
+pub(crate) mod rounds {
+    /// The budget of the first round, in units of work.
+    pub(crate) const FIRST_BUDGET: u64 = 32;
+    /// The number of rounds by default. `cubicle/chandra_toueg.cub` needs the last.
+    pub(crate) const ROUNDS: usize = 6;
+    /// The number of rules, interactions and transitions beyond which the budget grows with the model.
+    pub(crate) const USUAL_SIZE: usize = 200;
+    /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs.
+    pub(crate) const ORDERS_ROUND: usize = 2;
+}
+
+/// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws`.
+pub(crate) mod probes {
+    /// The first round with such searches. Most proofs come before.
+    pub(crate) const FIRST_ROUND: usize = 2;
+    /// Exhaustive searches and random runs get one of this many parts of a turn.
+    pub(crate) const EARLY_PARTS: u64 = 8;
+    /// One instance gets one of this many parts of the limit on states.
+    pub(crate) const STATE_PARTS: usize = 3;
+}
+
 /// The words of `--invariants`.
 pub const INVARIANTS: &[Choice] = &[
     Choice { name: "trap", help: "At least one of a set of local states is occupied" },
@@ -111,6 +133,11 @@ impl Tuning {
     /// Whether the clause engine may be used.
     pub fn uses_clauses(&self) -> bool {
         self.engine == EngineChoice::Direct && self.invariants.clauses
+    }
+
+    /// Whether `--skip` lists a method, or a part of one.
+    pub(crate) fn skips(&self, name: &str) -> bool {
+        self.skipped.iter().any(|skipped| skipped == name)
     }
 
     /// Whether any kind of proof will do.

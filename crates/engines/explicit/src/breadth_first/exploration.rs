@@ -77,7 +77,7 @@ pub(super) struct Share<S> {
 const EVALUATION_FACTOR: u64 = 16;
 const MIN_EVALUATION: u64 = 1 << 20;
 /// The work between two budget checks.
-pub(super) const WORK_PER_CHECK: usize = 1 << 12;
+pub(super) const WORK_PER_CHECK: usize = 1 << 9;
 /// The number of words of one state's successors between two budget checks: a few milliseconds.
 pub(super) const WORDS_PER_CHECK: usize = 1 << 17;
 

@@ -393,8 +393,8 @@ impl<S: State, M> Lane<S, M> {
                 // The last actions matter only if the successors are kept.
                 let last = if keeps { lasts.next().flatten() } else { None };
                 if work >= WORK_PER_CHECK {
-                    work = 0;
-                    if let Err(stop) = budget.check() {
+                    let checks = std::mem::take(&mut work) / WORK_PER_CHECK;
+                    if let Err(stop) = budget.spend(checks as u64 - 1) {
                         *stopped = Some(stop);
                         return;
                     }

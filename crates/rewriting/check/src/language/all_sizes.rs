@@ -179,9 +179,13 @@ fn exhaustive<'a>(task: &'a Task<'_>) -> Option<&'a Exhaustive> {
 fn attempts(task: &Task<'_>) -> Option<Detail> {
     let mut lines = Vec::new();
     let mut values = Vec::new();
-    for Record { method, work, outcome } in &task.log {
+    for Record { method, work, outcome, time } in &task.log {
         lines.push(format!("{method}: {outcome} (work {})", grouped(*work as usize)));
-        values.push(json!({ "method": method, "work": work, "outcome": outcome }));
+        let mut value = json!({ "method": method, "work": work, "outcome": outcome });
+        if let Some(time) = time {
+            value["time_ms"] = json!(time.as_secs_f64() * 1e3);
+        }
+        values.push(value);
     }
     (!lines.is_empty()).then(|| Detail::verbose("attempts", lines.join("\n")).with_value(values))
 }

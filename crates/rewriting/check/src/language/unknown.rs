@@ -95,7 +95,7 @@ pub(super) fn result(
     let mut why = task.why(budget);
     if problem.lacks_start()
         && !problem.seen.borrow().starts.vacuous.is_empty()
-        && why.reason == Reason::StateLimit
+        && matches!(why.reason, Reason::StateLimit | Reason::WorkLimit)
     {
         why = no_start();
     }

@@ -32,7 +32,7 @@ use super::instance::SelectedInstance;
 use super::model::RewritingModel;
 use super::{sizes, words};
 
-/// The work for the proof that no wait begins, and for those that actions or states never occur, in budget checks.
+/// The work for the proof that no wait begins, and for those that actions or states never occur.
 const WAIT_WORK: u64 = 10_000;
 const ACTION_WORK: u64 = 1_500;
 

@@ -43,4 +43,4 @@ pub mod outcome;
 pub mod record;
 pub mod strategy;
 pub mod summary;
-mod tuning;
+pub mod tuning;

@@ -138,3 +138,14 @@ pub(crate) mod possibility {
     /// The number of steps explored beyond the witness, for possibility properties.
     pub(crate) const LOOK_AHEAD: usize = 3;
 }
+
+/// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices, as for
+/// `served` of `liveness/raymond.rws`.
+pub mod fairness_levels {
+    /// The units of work for each level below the granted one.
+    pub const WORK_BELOW: u64 = 1_500;
+    /// The maximum number of joins per proof attempt at such a level.
+    pub const MAX_EFFORT_BELOW: u64 = 300_000;
+    /// The number of states that are searched in the instance of a limit, for a lasso that refutes a level.
+    pub const STATES_PER_LIMIT: usize = 6_000;
+}

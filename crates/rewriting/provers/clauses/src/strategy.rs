@@ -2,13 +2,13 @@
 //!
 //! The invariants are first tried as they are written. Then the backward search ([`backward`]) and inference
 //! ([`Inferrer`]) alternate, in slices of growing length. Each goes on where it has paused, and inference may assume the
-//! clauses that the backward search has proved. Their shares depend only on the [`Prospect`] of the former: not on the
-//! number of properties, their order, or which of them are wanted.
+//! clauses that the backward search has proved. They get equal work, except while the former
+//! [is promising](Backward::is_promising).
 
 mod backward;
 mod relations;
 
-use backward::{Backward, Prospect};
+use backward::Backward;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::signature;
@@ -19,28 +19,9 @@ use crate::induction::{Diagnosis, Inferrer, Written};
 use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
 use crate::samples::Samples;
 use crate::search::{Ending, Run, Search};
+use crate::tuning::alternation::{ADVANTAGE, GROWTH, HEAD_START, MIN_SLICE, SAMPLING_WORK, SECOND_PASS};
+use crate::tuning::brief_searches::{BROAD_WORK, EARLY_DIAGNOSIS_WORK, HISTORY_WORK};
 use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property};
-
-/// The work for the first samples.
-const SAMPLING_WORK: u64 = 300_000_000;
-/// The work of the backward search before inference begins. Most of its proofs need less.
-const HEAD_START: u64 = 10_000_000;
-/// The work after which the backward search is no longer favored. It usually suffices for the hardest of Cubicle's examples.
-const LONG_SEARCH: u64 = 330_000_000;
-/// The ratio of the work of the favored method to that of the other one.
-const ADVANTAGE: u64 = 16;
-/// The least work of a slice.
-const MIN_SLICE: u64 = 1_000_000;
-/// A slice adds at least this fraction to the work of its method.
-const GROWTH: u64 = 4;
-/// The work of inference at [`Depth::Broad`].
-const BROAD_WORK: u64 = 100_000_000;
-/// The same with an order from history, whose proofs need more clauses.
-const HISTORY_WORK: u64 = 200_000_000;
-/// The work of both methods after which the invariants are tried as written for the second and last time.
-const SECOND_PASS: u64 = 60_000_000;
-/// The work of [`Prover::diagnose_as_written`].
-const EARLY_DIAGNOSIS_WORK: u64 = 2_000_000;
 
 /// One of the two methods that alternate.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,6 +49,8 @@ pub struct Prover<'a> {
     current: Method,
     backward_work: u64,
     inference_work: u64,
+    /// The work that inference gets in return for `backward_work`.
+    owed: u64,
 }
 
 impl<'a> Prover<'a> {
@@ -97,6 +80,7 @@ impl<'a> Prover<'a> {
             current: Method::Backward,
             backward_work: 0,
             inference_work: 0,
+            owed: 0,
         }
     }
 
@@ -207,15 +191,7 @@ impl<'a> Prover<'a> {
 
     /// Gives the next slice to the method that is behind its share.
     fn plan_slice(&mut self) {
-        let spent = self.backward_work;
-        let share = match self.backward.prospect() {
-            Prospect::Good => {
-                spent.saturating_sub(HEAD_START) / ADVANTAGE + spent.saturating_sub(LONG_SEARCH)
-            }
-            Prospect::Uncertain => spent.saturating_sub(HEAD_START),
-            Prospect::Poor if spent < MIN_SLICE => 0,
-            Prospect::Poor => (spent + 2 * MIN_SLICE) * ADVANTAGE,
-        };
+        let share = self.owed.saturating_sub(HEAD_START);
         let is_behind = self.inference_work + MIN_SLICE <= share || !self.can_run(Method::Backward);
 
         let work = if is_behind && self.can_run(Method::Inference) {
@@ -237,7 +213,9 @@ impl<'a> Prover<'a> {
         match self.current {
             Method::Backward => {
                 self.backward.resume(search, endings, journal)?;
-                self.backward_work += search.effort.spent() - before;
+                let work = search.effort.spent() - before;
+                self.backward_work += work;
+                self.owed += if self.backward.is_promising() { work / ADVANTAGE } else { work };
             }
             Method::Inference => {
                 let inferrer = self.inferrer.get_or_insert_with(|| Inferrer::new(search, endings));

@@ -19,6 +19,76 @@ pub(crate) mod first_instances {
     pub(crate) const FIRST_SAMPLE_WORK: u64 = 30_000_000;
 }
 
+/// The division of work between the backward search, which `cubicle/flash.cub` needs, and inference, which
+/// `relational/fast-paxos.rws` needs.
+pub(crate) mod alternation {
+    /// The work for the first samples.
+    pub(crate) const SAMPLING_WORK: u64 = 300_000_000;
+    /// The work of the backward search before inference begins. It covers most of `cubicle/flash.cub`.
+    pub(crate) const HEAD_START: u64 = 10_000_000;
+    /// The ratio of the work of the first long attempt to that of inference. With 1, `cubicle/chandra_toueg.cub` runs out.
+    pub(crate) const ADVANTAGE: u64 = 16;
+    /// The least work of a slice.
+    pub(crate) const MIN_SLICE: u64 = 1_000_000;
+    /// A slice adds at least this fraction to the work of its method.
+    pub(crate) const GROWTH: u64 = 4;
+    /// The work of both after which the invariants are tried as written for the second and last time.
+    pub(crate) const SECOND_PASS: u64 = 60_000_000;
+}
+
+/// The searches for what may be false or needlessly hard, such as the obligations of a ranking for `progress/clh.rws`.
+pub(crate) mod brief_searches {
+    /// The work of inference at [`Depth::Broad`](crate::Depth::Broad).
+    pub(crate) const BROAD_WORK: u64 = 100_000_000;
+    /// The same with an order from history, whose proofs need more clauses.
+    pub(crate) const HISTORY_WORK: u64 = 200_000_000;
+    /// The work for a counterexample to induction after each turn.
+    pub(crate) const EARLY_DIAGNOSIS_WORK: u64 = 2_000_000;
+}
+
+/// The first attempt of the backward search, which proves `cubicle/flash.cub`.
+pub(crate) mod joint_attempt {
+    /// Its work.
+    pub(crate) const WORK: u64 = 300_000_000;
+    /// Its guesses.
+    pub(crate) const GUESSES: usize = 700;
+    /// The width that clauses may always have.
+    pub(crate) const WIDTH: usize = 4;
+}
+
+/// Attempts with more samples and with restarts, for `cubicle/chandra_toueg.cub` and `cubicle/hirr_pvcoherence.cub`.
+pub(crate) mod long_attempts {
+    /// The number of wrong guesses in the first attempt from which any obstacle may be due to missing samples.
+    pub(crate) const MANY_WRONG_GUESSES: usize = 30;
+    /// The factor by which each long attempt exceeds the limits of the one before it.
+    pub(crate) const GROWTH: usize = 4;
+    /// The work of a long attempt and its restarts, without the walks, is this times a power of [`GROWTH`].
+    pub(crate) const LONG_WORK: u64 = 55_000_000;
+    /// A long attempt restarts if its wrong guesses exceed this times the same power.
+    pub(crate) const LONG_WRONG_GUESSES: usize = 5;
+    /// The maximum number of restarts of one long attempt.
+    pub(crate) const RESTARTS: usize = 3;
+    /// The number of steps of the walks before each start, in all instances together.
+    pub(crate) const LONG_WALK: usize = 60_000;
+    /// The size of the largest instances that these walks open.
+    pub(crate) const LONG_WALK_SIZE: usize = 6;
+}
+
+/// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
+/// `variables/ewd840.rws`; and at deadlocks, for `variables/raymond.rws`.
+pub(crate) mod variants {
+    /// The work of an attempt of which there are many variants.
+    pub(crate) const SHORT_WORK: u64 = 10_000_000;
+    /// The guesses of such an attempt.
+    pub(crate) const VARIANT_GUESSES: usize = 150;
+    /// The guesses of an attempt at a deadlock.
+    pub(crate) const DEADLOCK_GUESSES: usize = 500;
+    /// The work of all variants of one stage.
+    pub(crate) const VARIANTS_WORK: u64 = 100_000_000;
+    /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
+    pub(crate) const MAX_GHOSTS: usize = 12;
+}
+
 /// Random walks that prefer new states and rare actions.
 ///
 /// Without the preference, `lemmas/twopc.rws` takes up to 1.8 times the work, depending on the seed.

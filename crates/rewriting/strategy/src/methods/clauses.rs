@@ -1,6 +1,6 @@
 //! Clause invariants, by the backward search and by induction. Each property serves as a lemma for the others.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 use itertools::Itertools;
@@ -9,7 +9,7 @@ use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
-use paramcheck_rewriting_clauses::{self as clauses, Outcome, Outcomes};
+use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -23,52 +23,54 @@ use crate::protocol::bounds::is_doubtful;
 use crate::protocol::clauses::{ClauseProver, Searched, stated_lemmas};
 use crate::protocol::walk::{self, Walk};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
+use crate::work::with_part;
 use crate::{ClauseProof, Proved};
 
-/// Starts the search on the theory of the model.
+/// Starts the searches on the theory of the model, and on those with hints or with an order from history.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let mut search = None;
+    let mut searches: Option<Searches<'p, 's>> = None;
+    let mut numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
     Box::new(move |tasks, due, turn| {
         require(problem.tuning.uses_clauses())?;
-        let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();
-        let view = problem.theory(&wanted, turn.budget)?;
-        let search = search.get_or_insert_with(|| Search::new(problem, view, &wanted));
 
         // A lemma that `sets` has asked for since the last turn needs the attempts that have already ended.
-        if wanted.iter().any(|id| !search.wanted.contains(id)) {
-            *search = Search { numbers: search.numbers.clone(), ..Search::new(problem, view, &wanted) };
-        }
-        search.resume(tasks, due, turn)
+        let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();
+        searches.take_if(|searches| wanted.iter().any(|id| !searches.wanted.contains(id)));
+        let searches = match &mut searches {
+            Some(searches) => searches,
+            none => none.insert(Searches::new(problem, &wanted, turn.budget)?),
+        };
+        searches.resume(tasks, due, turn, &mut numbers)
     })
 }
 
-struct Search<'p, 's> {
+/// The numbers for the names of printed clauses.
+type Numbers = std::ops::RangeFrom<usize>;
+
+/// The searches for all safety properties.
+struct Searches<'p, 's> {
     problem: &'p Problem<'s>,
-    view: &'p TheoryView<'s>,
-    prover: ClauseProver<'p>,
-    /// The properties that were open when the prover was created.
+    /// The properties that were open when the searches began.
     wanted: BTreeSet<PropertyId>,
-    /// The positions of the claims whose decision the prover knows.
-    decided: BTreeSet<usize>,
-    /// The totals of the prover's attempts after its last turn.
-    logged: Vec<clauses::Record>,
-    /// The numbers for the names of printed clauses.
-    numbers: std::ops::RangeFrom<usize>,
+    /// The search on the model itself, until it is exhausted.
+    plain: Option<Search<'p, 's>>,
+    /// The searches on extended models, which run one after another.
+    guided: VecDeque<Search<'p, 's>>,
+    /// Whether those with orders from history are still to be added.
+    lacks_orders: bool,
 }
 
-impl<'p, 's> Search<'p, 's> {
-    fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
-        let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
-        let skipped = skipped.map(str::to_owned).collect();
-        let options = clauses::Options { seed: problem.tuning.seed, skipped, ..Default::default() };
-        let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
-        for claim in wanted.iter().flat_map(|id| view.position(*id)) {
-            prover.want(claim);
-        }
-
-        let wanted = wanted.iter().copied().collect();
-        let numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
-        Search { problem, view, prover, wanted, decided: BTreeSet::new(), logged: Vec::new(), numbers }
+impl<'p, 's> Searches<'p, 's> {
+    fn new(problem: &'p Problem<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
+        let plain = Search::new(problem, problem.theory(wanted, budget)?, wanted);
+        let hinted = problem.theories_with_sets(wanted, budget)?;
+        Ok(Searches {
+            problem,
+            wanted: wanted.iter().copied().collect(),
+            plain: Some(plain),
+            guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
+            lacks_orders: !problem.tuning.skips("clauses/orders"),
+        })
     }
 
     fn resume(
@@ -76,18 +78,114 @@ impl<'p, 's> Search<'p, 's> {
         tasks: &mut [Task<'_>],
         due: &[usize],
         turn: &Turn<'_>,
+        numbers: &mut Numbers,
     ) -> Result<Vec<Attempt>, Ending> {
-        for task in &*tasks {
-            if let (Some(decision), Ok(claim)) = (&task.decision, self.view.position(task.id))
+        let mut attempts = vec![Err(Ending::Exhausted); due.len()];
+        if turn.is_last() {
+            self.add_orders(tasks, due, turn.budget);
+        }
+        if let Some(plain) = &mut self.plain {
+            let parts = if self.guided.is_empty() { 1 } else { 2 };
+            attempts = with_part(turn.budget, parts, |budget| {
+                plain.resume(tasks, due, &Turn { budget, ..*turn }, numbers)
+            })?;
+            self.plain.take_if(|plain| plain.prover.is_exhausted());
+        }
+
+        loop {
+            let open = attempts
+                .iter()
+                .positions(|attempt| matches!(attempt, Err(Ending::Paused | Ending::Exhausted)))
+                .collect_vec();
+            let positions = open.iter().map(|index| due[*index]).collect_vec();
+            if open.is_empty() {
+                return Ok(attempts);
+            } else if self.plain.is_none() {
+                self.add_orders(tasks, &positions, turn.budget);
+            }
+
+            let Some(guided) = self.guided.front_mut() else { break };
+            for (index, attempt) in open.into_iter().zip_eq(guided.resume(tasks, &positions, turn, numbers)?)
+            {
+                if matches!(attempt, Ok(_) | Err(Ending::Bug(_))) {
+                    attempts[index] = attempt;
+                }
+            }
+            if !guided.prover.is_exhausted() {
+                break;
+            }
+            self.guided.pop_front();
+        }
+
+        if self.plain.is_none() && (self.lacks_orders || !self.guided.is_empty()) {
+            for attempt in attempts.iter_mut().filter(|attempt| matches!(attempt, Err(Ending::Exhausted))) {
+                *attempt = Err(Ending::Paused);
+            }
+        }
+        Ok(attempts)
+    }
+
+    /// Adds the searches with orders from history for the tasks at these `positions`, unless `budget` ends first.
+    fn add_orders(&mut self, tasks: &[Task<'_>], positions: &[usize], budget: &Budget) {
+        let wanted = positions.iter().map(|position| tasks[*position].id).collect_vec();
+        if self.lacks_orders
+            && let Ok(views) = self.problem.theories_with_orders(&wanted, budget)
+        {
+            self.guided.extend(views.iter().map(|view| Search::new(self.problem, view, &wanted)));
+            self.lacks_orders = false;
+        }
+    }
+}
+
+/// The search on one theory.
+struct Search<'p, 's> {
+    problem: &'p Problem<'s>,
+    view: &'p TheoryView<'s>,
+    prover: ClauseProver<'p>,
+    /// The positions of the claims whose decision the prover knows.
+    decided: BTreeSet<usize>,
+    /// The totals of the prover's attempts after its last turn.
+    logged: Vec<clauses::Record>,
+}
+
+impl<'p, 's> Search<'p, 's> {
+    fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
+        let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
+        let skipped = skipped.map(str::to_owned).collect();
+        let depth = if view.guide.is_some() { Depth::Broad } else { Depth::Full };
+        let options = clauses::Options { seed: problem.tuning.seed, skipped, depth };
+        let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
+        for claim in wanted.iter().flat_map(|id| view.position(*id)) {
+            prover.want(claim);
+        }
+
+        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new() }
+    }
+
+    fn resume(
+        &mut self,
+        tasks: &mut [Task<'_>],
+        due: &[usize],
+        turn: &Turn<'_>,
+        numbers: &mut Numbers,
+    ) -> Result<Vec<Attempt>, Ending> {
+        for (position, task) in tasks.iter().enumerate() {
+            if let Ok(claim) = self.view.position(task.id)
+                && due.binary_search(&position).is_err()
                 && self.decided.insert(claim)
             {
-                self.prover.withdraw(claim, matches!(decision, Ok(Decision::Proved(_))));
+                self.prover.withdraw(claim, matches!(task.decision, None | Some(Ok(Decision::Proved(_)))));
             }
         }
 
         turn.budget.progress.enter(Phase::Proving);
-        let mut searched = self.prover.advance_with_diagnosis(turn.budget)?;
-        if turn.is_last || self.prover.is_exhausted() {
+        let is_plain = self.view.guide.is_none();
+        let mut searched = if is_plain {
+            self.prover.advance_with_diagnosis(turn.budget)?
+        } else {
+            self.prover.advance(turn.budget)?
+        };
+        if is_plain && (turn.is_last() || self.prover.is_exhausted()) {
             searched = self.prover.diagnose(turn.budget)?;
         }
         self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
@@ -98,11 +196,9 @@ impl<'p, 's> Search<'p, 's> {
         for &position in due {
             let task = &mut tasks[position];
             let claim = self.view.position(task.id);
-            attempts.push(
-                claim.and_then(|claim| {
-                    self.conclude(task, claim, &outcomes, certificates[claim].take(), turn)
-                }),
-            );
+            attempts.push(claim.and_then(|claim| {
+                self.conclude(task, claim, &outcomes, certificates[claim].take(), turn, numbers)
+            }));
         }
         self.logged.clone_from(&outcomes.attempts);
         Ok(attempts)
@@ -116,6 +212,7 @@ impl<'p, 's> Search<'p, 's> {
         outcomes: &Rc<Outcomes>,
         certificate: Option<Result<ClauseCertificate, Stop>>,
         turn: &Turn<'_>,
+        numbers: &mut Numbers,
     ) -> Attempt {
         for total in outcomes.attempts.iter().filter(|total| !self.logged.contains(total)) {
             let mut attempt = total.clone();
@@ -123,8 +220,18 @@ impl<'p, 's> Search<'p, 's> {
                 attempt.work -= earlier.work;
                 attempt.outcome.decided -= earlier.outcome.decided;
             }
-            let method = format!("clauses/{}", attempt.name);
-            task.log.push(Record { method, work: attempt.work, outcome: attempt.outcome.to_string() });
+            let input = match self.view.guide {
+                None => "",
+                Some(guide) if guide.order.is_some() => "orders/",
+                Some(_) => "hints/",
+            };
+            let method = format!("clauses/{input}{}", attempt.name);
+            task.log.push(Record {
+                method,
+                work: attempt.work,
+                outcome: attempt.outcome.to_string(),
+                time: None,
+            });
         }
 
         match &outcomes.outcomes[claim] {
@@ -132,8 +239,10 @@ impl<'p, 's> Search<'p, 's> {
                 self.decided.insert(claim);
                 let certificate =
                     certificate.ok_or_else(|| Bug::new("a proof by clauses was not checked"))?;
-                Ok(self.proved(outcomes, proof, certificate.map_err(|_| Ending::Exhausted)?))
+                Ok(self.proved(outcomes, proof, certificate.map_err(|_| Ending::Exhausted)?, numbers))
             }
+            // The runs and the obstacles of an extended model are not in the user's terms.
+            _ if self.view.guide.is_some() => Err(Ending::Exhausted),
             Outcome::Violated { tree, run } => {
                 self.decided.insert(claim);
                 self.violated(task, tree, run, turn.budget)
@@ -149,20 +258,22 @@ impl<'p, 's> Search<'p, 's> {
     }
 
     fn proved(
-        &mut self,
+        &self,
         outcomes: &Outcomes,
         proof: &proof::Proof,
         certificate: ClauseCertificate,
+        numbers: &mut Numbers,
     ) -> Decision {
         let view = self.view;
         let printer = Printer { translation: &view.translation, theory: &outcomes.theory };
-        let invariant = printer.proof(proof, &mut self.numbers);
+        let mut invariant = view.guide.map(|guide| guide.lines(&certificate.error)).unwrap_or_default();
+        invariant.extend(printer.proof(proof, numbers));
 
         let size = proof.clauses.len() + proof.lemmas().len();
         let stated = stated_lemmas(printer, proof, &view.claims);
         let clauses = Some(Box::new(ClauseProof {
             certificate,
-            extension: Default::default(),
+            extension: view.guide.map(|guide| guide.extension.clone()).unwrap_or_default(),
             size,
             invariant,
             stated,

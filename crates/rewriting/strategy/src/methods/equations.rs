@@ -5,41 +5,25 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::document::AnyProof;
-use paramcheck_rewriting_protocol::model::{Domain, Protocol, VariableId};
 
 use crate::counters::candidates;
 use crate::methods::{JointMethod, Turn};
 use crate::problem::{Problem, ReducedView};
 use crate::schedule::Scheduler;
 use crate::task::{Attempt, CounterGap, Decision, Ending, Obstacle, Proof, Record, Task, require};
+use crate::work::{SAMPLES, metered};
 
 /// The methods that support counts.
-const METHODS: [&str; 5] = ["types", "clauses", "ranking", "hints", "orders"];
-
-/// The first round for a model whose counters all have small ranges. The other methods usually decide it before.
-const LATE_ROUND: usize = 3;
-
-/// The maximum number of values in a small range. A clause about a semaphore needs one component for each.
-const MAX_SMALL_RANGE: u64 = 5;
+const METHODS: [&str; 2] = ["clauses", "ranking"];
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let protocol = problem.subject.protocol;
-    let counters = candidates(protocol);
+    let has_counters = !candidates(problem.subject.protocol).is_empty();
     let mut search = None;
     Box::new(move |tasks, due, turn| {
-        require(problem.tuning.uses_clauses() && !counters.is_empty())?;
-        if turn.round < LATE_ROUND && !counters.iter().any(|counter| has_many_values(protocol, *counter)) {
-            return Err(Ending::Postponed);
-        }
-
-        let view = problem.reduce(turn.budget)?;
+        require(problem.tuning.uses_clauses() && has_counters)?;
+        let view = metered(turn.budget, SAMPLES, |budget| problem.reduce(budget))?;
         search.get_or_insert_with(|| Search::new(view, tasks)).resume(tasks, due, turn)
     })
-}
-
-fn has_many_values(protocol: &Protocol, counter: VariableId) -> bool {
-    let Domain::Range { low, high } = protocol.variables[counter].ty.domain else { return false };
-    high.abs_diff(low) >= MAX_SMALL_RANGE
 }
 
 struct Search<'p, 's> {
@@ -79,6 +63,11 @@ impl<'p, 's> Search<'p, 's> {
                 return Err(ending);
             }
         };
+
+        // `sets` may have asked for further lemmas since the last turn.
+        for task in &tasks[self.properties.tasks.len()..] {
+            self.properties.tasks.push(Task::new(self.view.properties.subject, task.id));
+        }
 
         // Both models have the same runs, so what is known of one holds of the other. But a liveness lemma needs a
         // certificate for the reduced model.

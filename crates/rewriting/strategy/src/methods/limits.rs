@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Property;
 use paramcheck_rewriting_automata::direct::live::{Limit, LivenessOutcome};
+use paramcheck_rewriting_automata::tuning::fairness_levels::{STATES_PER_LIMIT, WORK_BELOW};
 use paramcheck_rewriting_certificate::check::live::Claim;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::Fairness;
@@ -18,24 +19,18 @@ use rustc_hash::FxHashSet;
 use crate::Status;
 use crate::instances::encoded::Violated;
 use crate::live::{below, granted, prove_claim, strongest};
-use crate::methods::Method;
-use crate::problem::{LiveView, Problem};
+use crate::methods::{Input, Method, over_inputs};
+use crate::problem::{LiveView, Probe, Problem};
 use crate::task::{Attempt, Ending, LimitProof, Obstacle, Proof, Task};
+use crate::work::{LIMITS, metered};
 
-/// The work for each fairness level below the granted one, in budget checks.
-const WORK_BELOW: u64 = 25_000;
-
-/// The allowance for the instance of a limit, in states.
-const STATES_PER_LIMIT: usize = 6_000;
-
-/// Starts the search with all variables that can affect the property.
+/// Starts the searches with all variables that can affect the property, and with only those that it reads.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    start_with(problem, Variables::Cone)
-}
-
-/// Starts the search with only the variables that the property reads.
-pub(super) fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    start_with(problem, Variables::Control)
+    let mut inputs = vec![Input { name: "limits/cone", method: start_with(problem, Variables::Cone) }];
+    if problem.subject.trivial.is_none() {
+        inputs.push(Input { name: "limits/control", method: start_with(problem, Variables::Control) });
+    }
+    over_inputs(problem, inputs)
 }
 
 fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<'p, 's> {
@@ -121,7 +116,7 @@ impl<'p, 's> Search<'p, 's> {
 
             let mut query = problem.query(task);
             query.assumptions = vec![Assumption::PerAction(level.clone())];
-            match problem.search_instance(&tree, query, STATES_PER_LIMIT, &[], budget) {
+            match problem.search_instance(&tree, query, STATES_PER_LIMIT, Probe::Exhaustive, budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
                 Ok(Status::Violated(found)) => lasso = Some(Ok(found)),
@@ -139,7 +134,9 @@ impl<'p, 's> Search<'p, 's> {
             violation: &view.violation,
             granted: &fairness,
         };
-        let outcome = prove_claim(&claim, weaker.is_empty(), &problem.tuning.invariants, is_real, budget)?;
+        let outcome = metered(budget, LIMITS, |budget| {
+            prove_claim(&claim, weaker.is_empty(), &problem.tuning.invariants, is_real, budget)
+        })?;
 
         Ok(match (lasso, outcome) {
             (Some(found), _) => Status::Violated(found?),

@@ -11,24 +11,60 @@ use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_rules::live::Fairness;
 
 use crate::live::{below, granted, strongest};
-use crate::methods::Method;
+use crate::methods::{Input, Method, over_inputs};
 use crate::problem::{Guide, Problem};
 use crate::protocol::ranking::{NoRanking, RankingProver};
 use crate::recheck::accepted;
 use crate::subject::Subject;
 use crate::task::{Attempt, Ending, Obstacle, Proof, Task, require};
+use crate::tuning::rounds::ORDERS_ROUND;
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let lemmas = Input { name: "ranking/lemmas", method: start_with(problem, Guides::Lemmas) };
+    let orders = Input { name: "ranking/orders", method: start_with(problem, Guides::Orders) };
+    let plain = Input { name: "ranking/plain", method: start_with(problem, Guides::Plain) };
+    over_inputs(problem, vec![lemmas, orders, plain])
+}
+
+/// The additions to the model, besides the sets after `by`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Guides {
+    Plain,
+    /// The liveness properties after `by`.
+    Lemmas,
+    /// The orders from history that the samples suggest.
+    Orders,
+}
+
+/// Starts the attempts with one guide after another.
+fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> {
+    let mut failed = 0;
     let mut search = None;
     Box::new(move |task, turn| {
         require(problem.tuning.uses_clauses())?;
-        let guide = problem.with_sets(task)?;
-        search.get_or_insert_with(|| Search::new(problem.subject, guide, task)).resume(task, turn.budget)
+        let guides = match kind {
+            Guides::Plain => std::slice::from_ref(problem.with_sets(task)?),
+            Guides::Lemmas => problem.with_lemmas(task)?,
+            Guides::Orders if turn.round < ORDERS_ROUND => return Err(Ending::Postponed),
+            Guides::Orders => problem.with_orders(task, turn.budget)?,
+        };
+
+        while let Some(guide) = guides.get(failed) {
+            match search
+                .get_or_insert_with(|| Search::new(problem.subject, guide, task))
+                .resume(task, turn.budget)
+            {
+                Err(Ending::Exhausted) => failed += 1,
+                attempt => return attempt,
+            }
+            search = None;
+        }
+        Err(Ending::Exhausted)
     })
 }
 
 /// The search for a proof with one guide.
-pub(super) struct Search<'s> {
+struct Search<'s> {
     guide: &'s Guide,
     /// The fairness levels that remain. They ascend, so the proofs for earlier monitors remain valid.
     levels: VecDeque<Fairness>,
@@ -39,7 +75,7 @@ pub(super) struct Search<'s> {
 }
 
 impl<'s> Search<'s> {
-    pub(super) fn new(subject: Subject<'s>, guide: &'s Guide, task: &Task<'_>) -> Self {
+    fn new(subject: Subject<'s>, guide: &'s Guide, task: &Task<'_>) -> Self {
         let protocol = subject.protocol;
         let mut levels = below(subject.fairness, &protocol.fairness);
         levels.retain(|level| !task.live_goal().is_possibility() && strongest(level) >= guide.strength);
@@ -47,11 +83,13 @@ impl<'s> Search<'s> {
         Search { guide, levels: levels.into(), rankings: Vec::new(), prover: None }
     }
 
-    pub(super) fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Attempt {
         while self.levels.len() > 1 && task.refuted_levels.contains_key(&strongest(&self.levels[0])) {
             self.levels.pop_front();
         }
 
+        // An obstacle must not be about an order that the user has not written.
+        let is_explained = self.guide.order.is_none();
         budget.progress.enter(Phase::Proving);
         while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
             let prover = self.prover.get_or_insert_with(|| RankingProver::new(monitor));
@@ -62,14 +100,16 @@ impl<'s> Search<'s> {
                 }
                 Err(NoRanking::Bug(bug)) => return Err(bug.into()),
                 Err(NoRanking::Gap(Gap::Stopped(stop))) => {
-                    if let Some(gap) = prover.closest() {
+                    if let Some(gap) = prover.closest().filter(|_| is_explained) {
                         task.note(Obstacle::Ranking(monitor.clone().into(), gap.clone().into()));
                     }
                     return Err(stop.into());
                 }
                 Err(NoRanking::Gap(_)) if self.levels.len() > 1 => _ = self.levels.pop_front(),
                 Err(NoRanking::Gap(gap)) => {
-                    task.note(Obstacle::Ranking(monitor.clone().into(), gap.into()));
+                    if is_explained {
+                        task.note(Obstacle::Ranking(monitor.clone().into(), gap.into()));
+                    }
                     return Err(Ending::Exhausted);
                 }
             }

@@ -5,21 +5,24 @@ mod assuming;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_automata::direct::Search;
-use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
 
 use self::assuming::Assuming;
-use crate::methods::Method;
+use crate::methods::{Input, Method, over_inputs};
 use crate::problem::{Problem, SystemView};
 use crate::systems::bounded_exploration::Explorer;
 use crate::task::{Attempt, Ending, Obstacle, Task, require};
+use crate::work::{SETS, metered};
 use crate::{EngineChoice, Status};
 
-/// The invariants of [`linear`].
-const SMALL_LINEAR: InvariantKind = InvariantKind::Linear(3);
+pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let control = Input { name: "sets/control", method: control(problem) };
+    let cone = Input { name: "sets/cone", method: cone(problem) };
+    over_inputs(problem, vec![control, cone])
+}
 
 /// Starts the search with all variables that can affect the property. If it fails, it assumes other properties.
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+fn cone<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = None;
     let mut assuming: Option<Assuming> = None;
     Box::new(move |task, turn| {
@@ -44,26 +47,12 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 
 /// Starts the search with only the variables that the property reads. Guards then cost nothing, unless the proof needs
 /// them.
-pub(super) fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = None;
     Box::new(move |task, turn| {
         require(problem.tuning.engine == EngineChoice::Direct)?;
         let view = problem.control(task, turn.budget)?;
         let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
-        conclude(problem, view, task, status, turn.budget)
-    })
-}
-
-/// Starts the search for linear invariants alone. [`start`] tries them last, so its allowances may end before.
-pub(super) fn linear<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let mut search = None;
-    Box::new(move |task, turn| {
-        let has_failed =
-            |obstacle: &Obstacle| matches!(obstacle, Obstacle::Sets(sets, _) if sets.is_beyond_invariants());
-        require(problem.tuning.is_unrestricted() && !task.obstacles.iter().any(has_failed))?;
-
-        let view = problem.system(task, turn.budget)?;
-        let status = resume(&mut search, view, &InvariantChoice::only([SMALL_LINEAR]), turn.budget)?;
         conclude(problem, view, task, status, turn.budget)
     })
 }
@@ -76,15 +65,17 @@ fn resume<'p, 's>(
     budget: &Budget,
 ) -> Result<Status, Ending> {
     let SystemView { decider, error, .. } = view;
-    let engine = decider.engine(budget)?;
-    let search = search.get_or_insert_with(|| Search::new(engine, error, invariants));
+    metered(budget, SETS, |budget| {
+        let engine = decider.engine(budget)?;
+        let search = search.get_or_insert_with(|| Search::new(engine, error, invariants));
 
-    let is_known_safe = |tree: &_| decider.is_known_safe(tree, error, budget);
-    let mut explorer = Explorer::new(decider.system, error, 1, budget);
-    explorer.is_known_safe = &is_known_safe;
+        let is_known_safe = |tree: &_| decider.is_known_safe(tree, error, budget);
+        let mut explorer = Explorer::new(decider.system, error, 1, budget);
+        explorer.is_known_safe = &is_known_safe;
 
-    let outcome = search.advance(&mut explorer, budget);
-    Ok(decider.settle(error, outcome, explorer, budget, |certificate| Some(*certificate))?)
+        let outcome = search.advance(&mut explorer, budget);
+        Ok(decider.settle(error, outcome, explorer, budget, |certificate| Some(*certificate))?)
+    })
 }
 
 /// Turns a verdict on a view into the result of a turn.

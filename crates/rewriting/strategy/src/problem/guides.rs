@@ -17,10 +17,11 @@ use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
-use super::Problem;
+use super::{Problem, TheoryView};
 use crate::task::{Decision, Ending, Obstacle, Task};
+use crate::work::{SAMPLES, metered};
 
-/// The model with the additions for one attempt at one property.
+/// The model with the additions for one attempt at a liveness property, or at some safety properties.
 pub(crate) struct Guide {
     /// The additions that a certificate lists.
     pub(crate) extension: Extension,
@@ -31,7 +32,7 @@ pub(crate) struct Guide {
     /// The fairness that the liveness lemmas need.
     pub(crate) strength: Strength,
     /// The order that the search has added, if any.
-    order: Option<Order>,
+    pub(crate) order: Option<Order>,
 }
 
 /// The proof of a lemma, with the fairness that it needs.
@@ -133,21 +134,57 @@ impl<'s> Problem<'s> {
 
     /// Like [`Problem::with_sets`], but with one view for each order from history that the samples suggest.
     pub(crate) fn with_orders(&self, task: &Task<'_>, budget: &Budget) -> Result<&'s [Guide], Ending> {
-        let orders = self.storage.orders.get(|| Ok(propose(self.subject.protocol, budget)?))?;
+        let orders = self.orders(budget)?;
         let guides = self.translations(task.id).with_orders.get(|| {
             Ok(orders.iter().flat_map(|order| self.guide(task, Extension::default(), Some(order))).collect())
         });
         Ok(guides?)
     }
 
-    fn guide(
+    /// Returns the theory with the sets that some of the `wanted` safety properties name, if they name any. The first call
+    /// determines the properties.
+    pub(crate) fn theories_with_sets(
         &self,
-        task: &Task<'_>,
+        wanted: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<&[TheoryView<'s>], Ending> {
+        let hinted = wanted.iter().copied().filter(|id| self.hints(*id).is_some()).collect_vec();
+        let guides = self.storage.safety_with_sets.get_or_init(|| {
+            let guide = (!hinted.is_empty()).then(|| self.extend(&hinted, Extension::default(), None));
+            guide.into_iter().flatten().collect()
+        });
+        Ok(self.theories_with_sets.get(|| TheoryView::of_guides(self.subject, guides, &hinted, budget))?)
+    }
+
+    /// Like [`Problem::theories_with_sets`], but with one theory for each order from history that the samples suggest.
+    pub(crate) fn theories_with_orders(
+        &self,
+        wanted: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<&[TheoryView<'s>], Ending> {
+        let orders = self.orders(budget)?;
+        let guides = self.storage.safety_with_orders.get_or_init(|| {
+            orders.iter().flat_map(|order| self.extend(wanted, Extension::default(), Some(order))).collect()
+        });
+        Ok(self.theories_with_orders.get(|| TheoryView::of_guides(self.subject, guides, wanted, budget))?)
+    }
+
+    fn orders(&self, budget: &Budget) -> Result<&'s Vec<Order>, Ending> {
+        self.storage
+            .orders
+            .get(|| Ok(metered(budget, SAMPLES, |budget| propose(self.subject.protocol, budget))?))
+    }
+
+    /// Returns the model with the sets that the properties `ids` name, and with an `order`. It has no monitors.
+    fn extend(
+        &self,
+        ids: &[PropertyId],
         mut extension: Extension,
         order: Option<&Order>,
     ) -> Result<Guide, Ending> {
         let original = self.subject.protocol;
-        let mut sets = self.hints(task.id).iter().flat_map(|hints| &hints.sets).collect_vec();
+        let hints = ids.iter().filter_map(|id| self.hints(*id));
+        let mut sets = hints.flat_map(|hints| &hints.sets).unique().collect_vec();
         if sets.iter().any(|name| hinted_set(original, name).is_none()) {
             extension.definitions = unrecorded(original);
         }
@@ -163,26 +200,37 @@ impl<'s> Problem<'s> {
                 protocol.properties.extend(lowered.map(|(invariant, _)| invariant));
             }
         }
+        Ok(Guide {
+            extension,
+            protocol,
+            monitors: Vec::new(),
+            strength: Strength::Progress,
+            order: order.cloned(),
+        })
+    }
+
+    /// Like [`Problem::extend`], with the monitors of a liveness property.
+    fn guide(&self, task: &Task<'_>, extension: Extension, order: Option<&Order>) -> Result<Guide, Ending> {
+        let mut guide = self.extend(&[task.id], extension, order)?;
 
         // The checker builds the monitors. No obligation depends on the two lists that the search adds to them.
-        let mut monitors = Vec::new();
-        if let Goal::Temporal(_) = task.goal {
-            let names = self.subject.properties.iter().map(|property| property.name.as_str());
-            let properties = &names.zip_eq(self.subject.goals).collect_vec();
-            let checker =
-                paramcheck_rewriting_certificate::Subject { protocol: original, properties, fairness: None };
-            monitors =
-                checker.monitors(&task.property.name, task.live_goal(), &extension).map_err(|rejection| {
-                    match rejection {
-                        Rejection::Ranking(reason) => declined(reason),
-                        other => declined(other.to_string()),
-                    }
-                })?;
+        let names = self.subject.properties.iter().map(|property| property.name.as_str());
+        let properties = &names.zip_eq(self.subject.goals).collect_vec();
+        let checker = paramcheck_rewriting_certificate::Subject {
+            protocol: self.subject.protocol,
+            properties,
+            fairness: None,
+        };
+        guide.monitors = match checker.monitors(&task.property.name, task.live_goal(), &guide.extension) {
+            Ok(monitors) => monitors,
+            Err(Rejection::Ranking(reason)) => return Err(declined(reason)),
+            Err(other) => return Err(declined(other.to_string())),
+        };
+
+        for monitor in &mut guide.monitors {
+            monitor.protocol.hinted_sets.clone_from(&guide.protocol.hinted_sets);
+            monitor.protocol.properties.clone_from(&guide.protocol.properties);
         }
-        for monitor in &mut monitors {
-            monitor.protocol.hinted_sets.clone_from(&protocol.hinted_sets);
-            monitor.protocol.properties.clone_from(&protocol.properties);
-        }
-        Ok(Guide { extension, protocol, monitors, strength: Strength::Progress, order: order.cloned() })
+        Ok(guide)
     }
 }

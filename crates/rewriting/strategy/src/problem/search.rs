@@ -22,24 +22,24 @@ use crate::live::strongest;
 use crate::problem::Problem;
 use crate::subject::Invalid;
 use crate::task::{Ending, Task};
+use crate::work::{INSTANCES, metered};
 use crate::{Status, Tuning};
 
-/// The budget checks that a search gets at least, and the number of states for which it gets another. They bound the
-/// work that states do not reflect, such as rejected initial values, and steps with very many outcomes.
+/// The budget checks that a search gets besides one for each state. They bound the work that states do not reflect, such
+/// as rejected initial values, and steps with very many outcomes.
 const LEAST_CHECKS: u64 = 3_000;
-const STATES_PER_CHECK: u64 = 8;
 
-/// An engine for a safety property of an instance with too many states.
-pub(crate) struct Fallback {
-    engine: &'static str,
-    /// The work that it gets per state of the allowance.
-    work: u64,
+/// An engine for one instance. All but the first are only for safety properties.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Probe {
+    Exhaustive,
+    RandomRuns,
+    Ic3,
 }
 
-pub(crate) const RANDOM_RUNS: Fallback = Fallback { engine: "random", work: 4 };
-pub(crate) const IC3: Fallback = Fallback { engine: "ic3", work: 200 };
-/// IC3 for a smaller counterexample, which cannot change the verdict.
-const BRIEF_IC3: Fallback = Fallback { work: 100, ..IC3 };
+/// The work of random runs and of IC3 that counts as one state, in the unit of the symbolic engines.
+const RANDOM_WORK_PER_STATE: u64 = 4;
+const IC3_WORK_PER_STATE: u64 = 100;
 
 /// The result of the search of one instance.
 pub(crate) type Searched = Result<Status<(), Violated, ()>, Ending>;
@@ -52,11 +52,6 @@ const SURVEY_STATES: usize = 1_000;
 
 /// The number of components of each type that most bugs need.
 pub(crate) const USUAL_COUNT: usize = 2;
-
-/// Returns the budget checks for a search of this many `states`.
-pub(crate) fn checks_for(states: usize) -> u64 {
-    LEAST_CHECKS + states as u64 / STATES_PER_CHECK
-}
 
 impl<'s> Problem<'s> {
     /// Returns the search for a counterexample to `task`, under the fairness levels that are not refuted yet.
@@ -82,12 +77,13 @@ impl<'s> Problem<'s> {
         let sweep = self.sweep(1);
         let states = states.min(self.tuning.sweep_states());
         let seen = &mut self.seen.borrow_mut();
-        budget.bounded(checks_for(states), |budget| {
-            sweep.pass(instances, Some(states), queries, seen, budget)
+        metered(budget, INSTANCES, |budget| {
+            let checks = LEAST_CHECKS.saturating_add(states as u64);
+            budget.bounded(checks, |budget| sweep.pass(instances, Some(states), queries, seen, budget))
         })?;
 
         for gap in queries.iter_mut().filter_map(|query| query.gap.as_mut()) {
-            if gap.why.reason == Reason::WorkLimit {
+            if gap.why.reason == Reason::WorkLimit && budget.work.left() > 0 {
                 gap.why = Unknown::state_limit(states);
             }
         }
@@ -127,70 +123,60 @@ impl<'s> Problem<'s> {
         first.max(task.explored.up_to_size + 1)..=last
     }
 
-    /// Searches one instance. If a safety property has too many states, the `fallbacks` take over.
+    /// Searches one instance, at the cost of at most this many `states`.
     pub(crate) fn search_instance(
         &self,
         tree: &RewritingTree,
         mut query: Query<'s>,
         states: usize,
-        fallbacks: &[Fallback],
+        probe: Probe,
         budget: &Budget,
     ) -> Searched {
         let system = self.subject.architecture();
         let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
             return Ok(Status::Unknown(()));
         };
-        self.search(Enumeration::one(system, net), std::slice::from_mut(&mut query), states, budget)?;
-        if query.is_open() {
-            return Ok(Status::Proved(()));
-        } else if let Some(violated) = query.result {
-            return Ok(Status::Violated(violated?));
-        }
-        self.fall_back(net, &query, states, fallbacks, budget)
-    }
 
-    /// Searches one instance with the `fallbacks` alone.
-    pub(crate) fn fall_back(
-        &self,
-        net: &Net,
-        query: &Query<'s>,
-        states: usize,
-        fallbacks: &[Fallback],
-        budget: &Budget,
-    ) -> Searched {
-        let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
-        let wanted = Wanted { property: query.property, violation };
+        let (engine, work_per_state) = match probe {
+            Probe::RandomRuns => ("random", RANDOM_WORK_PER_STATE),
+            Probe::Ic3 => ("ic3", IC3_WORK_PER_STATE),
+            Probe::Exhaustive => {
+                self.search(Enumeration::one(system, net), std::slice::from_mut(&mut query), states, budget)?;
+                return Ok(match query.result {
+                    Some(violated) => Status::Violated(violated?),
+                    None if query.is_open() => Status::Proved(()),
+                    None => Status::Unknown(()),
+                });
+            }
+        };
+
         let states = states.min(self.tuning.sweep_states()) as u64;
-        budget.bounded(LEAST_CHECKS + states, |budget| {
-            self.search_symbolically(net, wanted, states, fallbacks, budget)
-        })
+        let options =
+            Options { max_work: Some(states.saturating_mul(work_per_state)), ..self.sweep(1).options };
+        let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
+        metered(budget, INSTANCES, |budget| self.search_symbolically(net, &query, &verifier, budget))
     }
 
     fn search_symbolically(
         &self,
         net: &Net,
-        wanted: Wanted<'_>,
-        states: u64,
-        fallbacks: &[Fallback],
+        query: &Query<'s>,
+        verifier: &Verifier<'_>,
         budget: &Budget,
     ) -> Searched {
-        let Ok(encoded) = self.subject.encode_steps(net, wanted.violation, budget) else {
+        let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
+        let Ok(encoded) = self.subject.encode_steps(net, violation, budget) else {
             return Ok(Status::Unknown(()));
         };
-        for &Fallback { engine, work } in fallbacks {
-            let options = Options { max_work: Some(states.saturating_mul(work)), ..self.sweep(1).options };
-            let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
-            match encoded.run_verifier(&verifier, self.subject.architecture().name(), wanted, budget).status?
-            {
-                Status::Proved(_) if encoded.may_fault_initially(budget) => break,
-                Status::Proved(_) => return Ok(Status::Proved(())),
-                Status::Violated(found) => {
-                    return Ok(Status::Violated(Violated { finder: Finder::Heuristic, ..found }));
-                }
-                Status::Unknown(_) => {}
-            }
-        }
-        Ok(Status::Unknown(()))
+
+        let wanted = Wanted { property: query.property, violation };
+        Ok(
+            match encoded.run_verifier(verifier, self.subject.architecture().name(), wanted, budget).status? {
+                Status::Proved(_) if !encoded.may_fault_initially(budget) => Status::Proved(()),
+                Status::Violated(found) => Status::Violated(Violated { finder: Finder::Heuristic, ..found }),
+                Status::Proved(_) | Status::Unknown(_) => Status::Unknown(()),
+            },
+        )
     }
 
     /// Returns the instances in which bugs tend to show first, unless they are known to have none.
@@ -240,10 +226,12 @@ impl<'s> Problem<'s> {
         smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
         for other in &smaller {
             let share = states / 5 / smaller.len();
-            let found =
-                self.search_instance(other, self.query(task), share, &[RANDOM_RUNS, BRIEF_IC3], budget)?;
-            if let Status::Violated(violated) = found {
-                return Ok(Some(violated.beyond(gap.size)));
+            for probe in [Probe::Exhaustive, Probe::RandomRuns, Probe::Ic3] {
+                match self.search_instance(other, self.query(task), share, probe, budget)? {
+                    Status::Violated(violated) => return Ok(Some(violated.beyond(gap.size))),
+                    Status::Proved(()) => break,
+                    Status::Unknown(()) => {}
+                }
             }
         }
 

@@ -12,10 +12,12 @@ use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
-use crate::problem::Problem;
-use crate::protocol::clauses::{Claim, search, translating};
+use crate::problem::{Guide, Problem};
+use crate::protocol::clauses::{Claim, search};
+use crate::protocol::ranking::lemmas;
 use crate::subject::Subject;
 use crate::task::{Ending, Obstacle};
+use crate::work::translating;
 
 /// Safety properties of a theory.
 pub struct TheoryView<'s> {
@@ -26,6 +28,8 @@ pub struct TheoryView<'s> {
     pub claims: Vec<Claim<'s>>,
     /// The position of each property among the claims, or the reason why it has none.
     positions: BTreeMap<PropertyId, Result<usize, Ending>>,
+    /// The additions to the model, if there are any.
+    pub(crate) guide: Option<&'s Guide>,
 }
 
 impl<'s> TheoryView<'s> {
@@ -63,7 +67,52 @@ impl<'s> TheoryView<'s> {
         }
 
         let skeleton = Skeleton::new(&translation.theory);
-        Ok(TheoryView { translation, skeleton, claims, positions })
+        Ok(TheoryView { translation, skeleton, claims, positions, guide: None })
+    }
+
+    /// Translates the extended models that have a theory.
+    pub(super) fn of_guides(
+        subject: Subject<'s>,
+        guides: &'s [Guide],
+        wanted: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<Self>, Ending> {
+        let mut views = Vec::new();
+        for guide in guides {
+            match Self::of_guide(subject, guide, wanted, budget) {
+                Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
+                view => views.extend(view),
+            }
+        }
+        Ok(views)
+    }
+
+    /// Translates an extended model. The `wanted` properties are to follow from its invariants, perhaps by a least element.
+    fn of_guide(
+        subject: Subject<'s>,
+        guide: &'s Guide,
+        wanted: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Self, NoTheory> {
+        let mut translation = translating(budget, |budget| Translation::new(&guide.protocol, budget))?;
+
+        let mut claims = Vec::new();
+        let mut positions = BTreeMap::new();
+        for &id in wanted {
+            let Goal::Safety(violation) = &subject.goals[id.index()] else {
+                unreachable!("clauses prove safety")
+            };
+            let source = violation.goal();
+            if let Ok(goal) = translation.goal(source) {
+                positions.insert(id, Ok(claims.len()));
+                let property = clauses::Property { source, goal, is_wanted: true, is_obligation: true };
+                claims.push(Claim { property, name: &subject.properties[id.index()].name });
+            }
+        }
+        claims.extend(lemmas(&guide.protocol, None, &mut translation));
+
+        let skeleton = Skeleton::new(&translation.theory);
+        Ok(TheoryView { translation, skeleton, claims, positions, guide: Some(guide) })
     }
 
     /// Returns the position of a property among the claims.

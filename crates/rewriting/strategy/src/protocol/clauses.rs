@@ -34,26 +34,8 @@ use crate::{Decider, InvariantChoice, Proved, Status, Tuning};
 /// The work limit of the direct engine for one cube, in budget checks.
 const MAX_WORK: u64 = 5_000;
 
-/// The work limit of [`search`], in budget checks.
-const SEARCH_WORK: u64 = 30_000;
-
-/// The budget checks of a translation that count as one. It makes one for each subexpression.
-const CHECKS_PER_UNIT: u64 = 256;
-
-/// Runs a translation into a theory, and then charges its work to `budget`.
-///
-/// A translation cannot be resumed and has limits on its size, so the end of a turn does not interrupt it.
-pub(crate) fn translating<T>(budget: &Budget, translate: impl FnOnce(&Budget) -> T) -> T {
-    let meter = budget.with_work(u64::MAX);
-    let translated = translate(&meter);
-
-    let checks = u64::MAX - meter.work.left();
-    if let Some(beyond_first) = (checks / CHECKS_PER_UNIT).checked_sub(1) {
-        // If this exhausts the budget, the caller's next check fails.
-        let _ = budget.spend(beyond_first);
-    }
-    translated
-}
+/// The work limit of a search that is not a method of its own.
+pub(super) const SEARCH_WORK: u64 = 30_000;
 
 /// The direct engine on the skeleton of a theory.
 struct Starts<'a> {
@@ -182,6 +164,19 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
+    /// Like [`ClauseProver::advance`], but there are no certificates until all wanted claims are proved. So these share all
+    /// clauses, however many turns they take.
+    pub(super) fn advance_jointly(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        let _ = self.prover.advance(budget);
+        let outcomes = self.outcomes()?;
+
+        let mut claims = outcomes.outcomes.iter().zip(&self.is_wanted);
+        if claims.any(|(outcome, is_wanted)| *is_wanted && !matches!(outcome, Outcome::Proved(_))) {
+            return Ok(Searched { outcomes, certificates: vec![None; self.claims.len()] });
+        }
+        self.results(budget)
+    }
+
     /// Returns the results, with a diagnosis of each open claim that is wanted. The work limit of `budget` is ignored.
     ///
     /// # Errors
@@ -192,12 +187,12 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {
-        if let Some(bug) = self.starts.borrow_mut().bug.take() {
-            return Err(bug);
-        }
+    fn outcomes(&self) -> Result<Outcomes, Bug> {
+        self.starts.borrow_mut().bug.take().map_or_else(|| Ok(self.prover.outcomes()), Err)
+    }
 
-        let outcomes = self.prover.outcomes();
+    fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        let outcomes = self.outcomes()?;
         let mut unchecked = Vec::new();
         for (position, outcome) in outcomes.outcomes.iter().enumerate() {
             if let Outcome::Proved(proof) = outcome
@@ -371,19 +366,5 @@ fn write(theory: &Theory, proof: &Proof, starts: &FxHashMap<Cube, Certificate>) 
         start: proof.starts.iter().map(start).collect(),
         splits: Vec::new(),
         induction: None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_translation_is_charged_but_not_interrupted() {
-        for (granted, left) in [(10, 7), (2, 0)] {
-            let budget = Budget::unlimited().with_work(granted);
-            assert_eq!(translating(&budget, |budget| budget.spend(3 * CHECKS_PER_UNIT)), Ok(()));
-            assert_eq!(budget.work.left(), left);
-        }
     }
 }

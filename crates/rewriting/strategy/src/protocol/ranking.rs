@@ -3,10 +3,10 @@
 //! A counterexample to an obligation adds samples, and a lemma that stays unknown is avoided in the next argument.
 
 mod diagnosis;
+mod discharge;
 mod restarts;
 
 pub use diagnosis::examples;
-use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
@@ -24,8 +24,10 @@ use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
+use self::discharge::Discharge;
 use self::restarts::Restarts;
-use super::clauses::{Claim, Searched, translating};
+use super::clauses::{Claim, Searched};
+use crate::work::{SAMPLES, metered};
 
 /// The reason why there is no proof.
 #[derive(Debug)]
@@ -65,6 +67,8 @@ struct Level {
     tried: usize,
     /// The argument whose proof a limit has interrupted.
     pending: Option<Argument>,
+    /// The search for that proof, once it has begun.
+    discharge: Option<Discharge>,
 }
 
 impl<'a> RankingProver<'a> {
@@ -86,12 +90,17 @@ impl<'a> RankingProver<'a> {
     /// Searches for a proof under the `granted` fairness. `depth` is the effort for the obligations of one argument.
     ///
     /// # Errors
-    /// None was found. After [`Gap::Stopped`], another call repeats only the conjecture or the proof that was
-    /// interrupted, so it should have more work.
+    /// None was found. After [`Gap::Stopped`], another call goes on. It repeats only a conjecture that was
+    /// interrupted.
     pub fn prove(&mut self, granted: &Fairness, depth: Depth, budget: &Budget) -> Result<Ranking, NoRanking> {
-        self.samples.complete(budget)?;
+        metered(budget, SAMPLES, |budget| self.samples.complete(budget))?;
         let last = self.level.take().filter(|level| level.granted == *granted);
-        let mut level = last.unwrap_or_else(|| Level { granted: granted.clone(), tried: 0, pending: None });
+        let mut level = last.unwrap_or_else(|| Level {
+            granted: granted.clone(),
+            tried: 0,
+            pending: None,
+            discharge: None,
+        });
         let result = self.try_arguments(&mut level, depth, budget);
         self.level = Some(level);
         result
@@ -104,10 +113,12 @@ impl<'a> RankingProver<'a> {
         budget: &Budget,
     ) -> Result<Ranking, NoRanking> {
         while level.tried < MAX_ARGUMENTS && self.blocked < MAX_BLOCKED {
-            let next = level.pending.take().map_or_else(
-                || conjecture(self.monitor, &self.samples, &level.granted, &self.hints, budget),
-                Ok,
-            );
+            let next = match level.pending.take() {
+                Some(argument) => Ok(argument),
+                None => metered(budget, SAMPLES, |budget| {
+                    conjecture(self.monitor, &self.samples, &level.granted, &self.hints, budget)
+                }),
+            };
             let argument = match next {
                 Ok(argument) if self.failed.iter().any(|(known, _)| *known == argument) => {
                     // The new samples have not helped.
@@ -123,15 +134,20 @@ impl<'a> RankingProver<'a> {
                 Err(gap) => return Err(NoRanking::Gap(gap)),
             };
 
-            match self.discharge(&argument, &level.granted, depth, budget) {
+            level.pending = Some(argument.clone());
+            let discharge = match &mut level.discharge {
+                Some(discharge) => discharge,
+                none => none.insert(self.begin(&argument, &level.granted, depth, budget)?),
+            };
+            match self.resume(&argument, discharge, budget) {
                 Err(NoRanking::Gap(gap @ (Gap::Lemma(..) | Gap::Enabledness(_)))) => {
                     self.failed.push((argument, gap))
                 }
-                other => {
-                    level.pending = Some(argument);
-                    return other;
-                }
+                other => return other,
             }
+
+            level.pending = None;
+            level.discharge = None;
             level.tried += 1;
         }
 
@@ -156,24 +172,30 @@ impl<'a> RankingProver<'a> {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Ranking, NoRanking> {
-        let obligations =
-            Obligations::new(self.monitor, granted, argument, budget).map_err(
-                |rejection| match rejection {
-                    Rejection::Stopped(stop) => stop.into(),
-                    other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
-                },
-            )?;
-        let Searched { outcomes, certificates, .. } = self.search(&obligations, depth, budget)?;
+        let mut discharge = self.begin(argument, granted, depth, budget)?;
+        self.resume(argument, &mut discharge, budget)
+    }
 
-        let mut proofs = Vec::new();
+    /// Like [`RankingProver::discharge`], for a search that has begun.
+    fn resume(
+        &mut self,
+        argument: &Argument,
+        discharge: &mut Discharge,
+        budget: &Budget,
+    ) -> Result<Ranking, NoRanking> {
+        let Searched { outcomes, certificates } =
+            discharge.resume(&mut self.restarts, budget).map_err(NoRanking::Bug)?;
+        let obligations = discharge.obligations();
+
         let mut open = Vec::new();
-        for (obligation, certificate) in obligations.all.iter().zip(certificates) {
-            match certificate {
-                Some(certificate) => proofs.push(certificate?),
-                None => open.push(obligation.lemma),
+        for (obligation, outcome) in obligations.all.iter().zip(&outcomes.outcomes) {
+            if !matches!(outcome, Outcome::Proved(_)) {
+                open.push(obligation.lemma);
             }
         }
         let Some(&first) = open.first() else {
+            let mut proofs = certificates.into_iter().flatten().collect::<Result<Vec<_>, _>>()?;
+            assert_eq!(proofs.len(), obligations.all.len(), "each obligation has a certificate");
             for later in proofs.iter_mut().skip(1) {
                 later.witnesses.clear();
                 later.clauses.clear();
@@ -190,7 +212,9 @@ impl<'a> RankingProver<'a> {
         // An obligation that has lacked work has not failed.
         self.interrupted = None;
         budget.check().inspect_err(|_| self.interrupted = Some(gap.clone()))?;
-        let is_refuted = self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()], budget)?;
+        let is_refuted = metered(budget, SAMPLES, |budget| {
+            self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()], budget)
+        })?;
 
         // New samples get one chance to suggest the helpful action that is missing.
         let may_block = open.contains(&None);
@@ -204,46 +228,24 @@ impl<'a> RankingProver<'a> {
         Err(NoRanking::Gap(gap))
     }
 
-    /// Runs the clause engine. The model's own invariants serve as lemmas.
-    fn search(
-        &mut self,
-        obligations: &Obligations,
+    /// Translates the obligations of an argument. The model's own invariants serve as lemmas.
+    fn begin(
+        &self,
+        argument: &Argument,
+        granted: &Fairness,
         depth: Depth,
         budget: &Budget,
-    ) -> Result<Searched, NoRanking> {
-        let translated = translating(budget, |budget| obligations.translate(budget));
-        let (mut translation, goals) = translated.map_err(|reason| match reason {
-            NoTheory::Stopped(stop) => stop.into(),
-            other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
-        })?;
-        let sources = obligations
-            .all
-            .iter()
-            .zip(&goals)
-            .map(|(obligation, goal)| {
-                let error = obligation.error.clone();
-                if goal.is_deadlock {
-                    all([Expr::condition(ExprKind::Deadlock, error.span), error])
-                } else {
-                    error
-                }
-            })
-            .collect_vec();
-        let generated = self.without_premise();
-
-        let mut claims = Vec::new();
-        for ((obligation, source), goal) in obligations.all.iter().zip(&sources).zip(goals) {
-            let property = Property {
-                source: SafetyGoal::Condition(source),
-                goal,
-                is_wanted: true,
-                is_obligation: true,
-            };
-            claims.push(Claim { property, name: &obligation.name });
+    ) -> Result<Discharge, NoRanking> {
+        let obligations = match Obligations::new(self.monitor, granted, argument, budget) {
+            Ok(obligations) => obligations,
+            Err(Rejection::Stopped(stop)) => return Err(stop.into()),
+            Err(other) => return Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
+        };
+        match Discharge::new(obligations, &self.monitor.protocol, self.without_premise(), depth, budget) {
+            Ok(discharge) => Ok(discharge),
+            Err(NoTheory::Stopped(stop)) => Err(stop.into()),
+            Err(other) => Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
         }
-
-        claims.extend(lemmas(&self.monitor.protocol, generated.as_ref(), &mut translation));
-        self.restarts.search(&translation, &claims, depth, budget).map_err(NoRanking::Bug)
     }
 
     /// Returns the condition that a wait has begun, although a part of its premise that no step changes is false.

@@ -61,8 +61,8 @@ impl<T: TransitionSystem> Search<'_, T> {
         let mut work = WORK_PER_CHECK;
         for _ in 0..BATCH {
             if work >= WORK_PER_CHECK {
-                work = 0;
-                budget.check()?;
+                let checks = std::mem::take(&mut work) / WORK_PER_CHECK;
+                budget.spend(checks as u64 - 1)?;
             }
             let Some((state, last)) = intake.next() else { break };
             let steps = system.successors(&state, last, scratch, &mut |action, next| {

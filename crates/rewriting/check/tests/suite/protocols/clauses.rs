@@ -54,7 +54,7 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
 
 /// Like [`result`], without the other provers.
 fn result_by_clauses(model: &dyn Model, property: &str) -> CheckResult {
-    let skip = Some("control,sets,linear");
+    let skip = Some("sets");
     let options = Options { max_states: Some(1), skip, ..Options::default() };
     check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }

@@ -37,7 +37,7 @@ const FAULTS: [[&str; 2]; 6] = [
 fn certificate(text: &str, property: &str) -> Value {
     let mut model = load(&source(text));
     let properties = select(&mut *model, &[Request { text: property.to_owned(), kind: None }]).properties;
-    let options = Options { skip: Some("instances,lassos"), ..Options::default() };
+    let options = Options { skip: Some("search"), ..Options::default() };
     let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     let result = results.iter().find(|result| result.property.name == property).unwrap();
     serde_json::from_str(&model.family().unwrap().certificate(result).unwrap()).unwrap()

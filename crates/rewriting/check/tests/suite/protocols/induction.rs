@@ -29,7 +29,7 @@ pub(super) fn read(name: &str) -> String {
 /// Returns the result without orders from history, which would prove some of the examples of a failure.
 fn decide(text: &str, property: &str) -> CheckResult {
     let model = load(&source(text));
-    let options = Options { max_states: Some(1), skip: Some("orders"), ..Options::default() };
+    let options = Options { max_states: Some(1), skip: Some("clauses/orders"), ..Options::default() };
     check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 

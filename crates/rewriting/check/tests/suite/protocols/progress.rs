@@ -12,7 +12,7 @@ use super::{load, sized, source};
 use crate::suite::support::random::protocol::{Fragment, protocol};
 
 /// The searches that would find a counterexample before a wrong proof, and the provers that use none of these rules.
-const SKIPPED: &str = "instances,lassos,exhaustive,suspects,sizes,ic3,control,sets,limits,projection,linear";
+const SKIPPED: &str = "search,probe,sets,limits";
 
 /// The work for the proofs of one model, in budget checks.
 const MAX_WORK: u64 = 3_000;
@@ -56,7 +56,7 @@ fn no_proof_with_counters_or_hints_is_refuted() {
 
         // A ranking without the lemmas would often come first.
         let has_lemmas = protocol.hints.values().any(|hints| !hints.lemmas.is_empty());
-        let skipped = format!("{SKIPPED}{}", if has_lemmas { ",ranking" } else { "" });
+        let skipped = format!("{SKIPPED}{}", if has_lemmas { ",ranking/plain" } else { "" });
         let options = Options { skip: Some(&skipped), max_states: Some(200), ..Options::default() };
         let general = results(&mut *model, &["it", "fault"], &options, &unlimited.with_work(MAX_WORK));
         let result = general.iter().find(|result| result.property.name == "it").unwrap();

@@ -157,13 +157,63 @@ fn slow_an_unused_declaration_changes_no_result_of_an_example() {
 }
 
 #[test]
-#[ignore = "it uses up the work of the other methods"]
-fn slow_linear_invariants_get_a_turn_of_their_own() {
+fn linear_invariants_are_within_the_share_of_sets() {
     let mut model = load(&Arc::new(corpus::read("tests/workloads/majority.rws")));
-    let options = Options { max_states: Some(2_000), skip: Some("sets"), ..Options::default() };
+    assert_eq!(method(check(&mut *model, Some(2_000)).unwrap().last().unwrap()), "linear:4 invariant");
+}
+
+#[test]
+fn a_counterexample_to_induction_comes_early_and_survives_an_interrupt() {
+    let has_state = |result: &CheckResult| {
+        result.details.iter().any(|detail| detail.key == "counterexample-to-induction")
+    };
+
+    // Inference proves all of these in the end.
+    for name in ["quorums/paxos-no-lemma", "relational/sharded-store", "variables/ewd840"] {
+        let mut model = load(&Arc::new(corpus::read(&format!("tests/cases/rewriting/{name}.rws"))));
+        let properties = paramcheck_driver::select(&mut *model, &[]).properties;
+        let budget = Budget::unlimited();
+        let mut early = None;
+        let mut results = Vec::new();
+        let events = &mut |event: CheckEvent<'_>| match event {
+            CheckEvent::Interim(result) => {
+                early.get_or_insert(result.clone());
+                budget.switch.stop(Stop::Interrupted);
+            }
+            CheckEvent::Verdict(_, result) => results.push(result.clone()),
+            _ => {}
+        };
+        paramcheck_driver::check(
+            &*model,
+            &properties,
+            &Plan::default(),
+            &Options::default(),
+            &budget,
+            events,
+        )
+        .unwrap();
+
+        let early = early.expect(name);
+        let last = results.iter().find(|result| result.property.name == early.property.name).unwrap();
+        assert_eq!(last.stop(), Some(Stop::Interrupted), "{name}");
+        assert!(has_state(&early) && has_state(last), "{name}");
+    }
+}
+
+#[test]
+fn a_finite_family_is_searched_to_its_end_but_a_certificate_is_preferred() {
+    let mut model = load(&source(
+        "component P { states a, b; init a; a -> b; b -> a; } var on: bool = false;
+        action flip() { on := !on; } system P, P; invariant few = on => #b <= 2;",
+    ));
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
-    let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
-    assert_eq!(method(results.last().unwrap()), "linear:3 invariant");
+    for (skip, has_certificate) in [(None, true), (Some("clauses,sets"), false)] {
+        let options = Options { skip, ..Options::default() };
+        for result in check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap() {
+            assert_eq!(result.verdict(), Verdict::Proved);
+            assert_eq!(model.family().unwrap().certificate(&result).is_some(), has_certificate);
+        }
+    }
 }
 
 #[test]

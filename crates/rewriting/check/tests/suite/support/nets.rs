@@ -92,7 +92,7 @@ pub(crate) fn decide_all(
 
     // The result of an exhaustive search is not an invariant.
     let mut tuning = tuning.clone();
-    tuning.skipped.push("exhaustive".to_owned());
+    tuning.skipped.push("search/exhaustive".to_owned());
 
     let storage = Storage::default();
     let problem = Problem::new(subject, &tuning, &storage);

@@ -66,7 +66,10 @@ impl Written {
             let max_wasted = if depth == Depth::Broad { MAX_WASTED_IF_BROAD } else { MAX_WASTED };
             let persistence = if self.wasted >= max_wasted || (needed.is_none() && !is_last) {
                 Persistence::Brief
-            } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
+            } else if (is_last || depth == Depth::Full)
+                && needed.is_some()
+                && self.wasted < MAX_WASTED_FOR_LONG
+            {
                 Persistence::Long
             } else {
                 Persistence::Moderate

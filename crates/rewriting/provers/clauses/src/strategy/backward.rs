@@ -7,54 +7,19 @@ use std::collections::VecDeque;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_rewriting_logic::formula::Update;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
-use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_rules::error::structure::Relation;
-use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::cube::Cube;
-use crate::defined::alternates;
 use crate::journal::{self, Journal};
 use crate::samples::Focus;
 use crate::search::{Attempt, Caution, Ending, Search};
-use crate::tuning::wide_arrays::WIDE_ARITY;
+use crate::tuning::joint_attempt::{GUESSES, WIDTH, WORK};
+use crate::tuning::long_attempts::{
+    GROWTH, LONG_WALK, LONG_WALK_SIZE, LONG_WORK, LONG_WRONG_GUESSES, MANY_WRONG_GUESSES, RESTARTS,
+};
+use crate::tuning::variants::{DEADLOCK_GUESSES, MAX_GHOSTS, SHORT_WORK, VARIANT_GUESSES, VARIANTS_WORK};
 use crate::{Depth, Obstacle, witnesses};
-
-/// The work and the guesses of the first attempt.
-const WORK: u64 = 300_000_000;
-const GUESSES: usize = 700;
-/// The number of its wrong guesses from which any obstacle may be due to missing samples.
-const MANY_WRONG_GUESSES: usize = 30;
-/// The factor by which each long attempt exceeds the limits of the one before it.
-const GROWTH: usize = 4;
-/// The work of a long attempt and its restarts, without the walks, is this times a power of [`GROWTH`].
-/// A run that is [repeated](Backward::repeat) because of ghosts does not count.
-const LONG_WORK: u64 = 55_000_000;
-/// A long attempt restarts if its wrong guesses exceed this times the same power.
-const LONG_WRONG_GUESSES: usize = 5;
-/// The maximum number of restarts of one long attempt.
-const RESTARTS: usize = 3;
-/// The work of an attempt of which there are many variants.
-const SHORT_WORK: u64 = 10_000_000;
-/// The guesses of such an attempt, and of one at a deadlock.
-const VARIANT_GUESSES: usize = 150;
-const DEADLOCK_GUESSES: usize = 500;
-/// The work of all variants of one stage.
-const VARIANTS_WORK: u64 = 100_000_000;
-
-/// The number of steps of the walks before each start of a long attempt, in all instances together.
-const LONG_WALK: usize = 60_000;
-/// The size of the largest instances that the long walks open.
-const LONG_WALK_SIZE: usize = 6;
-
-/// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
-const MAX_GHOSTS: usize = 12;
-
-/// The width that clauses may always have.
-const WIDTH: usize = 4;
-/// The greatest width that a counter may cause.
-const COUNTER_WIDTH: usize = 8;
 
 /// An item of the agenda.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -107,25 +72,16 @@ struct Job {
     attempt: Attempt,
 }
 
-/// The chance that the backward search is the faster method.
+/// The progress of the joint attempts.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Prospect {
-    /// It has lacked nothing but work.
+enum Standing {
+    /// No long attempt has begun.
     #[default]
-    Good,
-    /// Its main attempt has failed, or has needed witness variables from the start, which make it slow.
-    Uncertain,
-    /// Steps assign an array with three or more indices, whose pre-images have many cases. Or an axiom says that some
-    /// component exists for all others, which no cube can express.
-    Poor,
-}
-
-impl Prospect {
-    fn of(theory: &Theory) -> Prospect {
-        let mut assigned = theory.steps.iter().flat_map(|step| step.updates.keys());
-        let has_wide_array = assigned.any(|field| theory.fields[*field].arguments.len() >= WIDE_ARITY);
-        if has_wide_array || alternates(&theory.axiom()) { Prospect::Poor } else { Prospect::Good }
-    }
+    First,
+    /// The first attempt has lacked only work or samples, and a long one has begun.
+    Promising,
+    /// They have failed.
+    Failed,
 }
 
 /// The position in the agenda. The default has nothing to do.
@@ -151,7 +107,7 @@ pub(super) struct Backward {
     has_poor_samples: bool,
     /// The work that the current long attempt has left for its restarts.
     long_work: u64,
-    prospect: Prospect,
+    standing: Standing,
     /// The number of open invariants when the deadlocks were last tried.
     open_at_deadlocks: Option<usize>,
 }
@@ -171,7 +127,6 @@ impl Backward {
         Backward {
             is_short: depth != Depth::Full,
             stages: stages.iter().copied().collect(),
-            prospect: Prospect::of(theory),
             ..Backward::default()
         }
     }
@@ -180,8 +135,9 @@ impl Backward {
         self.running.is_none() && self.jobs.is_empty() && self.stages.is_empty()
     }
 
-    pub(super) fn prospect(&self) -> Prospect {
-        self.prospect
+    /// Whether it is in its first long attempt, which means that it has so far lacked nothing but work or samples.
+    pub(super) fn is_promising(&self) -> bool {
+        self.standing == Standing::Promising
     }
 
     /// Plans the next stage, begins the next job, or runs the current one until it ends or must pause.
@@ -249,9 +205,11 @@ impl Backward {
             max_width: max_width(search)?,
             ..Attempt::default()
         };
-        if !usual.witnesses.is_empty() || matches!(stage, Stage::Narrow(_) | Stage::Witness) {
-            self.prospect = self.prospect.max(Prospect::Uncertain);
-        }
+        self.standing = match stage {
+            Stage::Narrow(_) | Stage::Witness => Standing::Failed,
+            Stage::Walk(_) | Stage::Long { .. } => self.standing.max(Standing::Promising),
+            Stage::Joint | Stage::Deadlock | Stage::EarlyDeadlock => self.standing,
+        };
 
         let attempts = match stage {
             Stage::Joint => {
@@ -485,19 +443,7 @@ fn open(search: &Search<'_>, endings: &[Option<Ending>], is_deadlock: bool) -> V
 /// Returns the width at which clauses count as growing without end.
 fn max_width(search: &Search<'_>) -> Result<usize, Stop> {
     let theory = &search.theory;
-    let Translation { protocol, sources, .. } = search.samples.translation;
     let mut width = WIDTH;
-
-    // A clause about a shared counter names as many components as the counter has values.
-    for (field, update) in theory.steps.iter().flat_map(|step| &step.updates) {
-        let is_counter = theory.fields[*field].arguments.is_empty()
-            && matches!(protocol.variables[sources[field].variable].ty.domain, Domain::Range { .. })
-            && update.parts().any(|part| matches!(part, Update::Table(atom, _) if atom.field == *field));
-        if is_counter {
-            let values = theory.fields[*field].range.all().count_ones() as usize;
-            width = width.max(values.min(COUNTER_WIDTH));
-        }
-    }
 
     // A clause may name one more component than an error.
     for property in &search.properties {

@@ -20,7 +20,7 @@ use crate::intern::Numbered;
 use crate::outcome::Halt;
 
 /// The number of new results of [`Slots::add`] that count as one budget check.
-const SUMS_PER_CHECK: usize = 16;
+const SUMS_PER_CHECK: usize = 4;
 
 define_index! {
     /// An interned [`Slot`].

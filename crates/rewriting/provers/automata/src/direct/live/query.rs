@@ -18,7 +18,7 @@ use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
 
 /// The number of joins between two budget checks.
-const JOINS_PER_CHECK: u64 = 128;
+const JOINS_PER_CHECK: u64 = 32;
 
 /// The number of comparisons, or of states and transitions that are tested, that cost about as much as one join.
 pub(super) const LOOKUPS_PER_JOIN: usize = 16;
@@ -84,8 +84,9 @@ impl<'a> Query<'a> {
     /// Counts work, in joins.
     pub(super) fn spend(&self, joins: usize) -> Result<(), Halt> {
         let left = self.effort.get().checked_sub(joins as u64).ok_or(Halt::Effort)?;
-        if self.effort.replace(left) / JOINS_PER_CHECK != left / JOINS_PER_CHECK {
-            self.problem.budget.check()?;
+        let checks = self.effort.replace(left) / JOINS_PER_CHECK - left / JOINS_PER_CHECK;
+        if checks > 0 {
+            self.problem.budget.spend(checks - 1)?;
         }
         Ok(())
     }

@@ -1,0 +1,129 @@
+//! The clause engine at work on the obligations of one argument. It keeps its state between turns.
+
+use itertools::Itertools;
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::Bug;
+use paramcheck_rewriting_certificate::check::ranking::Obligations;
+use paramcheck_rewriting_clauses::{Depth, Options, Property};
+use paramcheck_rewriting_logic::skeleton::Skeleton;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::model::build::all;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_ranking::tuning::restarts::LONG_WORK;
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
+use self_cell::self_cell;
+
+use super::lemmas;
+use super::restarts::{Restarts, is_decided};
+use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK, Searched};
+use crate::work::translating;
+
+/// The conditions that the claims refer to.
+struct Sources {
+    obligations: Obligations,
+    /// The error of each obligation, restricted to deadlocks.
+    deadlocks: Vec<Expr>,
+    /// The protocol whose invariants serve as lemmas, and a further lemma.
+    protocol: Protocol,
+    generated: Option<Expr>,
+}
+
+/// The input of the clause engine. The first claims are the obligations.
+struct Input<'a> {
+    translation: Translation<'a>,
+    skeleton: Skeleton,
+    claims: Vec<Claim<'a>>,
+}
+
+self_cell!(
+    struct Translated {
+        owner: Sources,
+        #[covariant]
+        dependent: Input,
+    }
+);
+
+self_cell!(
+    struct Running {
+        owner: Translated,
+        #[not_covariant]
+        dependent: ClauseProver,
+    }
+);
+
+/// The search for the proofs of some obligations.
+pub(super) struct Discharge {
+    running: Running,
+    depth: Depth,
+    /// The work so far, without that of the restarts.
+    spent: u64,
+}
+
+impl Sources {
+    fn translate(&self, budget: &Budget) -> Result<Input<'_>, NoTheory> {
+        let (mut translation, goals) = translating(budget, |budget| self.obligations.translate(budget))?;
+
+        let mut claims = Vec::new();
+        for ((obligation, deadlock), goal) in self.obligations.all.iter().zip(&self.deadlocks).zip_eq(goals) {
+            let source = SafetyGoal::Condition(if goal.is_deadlock { deadlock } else { &obligation.error });
+            let property = Property { source, goal, is_wanted: true, is_obligation: true };
+            claims.push(Claim { property, name: &obligation.name });
+        }
+        claims.extend(lemmas(&self.protocol, self.generated.as_ref(), &mut translation));
+
+        Ok(Input { skeleton: Skeleton::new(&translation.theory), translation, claims })
+    }
+}
+
+impl Discharge {
+    /// Translates `obligations`. The invariants of `protocol`, and a `generated` one, serve as lemmas.
+    pub(super) fn new(
+        obligations: Obligations,
+        protocol: &Protocol,
+        generated: Option<Expr>,
+        depth: Depth,
+        budget: &Budget,
+    ) -> Result<Self, NoTheory> {
+        let mut deadlocks = Vec::new();
+        for obligation in &obligations.all {
+            let error = obligation.error.clone();
+            deadlocks.push(all([Expr::condition(ExprKind::Deadlock, error.span), error]));
+        }
+
+        let sources = Sources { obligations, deadlocks, protocol: protocol.clone(), generated };
+        let translated = Translated::try_new(sources, |sources| sources.translate(budget))?;
+        let running = Running::new(translated, |translated| {
+            let Input { translation, skeleton, claims } = translated.borrow_dependent();
+            ClauseProver::new(translation, skeleton, claims, Options { depth, ..Options::default() })
+        });
+        Ok(Discharge { running, depth, spent: 0 })
+    }
+
+    pub(super) fn obligations(&self) -> &Obligations {
+        &self.running.borrow_owner().borrow_owner().obligations
+    }
+
+    /// Goes on until the search or the budget is exhausted. A long search is interrupted for the `restarts`.
+    pub(super) fn resume(&mut self, restarts: &mut Restarts, budget: &Budget) -> Result<Searched, Bug> {
+        let searched = self.advance_to(LONG_WORK, budget)?;
+        let Input { translation, claims, .. } = self.running.borrow_owner().borrow_dependent();
+        if self.spent < LONG_WORK || is_decided(claims, &searched) {
+            return Ok(searched);
+        }
+
+        match restarts.run(translation, claims, self.depth, budget)? {
+            Some(decided) => Ok(decided),
+            None => self.advance_to(SEARCH_WORK, budget),
+        }
+    }
+
+    /// Goes on until the search has had this much work in all.
+    fn advance_to(&mut self, total: u64, budget: &Budget) -> Result<Searched, Bug> {
+        budget.bounded(total.saturating_sub(self.spent), |budget| {
+            let granted = budget.work.left();
+            let searched = self.running.with_dependent_mut(|_, prover| prover.advance_jointly(budget));
+            self.spent += granted - budget.work.left();
+            searched
+        })
+    }
+}
