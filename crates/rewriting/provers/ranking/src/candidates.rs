@@ -17,7 +17,6 @@ use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, 
 
 use crate::print::{Level, Printer, name};
 use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
-use crate::tuning::subsets::MAX_SUBSET_VALUES;
 use crate::tuning::targets::MAX_TARGET_TESTS;
 
 /// The condition of the set of all tuples.
@@ -79,18 +78,6 @@ pub(crate) fn value_tests(Template { names, body }: &Template) -> Vec<Template> 
         Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => {}
     }
     tests
-}
-
-/// Returns the tests of an enumeration for several values, which may form a loop that is left for good.
-pub(crate) fn subset_tests(Template { names, body }: &Template) -> Vec<Template> {
-    let Domain::Enumeration(symbols) = &body.ty.domain else { return Vec::new() };
-    let tests = finite_values(&body.ty).into_iter().map(|symbol| equal(body.clone(), symbol)).collect_vec();
-    let subsets = if symbols.len() <= MAX_SUBSET_VALUES {
-        (2..=tests.len() / 2).flat_map(|size| tests.iter().cloned().combinations(size)).collect_vec()
-    } else {
-        (2..tests.len() - 1).map(|size| tests[..size].to_vec()).collect()
-    };
-    subsets.into_iter().map(|subset| Template { names: names.clone(), body: any(subset) }).collect()
 }
 
 /// Returns the comparisons between the values of two variables of an opaque or ordered type. They find the components
@@ -224,7 +211,7 @@ pub(crate) struct Candidates<'a> {
     values: Vec<Template>,
     /// The comparisons of opaque or ordered values.
     orders: Vec<Template>,
-    /// The tests of branches and of subsets.
+    /// The tests of cursors and of branches.
     compounds: Vec<Template>,
     /// The tests of the targets of references.
     targets: Vec<Template>,
@@ -259,7 +246,6 @@ impl<'a> Candidates<'a> {
                 .iter()
                 .flat_map(|element| cursor_tests(protocol, element))
                 .chain(branches)
-                .chain(elements.iter().flat_map(subset_tests))
                 .filter(is_narrow)
                 .take(MAX_SETS)
                 .collect(),

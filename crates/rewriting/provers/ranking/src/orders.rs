@@ -22,7 +22,7 @@ use paramcheck_rewriting_rules::live::Liveness;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use crate::candidates::{Template, add_name, elements, subset_tests, value_tests};
+use crate::candidates::{Template, add_name, elements, value_tests};
 use crate::print::{Level, Printer, name};
 use crate::samples::{Graph, Samples};
 use crate::tuning::orders::{INSTANCES, MAX_ORDERS, MAX_PHASES, MAX_RELATIONS, STATES};
@@ -127,7 +127,7 @@ fn relations(protocol: &Protocol, ty: TypeId) -> Vec<Template> {
 /// Returns the tests of one variable of a component, and their negations. Simple ones come first.
 fn phases(protocol: &Protocol, ty: TypeId) -> Vec<Template> {
     let elements = elements_of(protocol, ty, 1).collect_vec();
-    let tests = elements.iter().flat_map(value_tests).chain(elements.iter().flat_map(subset_tests));
+    let tests = elements.iter().flat_map(value_tests);
 
     let mut phases = Vec::new();
     for Template { names, body } in tests.filter(|test| test.names.len() == 1).take(MAX_PHASES / 2) {

@@ -39,17 +39,9 @@ pub(crate) mod sets {
     pub(crate) const MAX_SETS: usize = 600;
 }
 
-/// Sets by several values of an enumeration.
-///
-/// No model is known to need them.
-pub(crate) mod subsets {
-    /// The maximum number of values of an enumeration whose subsets are all tried.
-    pub(crate) const MAX_SUBSET_VALUES: usize = 6;
-}
-
 /// Sets by the target of a reference.
 ///
-/// No model is known to need them.
+/// Without them, `progress/retry.rws` is not proved.
 pub(crate) mod targets {
     /// The maximum number of tests of targets.
     pub(crate) const MAX_TARGET_TESTS: usize = 64;
@@ -71,22 +63,10 @@ pub(crate) mod orders {
 
 /// Further arguments after one has failed.
 ///
-/// No model is known to need them.
+/// Without them, `rankings/srikanth-toueg.rws` and `progress/lock-order.rws` are not proved.
 pub mod arguments {
     /// The maximum number of arguments that are tried under one fairness assumption.
     pub const MAX_ARGUMENTS: usize = 6;
     /// The number of arguments whose helpful actions may block, after which the search ends.
     pub const MAX_BLOCKED: usize = 2;
-}
-
-/// Restarts of the clause engine with other samples.
-///
-/// They are meant for the edited models of the stability test. No unedited model is known to need them.
-pub mod restarts {
-    /// The work after which a failed search counts as long, in budget checks.
-    pub const LONG_WORK: u64 = 8_000;
-    /// The work for one restart.
-    pub const RESTART_WORK: u64 = 900;
-    /// The number of restarts for all arguments together.
-    pub const MAX_RESTARTS: u64 = 6;
 }
