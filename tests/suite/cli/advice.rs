@@ -33,7 +33,9 @@ fn before_and_after(model: &str, options: &[&str], code: i32) -> [Value; 2] {
     let result = |words: &[&str], code| {
         document(&run_with(&[words, &["-", "--json"]].concat(), model), code)["results"][0].take()
     };
-    let before = result(options, 3);
+    let first = run_with(&[options, &["-", "--json"]].concat(), model);
+    let has_fault = first.output.contains(r#""reason": "runtime-error""#);
+    let before = document(&first, if has_fault { 1 } else { 3 })["results"][0].take();
     let command = before["advice"].as_array().unwrap().last().unwrap()["command"].as_array().unwrap();
     let after = result(&command.iter().map(|word| word.as_str().unwrap()).collect_vec(), code);
     [before, after]

@@ -221,7 +221,10 @@ fn a_liveness_proof_on_the_control_product_is_checked_against_that_product() {
     let folder = folder("premises-control");
     let model = file(&folder, "model.rws", text);
     let path = file(&folder, "proof.json", "");
-    assert_eq!(run(&[&model, "-p", "stops", "--skip", "limits,ranking", "--certificate", &path]).code, 0);
+    assert_eq!(
+        run(&[&model, "-p", "stops", "--skip", "limits/cone,ranking", "--certificate", &path]).code,
+        0
+    );
     assert_eq!(certify(&model, &path)[0].code, 0);
 
     let endless = file(&folder, "endless.rws", text.replace("b when n >= 2", "a when n >= 2"));

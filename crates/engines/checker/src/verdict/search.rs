@@ -16,7 +16,7 @@ const MIN_OVERFLOW_STATES: usize = 200_000;
 /// The maximum number of states that are searched for a runtime error on which no verdict depends.
 const MAX_INCIDENTAL_STATES: usize = 20_000;
 /// The maximum work of that search, since a single state can have any number of steps.
-const MAX_INCIDENTAL_WORK: u64 = 1 << 11;
+const MAX_INCIDENTAL_WORK: u64 = 1 << 14;
 /// The maximum number of states that are searched for a runtime error if a variable grows. A counter of 16 bits overflows in fewer.
 const MAX_GROWTH_STATES: usize = 40_000;
 

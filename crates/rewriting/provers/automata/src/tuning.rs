@@ -140,7 +140,7 @@ pub(crate) mod possibility {
 }
 
 /// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices, as for
-/// `served` of `liveness/raymond.rws`.
+/// `returns` of `liveness/raymond.rws`.
 pub mod fairness_levels {
     /// The units of work for each level below the granted one.
     pub const WORK_BELOW: u64 = 1_500;

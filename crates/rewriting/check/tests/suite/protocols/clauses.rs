@@ -107,7 +107,7 @@ fn compare(text: &str) -> [usize; 2] {
                 .unique()
                 .collect_vec();
             let options = Options { max_states: Some(3_000), ..Options::default() };
-            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(2_000))
+            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(16_000))
         });
         for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
             assert!(

@@ -18,13 +18,14 @@ use crate::suite::interpreter::with_lowering;
 use crate::suite::support::random;
 
 /// The searches that would find a counterexample before a wrong proof.
-const SEARCHES: &str = "instances,exhaustive,suspects,sizes,ic3";
+const SEARCHES: &str = "search,probe";
 
 /// The maximum number of states that the interpreter evaluates in one instance.
 const MAX_STATES: usize = 150;
 
-/// The work for all properties of one model, in budget checks.
+/// The work for all properties of one model: the units for all sizes, and the budget checks for one instance.
 const MAX_WORK: u64 = 20_000;
+const MAX_CHECKS: u64 = 160_000;
 
 /// The time for the model of a fresh seed, since checking a certificate can take minutes within [`MAX_WORK`]. The
 /// thresholds hold without these models, so they do not depend on the machine.
@@ -36,7 +37,8 @@ type Tally = BTreeMap<&'static str, usize>;
 fn results(model: &mut dyn Model, skip: Option<&str>, budget: &Budget) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
     let options = Options { skip, max_states: Some(2_000), ..Options::default() };
-    check_with_defaults(model, &properties, &options, &budget.with_work(MAX_WORK)).unwrap()
+    let work = if model.family().is_some() { MAX_WORK } else { MAX_CHECKS };
+    check_with_defaults(model, &properties, &options, &budget.with_work(work)).unwrap()
 }
 
 /// Returns the properties that the interpreter finds violated with this size and bound.

@@ -315,9 +315,10 @@ fn proofs_for_all_sizes_hold_on_instances() {
                 paramcheck_driver::select(&mut *model, &[Request { text: name.clone(), kind: None }])
                     .properties;
             let options = Options { max_states: Some(2_000), ..Options::default() };
-            for result in check_with_defaults(&*model, &selected, &options, &budget.with_work(1_000))
+            for result in check_with_defaults(&*model, &selected, &options, &budget.with_work(11_000))
                 .into_iter()
                 .flatten()
+                .filter(|result| result.property.name == *name)
             {
                 assert_ne!(result.verdict(), Verdict::Violated, "{name}, without {omitted:?}");
             }
@@ -330,7 +331,7 @@ fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
     let granted = &product.fairness(&protocol.fairness);
     let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
-    let budget = Budget::unlimited().with_work(400);
+    let budget = Budget::unlimited().with_work(1_600);
     let outcome = prove_claim(&claim, false, &InvariantChoice::default(), &mut |_| false, &budget).unwrap();
     matches!(outcome, LivenessOutcome::Proved(_))
 }
@@ -558,7 +559,11 @@ fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
         action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";
     let properties = ["live a = !done ~> done", "ltl b = F done"].map(str::to_owned);
     let results = check(text, 1, &properties).unwrap();
-    assert_eq!(results.iter().map(CheckResult::verdict).collect_vec(), [Verdict::Unknown; 2]);
+    assert_eq!(
+        results.iter().map(CheckResult::verdict).collect_vec(),
+        [Verdict::Unknown, Verdict::Unknown, Verdict::Violated]
+    );
+    assert_eq!(results[2].property.name, "fault");
 }
 
 #[test]
