@@ -24,6 +24,8 @@ pub(crate) struct Effort {
     checked: Cell<u64>,
     limit: Cell<u64>,
     pause: u64,
+    /// Whether the turn goes on without payment for now.
+    pub(crate) is_on_credit: bool,
 }
 
 impl Effort {
@@ -36,6 +38,7 @@ impl Effort {
             checked: Cell::new(0),
             limit: Cell::new(u64::MAX),
             pause: 0,
+            is_on_credit: false,
         }
     }
 
@@ -50,6 +53,9 @@ impl Effort {
     /// # Errors
     /// The turn is over.
     pub(crate) fn pay(&self) -> Result<(), Stop> {
+        if self.is_on_credit {
+            return self.budget.check();
+        }
         while self.paid.get() <= self.spent.get() {
             self.turn.check()?;
             self.paid.set(self.paid.get() + UNITS_PER_CHECK);

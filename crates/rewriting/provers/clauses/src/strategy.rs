@@ -121,9 +121,7 @@ impl<'a> Prover<'a> {
 
             if !self.has_begun {
                 self.begin()?;
-            } else if self.needs_second_pass
-                && (self.backward_work + self.inference_work >= SECOND_PASS || !self.can_search())
-            {
+            } else if self.is_second_pass_due() {
                 self.second_pass()?;
             } else if self.search.effort.is_pause_due() || !self.can_run(self.current) {
                 self.plan_slice();
@@ -147,6 +145,7 @@ impl<'a> Prover<'a> {
             self.needs_second_pass = self.depth != Depth::Written;
             let written = self.written.insert(Written::new(search, endings));
             written.prove(search, endings, self.depth, !self.needs_second_pass)?;
+            search.effort.is_on_credit = self.depth == Depth::Full && written.may_be_inductive();
             journal.record(AS_WRITTEN, true, search, endings);
         }
 
@@ -165,8 +164,15 @@ impl<'a> Prover<'a> {
         journal.begin(search, endings);
         written.prove(search, endings, self.depth, true)?;
         journal.record(AS_WRITTEN, true, search, endings);
+        search.effort.is_on_credit = false;
         self.needs_second_pass = false;
         Ok(())
+    }
+
+    /// Invariants that may be inductive wait only for the head start of the backward search, within the same turn.
+    fn is_second_pass_due(&self) -> bool {
+        let due = if self.search.effort.is_on_credit { HEAD_START } else { SECOND_PASS };
+        self.needs_second_pass && (self.backward_work + self.inference_work >= due || !self.can_search())
     }
 
     fn can_search(&self) -> bool {

@@ -45,6 +45,11 @@ impl Written {
         self.impasses[position].as_ref()
     }
 
+    /// Whether the last pass has given up an obligation that has no known counterexample.
+    pub(crate) fn may_be_inductive(&self) -> bool {
+        !self.abandoned.is_empty()
+    }
+
     /// Proves the wanted invariants that are inductive together with some of the others, and the properties that these
     /// imply. Unless the pass `is_last`, it proves none if one fails, because the search finds
     /// better lemmas when it sees them together.
@@ -66,10 +71,7 @@ impl Written {
             let max_wasted = if depth == Depth::Broad { MAX_WASTED_IF_BROAD } else { MAX_WASTED };
             let persistence = if self.wasted >= max_wasted || (needed.is_none() && !is_last) {
                 Persistence::Brief
-            } else if (is_last || depth == Depth::Full)
-                && needed.is_some()
-                && self.wasted < MAX_WASTED_FOR_LONG
-            {
+            } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
                 Persistence::Long
             } else {
                 Persistence::Moderate
