@@ -43,7 +43,9 @@ struct Search<'p, 's> {
 
 impl Search<'_, '_> {
     fn resume(&mut self, task: &mut Task<'_>, turn: &Turn<'_>) -> Attempt {
-        if turn.round < FIRST_ROUND || self.problem.lacks_start() {
+        // `search` gets to all instances of a finite family, unless they have too many states.
+        let is_covered = self.problem.is_exhaustible() && !turn.is_unlimited;
+        if turn.round < FIRST_ROUND || is_covered || self.problem.lacks_start() {
             return Err(Ending::Postponed);
         }
         if let Some(decision) =
