@@ -27,6 +27,14 @@ const ROUNDS: usize = 12;
 /// The maximum number of narrowing rounds.
 const NARROWING_ROUNDS: usize = 4;
 
+/// The result of [`analyze`].
+pub struct Analysis {
+    /// The possible values of each cell.
+    pub values: Vec<Values>,
+    /// Whether some variable has kept growing, and no guard bounds it.
+    pub has_growth: bool,
+}
+
 /// Computes the possible values of each cell of `system`.
 ///
 /// # Errors
@@ -36,20 +44,22 @@ pub fn analyze(
     triples: &IndexVec<KindId, Structure>,
     width: Width,
     budget: &Budget,
-) -> Result<Vec<Values>, Stop> {
+) -> Result<Analysis, Stop> {
     let variables = Variables::new(system, width);
     let initial = initial_values(&variables);
     let mut values = initial.clone();
     let round = |values: &[Values]| run::round(&variables, triples, values, budget);
+    let mut widened = Vec::new();
     for number in 0.. {
         let made = round(&values)?;
         let mut is_new = false;
-        for (own, made) in values.iter_mut().zip(&made) {
+        for (variable, (own, made)) in values.iter_mut().zip(&made).enumerate() {
             let before = own.clone();
             if own.join(made) {
                 is_new = true;
                 if number >= ROUNDS {
                     widen(own, &before, width);
+                    widened.push(variable);
                 }
             }
         }
@@ -67,6 +77,11 @@ pub fn analyze(
         }
         values = made;
     }
+
+    let (least, greatest) = width.bounds();
+    let mut bounds = widened.iter().filter_map(|variable| values[*variable].bounds());
+    let has_growth = bounds.any(|(low, high)| low == least || high == greatest);
+
     let may_change = run::may_change(&variables, triples);
     let of_cell = |(var, own): (&usize, &Initial)| {
         if may_change[*var] || values[*var] != initial[*var] {
@@ -76,7 +91,7 @@ pub fn analyze(
         let own = initial_of(own);
         own.meet(&values[*var]).or_undefined(own.is_undefined)
     };
-    Ok(variables.cells.iter().zip(&system.initial).map(of_cell).collect())
+    Ok(Analysis { values: variables.cells.iter().zip(&system.initial).map(of_cell).collect(), has_growth })
 }
 
 /// Widens each bound that has moved since `before` to the corresponding bound of `width`.

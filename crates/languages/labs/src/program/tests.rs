@@ -32,7 +32,7 @@ fn system(text: &str) -> System {
 fn values_of(text: &str) -> Vec<(Vec<(i64, i64)>, bool)> {
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit").values;
     values.iter().map(|set| (set.intervals().to_vec(), set.is_undefined)).collect()
 }
 
@@ -173,7 +173,7 @@ fn tables_have_the_words_of_their_expressions() {
         check { P = always forall A a, exists A b, x of a / y of b >= 1 or y of a = 3 }";
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit").values;
     let code = Compiler::new(&system, Width::default()).formula(&system.properties[0].formula);
     let tabulated = Tabulator::new(&values, Width::default()).tabulated(code.clone());
     assert!(matches!(tabulated, Code::Table(..)));
