@@ -95,7 +95,7 @@ fn a_limit_after_any_round_is_named_by_all() {
     for model in MODELS {
         let whole = Dataflow::local(1);
         assert_eq!(results(model, &whole, None), RIGHT);
-        for rounds in scale::every(7, 1, 1..whole.summary().rounds as isize) {
+        for rounds in 1..whole.summary().rounds as isize {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
                 (results(model, &cluster, None), cluster.0.summary().abort_reason)
