@@ -990,9 +990,9 @@ export type StreamEvent = {
   /** The current activity. */
   text: string;
 } | {
-  event: "interim";
   /** The details, as in a result. */
   details: Array<Detail>;
+  event: "interim";
   /** The name of the property. */
   property: string;
 } | {
