@@ -197,7 +197,7 @@ impl Model for Counters {
 
 impl Finite for Counters {
     fn name(&self) -> &str {
-        INFO.title
+        INFO.name
     }
 
     fn translate(&self, _: Integers, _: &Budget) -> Result<Box<dyn Translation + '_>, Declined> {

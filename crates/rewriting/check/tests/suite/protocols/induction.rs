@@ -295,10 +295,11 @@ fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
             let Some(model) = try_load(&source(&text)).model else { continue };
             let properties = named(&*model, property);
             if !properties.is_empty() && rejection(&text, &honest).is_none() {
-                // The clauses alone say nothing about runtime errors.
+                // The clauses alone say nothing about runtime errors, which are reported after the property.
                 let has_fault = explore(&*model, &named(&*model, "fault"), 4) == [Verdict::Violated];
-                let expected = if has_fault { Verdict::Unknown } else { Verdict::Proved };
-                assert_eq!(explore(&*model, &properties, 4), [expected], "{text}");
+                let expected =
+                    if has_fault { &[Verdict::Unknown, Verdict::Violated][..] } else { &[Verdict::Proved] };
+                assert_eq!(explore(&*model, &properties, 4), expected, "{text}");
                 accepted += 1;
             }
         }
