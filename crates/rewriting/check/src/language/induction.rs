@@ -333,13 +333,6 @@ fn abstractions(translation: &Translation<'_>) -> Option<String> {
     if parameters.any(|own| own.ty.member().is_some_and(|member| member.component().is_some())) {
         all.push("knows only which components a chosen set may contain".to_owned());
     }
-    if theory
-        .fields
-        .iter()
-        .any(|field| matches!(field.meaning, Meaning::Bound(_)) && field.arguments.len() > 1)
-    {
-        all.push("uses no induction along links".to_owned());
-    }
     (!all.is_empty()).then(|| format!("for all sizes, the prover {}", words::listed(&all)))
 }
 
