@@ -142,7 +142,7 @@ groups! {
     liveness: "tests/cases/rewriting/", ["liveness"];
     fairness: "tests/cases/rewriting/", ["fairness"];
     deep_counterexamples: "tests/cases/rewriting/", ["deep-counterexamples"];
-    induction: "tests/cases/rewriting/", ["induction"];
+    induction: "tests/cases/rewriting/", ["induction", "links"];
     translations: "tests/cases/rewriting/", ["translations"];
     variables: "tests/cases/rewriting/", ["variables"];
     inference: "tests/cases/rewriting/", ["inference", "relational"];

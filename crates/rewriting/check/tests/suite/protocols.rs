@@ -12,6 +12,7 @@ mod idioms;
 mod induction;
 mod inference;
 mod known;
+mod links;
 mod meaning;
 mod metamorphic;
 mod notation;

@@ -15,6 +15,7 @@ mod finite;
 mod infer;
 mod instances;
 mod least;
+mod links;
 mod topology;
 mod views;
 mod written;
@@ -159,6 +160,10 @@ impl Claim {
         self.duties.iter().filter_map(|(_, refutation)| refutation.as_ref())
     }
 
+    fn uses_links(&self) -> bool {
+        self.refutations().flatten().any(|inference| matches!(inference, Inference::Links(_)))
+    }
+
     fn property(&self) -> Option<usize> {
         if let Source::Error(position) | Source::Property(position) = self.source {
             Some(position)
@@ -274,6 +279,33 @@ impl Claims {
     fn stuck(&self) -> Vec<usize> {
         let open = self.hard.iter().filter(|task| self.all[task.claim].duties[task.duty].1.is_none());
         open.map(|task| task.claim).collect()
+    }
+
+    /// Returns `task` itself if it is about an error, or else the errors of invariants that its lemma excludes.
+    fn error_tasks(&self, search: &Search<'_>, task: Task) -> Vec<Task> {
+        if !self.all[task.claim].is_lemma() {
+            return vec![task];
+        }
+
+        let lemma = Inference::Lemma(task.claim);
+        let mut tasks = Vec::new();
+        for claim in self.roots() {
+            for (position, (duty, refutation)) in self.all[claim].duties.iter().enumerate() {
+                if let Duty::Error(property, _) = duty
+                    && search.properties[*property].is_invariant()
+                    && refutation.iter().flatten().contains(&lemma)
+                {
+                    tasks.push(Task { claim, duty: position });
+                }
+            }
+        }
+        tasks
+    }
+
+    /// Returns the first of these that belongs to the same property as `task`.
+    fn own_error(&self, search: &Search<'_>, task: Task) -> Option<Task> {
+        let property = self.all[task.claim].property();
+        self.error_tasks(search, task).into_iter().find(|error| self.all[error.claim].property() == property)
     }
 
     fn duty(&self, task: Task) -> &Duty {

@@ -38,6 +38,7 @@ pub use journal::{ATTEMPTS, Progress, Record};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{ErrorStates, StepId, Theory};
 use paramcheck_rewriting_protocol::goal;
@@ -78,13 +79,16 @@ pub enum Depth {
     Full,
 }
 
-/// Decides claims about the initial states of all instances.
+/// Decides claims about the architecture and the initial states of all instances.
 pub trait DirectEngine {
     /// Decides whether some instance starts in `cube`.
     ///
     /// # Errors
     /// The budget is exhausted.
     fn decide(&mut self, theory: &Theory, cube: &Cube, budget: &Budget) -> Result<Start, Stop>;
+
+    /// Tries to prove that no instance satisfies `abstraction`, within `budget`. Returns the number of the certificate.
+    fn refute(&mut self, theory: &Theory, abstraction: &Abstraction, budget: &Budget) -> Option<usize>;
 }
 
 /// The result of [`DirectEngine::decide`].

@@ -96,6 +96,21 @@ pub fn unused_numbers<'a>(properties: impl Iterator<Item = &'a str>) -> RangeFro
 }
 
 impl Printer<'_> {
+    /// Returns a comment that names the links along which a proof uses induction, if there are any.
+    fn links(&self, proof: &Proof) -> Option<String> {
+        let mut names = Vec::new();
+        for inference in proof.induction.as_ref()?.inferences() {
+            let Inference::Links(links) = inference else { continue };
+            for link in &links.along {
+                let is_declared = self.translation.relations.values().contains(link);
+                let name = &self.theory.fields[*link].name;
+                names.push(if is_declared { format!("`{name}`") } else { "the interactions".to_owned() });
+            }
+        }
+        (!names.is_empty())
+            .then(|| format!("// by induction along {}", names.iter().unique().format(" and ")))
+    }
+
     /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
     /// The invariants take their names from `numbers`, so that those of several proofs can be pasted together.
     pub fn proof(&self, proof: &Proof, numbers: &mut RangeFrom<usize>) -> Vec<String> {
@@ -117,6 +132,7 @@ impl Printer<'_> {
                 shapes.len()
             )
         }));
+        lines.extend(self.links(proof));
         if lines.is_empty() && proof.lemmas().is_empty() {
             let uses_axiom = proof
                 .induction

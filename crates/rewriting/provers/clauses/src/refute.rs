@@ -428,7 +428,8 @@ impl<'a> Refuter<'a> {
             | Inference::Law(_)
             | Inference::Clause(_)
             | Inference::Lemma(_)
-            | Inference::Least(_) => Vec::new(),
+            | Inference::Least(_)
+            | Inference::Links(_) => Vec::new(),
         };
         parents.into_iter().flatten().collect()
     }

@@ -302,5 +302,6 @@ pub fn obligations(theory: &Theory, goal: &ErrorStates, proof: &Proof) -> String
         let claims = claims.iter().map(|claim| format!("(assert {claim})\n")).format("");
         let _ = write!(script, "\n; {title}\n(push)\n{declarations}{claims}(check-sat)\n(pop)\n");
     }
+    script.extend(proof.induction.as_ref().and_then(induction::omissions));
     script
 }

@@ -392,3 +392,17 @@ pub(crate) mod least_elements {
     pub(crate) const HINTED_SHARE: u64 = 2;
     pub(crate) const SHARE: u64 = 5;
 }
+
+/// Induction along links.
+///
+/// Without it, `deadlock` of `examples/variables/dijkstra-ring.rws` is not proved.
+pub(crate) mod links {
+    /// The maximum number of sets of an abstraction.
+    pub(crate) const MAX_SETS: usize = 12;
+    /// The maximum number of abstractions of one formula.
+    pub(crate) const MAX_FOCUSES: usize = 24;
+    /// The budget checks of the direct engine for one abstraction.
+    pub(crate) const MAX_CHECKS: u64 = 300;
+    /// The work after which a formula gets no further abstraction.
+    pub(crate) const FORMULA_WORK: u64 = 10_000_000;
+}

@@ -1,7 +1,7 @@
 //! Runs the clause engine on a protocol, and checks its proofs.
 //!
-//! The direct engine decides the engine's claims about initial states. Its certificates become a part of the
-//! certificate of the proof, which the crate `certificate` checks before the proof is reported.
+//! The direct engine decides the engine's claims about initial states, and its abstractions. Its certificates become
+//! a part of the certificate of the proof, which the crate `certificate` checks before the proof is reported.
 
 mod induction;
 
@@ -12,6 +12,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
@@ -21,10 +22,12 @@ use paramcheck_rewriting_clauses::{
 };
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
+use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
+use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_translation::theory::Translation;
 use rustc_hash::FxHashMap;
 
@@ -48,6 +51,9 @@ struct Starts<'a> {
 #[derive(Default)]
 struct Decided {
     certificates: FxHashMap<Cube, Certificate>,
+    /// The abstractions that have been tried, each with the position of its certificate in `refutations`.
+    abstractions: FxHashMap<ErrorFormula, Option<usize>>,
+    refutations: Vec<Certificate>,
     /// The first result that has failed its recheck.
     bug: Option<Bug>,
 }
@@ -78,6 +84,20 @@ impl DirectEngine for Starts<'_> {
                 decided.bug.get_or_insert(bug);
                 Start::Unknown
             }
+        })
+    }
+
+    fn refute(&mut self, theory: &Theory, abstraction: &Abstraction, budget: &Budget) -> Option<usize> {
+        let Decided { abstractions, refutations, .. } = &mut *self.decided.borrow_mut();
+        let engine = self.decider.engine(budget).ok()?;
+        let error = self.skeleton.satisfiable(theory, abstraction);
+
+        *abstractions.entry(error.formula.clone()).or_insert_with(|| {
+            // The skeleton has no behavior, so no invariant can help.
+            let decided = engine.decide(&error, &InvariantChoice::only([]), &mut NoExplorer, budget);
+            let outcome::Outcome::Proved { evidence, .. } = decided else { return None };
+            refutations.push(*evidence);
+            Some(refutations.len() - 1)
         })
     }
 }
@@ -234,7 +254,7 @@ impl<'a> ClauseProver<'a> {
             let certificate = ClauseCertificate {
                 error: (*name).to_owned(),
                 splits: proof.splits.iter().map(|split| write_split(theory, split)).collect(),
-                induction: induction::write(theory, proof, &union.clauses),
+                induction: induction::write(theory, proof, &union.clauses, &self.starts.borrow().refutations),
                 ..shared.clone()
             };
             let checked = match &invariant {

@@ -8,14 +8,16 @@
 //! - [`cube`]: sets of states, which clauses exclude;
 //! - [`threshold`]: comparisons of counts, and pigeonhole splits;
 //! - [`obligation`]: the formulas that a proof by induction must refute, and those that it may assume;
+//! - [`links`]: the abstraction of an obligation to a formula about sets of components;
 //! - [`proof`]: the clauses, case distinctions and refutations of a proof;
-//! - [`skeleton`]: the reduction of claims about initial states to the direct engine.
+//! - [`skeleton`]: the reduction of claims about initial states, and of abstractions, to the direct engine.
 //!
 //! All of it is part of the trusted base. `docs/internals/clauses.md` has the definitions and the soundness argument.
 
 pub mod cube;
 pub mod formula;
 pub mod least;
+pub mod links;
 pub mod obligation;
 pub mod proof;
 pub mod skeleton;

@@ -256,7 +256,7 @@ impl Theory {
     }
 
     /// Returns the formula that `body` holds of a variable at all its arguments.
-    fn everywhere(&self, field: FieldId, body: impl FnOnce(Atom) -> Formula) -> Formula {
+    pub(crate) fn everywhere(&self, field: FieldId, body: impl FnOnce(Atom) -> Formula) -> Formula {
         let sorts = self.fields[field].arguments.iter().flatten().collect_vec();
         let body = body(Atom::new(field, (0..sorts.len()).map(element)));
         sorts

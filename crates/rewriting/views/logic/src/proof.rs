@@ -3,7 +3,8 @@
 use crate::cube::Cube;
 use crate::formula::{Atom, Formula, Name};
 use crate::least::Least;
-use crate::theory::StepId;
+use crate::links::Focus;
+use crate::theory::{FieldId, StepId};
 use crate::threshold::Pigeonhole;
 
 /// A proof that no reachable state is in a goal.
@@ -80,6 +81,19 @@ pub enum Inference {
     Split(Pigeonhole),
     /// Assumes an instance of the least-element law.
     Least(Box<Least>),
+    /// Ends the refutation: the direct engine refutes an abstraction of the obligation, and of the clauses and the lemmas so far.
+    Links(Box<Links>),
+}
+
+/// An [induction along links](crate::links).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Links {
+    /// The links, for explanations.
+    pub along: Vec<FieldId>,
+    /// The choices of the abstraction.
+    pub focus: Focus,
+    /// The number that the direct engine has given to its certificate.
+    pub certificate: usize,
 }
 
 impl Proof {

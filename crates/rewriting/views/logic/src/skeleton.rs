@@ -3,6 +3,9 @@
 //! The *skeleton* of a theory has the rules of the architecture, but no behavior. Each of its types has one state, and
 //! stands for the components of one type that are in the same unary relations. Each larger relation is an interaction
 //! on ports of its own. [`Skeleton::error`] holds in every instance that starts in the cube, and possibly in others.
+//! `sets` does the same for an induction along links.
+
+mod sets;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,9 +24,6 @@ use paramcheck_rewriting_rules::error::structure::{
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::rule::{self, Interaction, RuleId, VariableId};
 use paramcheck_rewriting_rules::system::System;
-
-/// The name of the error condition that a cube becomes.
-const ERROR: &str = "start";
 
 /// The skeleton of a theory.
 #[derive(Clone, Debug)]
@@ -117,11 +117,9 @@ impl Skeleton {
 
     /// Returns an error condition of [`Skeleton::system`] that holds in every instance with an initial state in `cube`.
     pub fn error(&self, theory: &Theory, cube: &Cube) -> NamedError {
-        let mut builder =
-            Builder { skeleton: self, theory, all: IndexVec::new(), known: FxHashMap::default() };
+        let mut builder = Builder::new(self, theory);
         let whole = builder.cube(cube, &[], 0, true);
-        let formula = StructuralFormula { subformulas: builder.all, whole, text: ERROR.to_owned() };
-        NamedError { name: ERROR.to_owned(), formula: ErrorFormula::Structure(Arc::new(formula)) }
+        builder.finish("start", whole)
     }
 }
 
@@ -135,10 +133,19 @@ struct Builder<'a> {
 }
 
 fn variable(level: usize) -> Variable {
-    Variable::new(level).unwrap_or_else(|| unreachable!("two cubes and a closure bind fewer variables"))
+    Variable::new(level).unwrap_or_else(|| unreachable!("cubes and abstractions bind fewer variables"))
 }
 
-impl Builder<'_> {
+impl<'a> Builder<'a> {
+    fn new(skeleton: &'a Skeleton, theory: &'a Theory) -> Self {
+        Builder { skeleton, theory, all: IndexVec::new(), known: FxHashMap::default() }
+    }
+
+    fn finish(self, name: &str, whole: SubformulaId) -> NamedError {
+        let formula = StructuralFormula { subformulas: self.all, whole, text: name.to_owned() };
+        NamedError { name: name.to_owned(), formula: ErrorFormula::Structure(Arc::new(formula)) }
+    }
+
     fn add(&mut self, subformula: Subformula) -> SubformulaId {
         *self.known.entry(subformula).or_insert_with_key(|new| self.all.push(new.clone()))
     }

@@ -35,6 +35,7 @@ use paramcheck_rewriting_unfolding::unfold::{NotUnfolded, try_unfold};
 
 use self::sample::Samples;
 pub use self::sample::{initial_state, trees};
+use self::theory::links::{self, Abstractions};
 use crate::counters::Reduction;
 use crate::monitor::Monitor;
 use crate::product::TrivialProduct;
@@ -230,6 +231,12 @@ impl<'a> Validator<'a> {
             Some(theory::Property { name, source, image: translation.as_mut()?.goal(source).ok()? })
         });
         let goals = goals.collect_vec();
+        let abstractions = match &translation {
+            Some(own) => {
+                Abstractions::new(&own.theory, &goals, self.budget).map_err(NotValidated::Stopped)?
+            }
+            None => None,
+        };
         let levels = [Strength::Weak, Strength::Strong].map(|most| properties.fairness.at_most(most));
         let signature = signature(protocol, properties.conditions());
         for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
@@ -244,6 +251,13 @@ impl<'a> Validator<'a> {
                 self.record("the theory", system, tree, &|budget| {
                     theory::compare(translation, &goals, samples, budget)
                 })?;
+                if let Some(abstractions) = &abstractions
+                    && net.components().len() <= links::MAX_COMPONENTS
+                {
+                    self.record("the theory", system, tree, &|budget| {
+                        abstractions.compare(translation, samples, budget)
+                    })?;
+                }
             }
             for Safety { name, goal, products } in &properties.safety {
                 for product in products {

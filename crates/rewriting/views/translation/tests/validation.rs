@@ -147,3 +147,23 @@ fn a_count_of_tuples_is_compared_exactly_with_a_small_number() {
         validated.unwrap_or_else(|mismatch| panic!("{condition}: {mismatch}"));
     }
 }
+
+#[test]
+fn the_abstraction_along_links_holds_in_sampled_states() {
+    let text = "type T ordered; link next(x, y); system ring P[first = true], many P by next;
+        component P { var first: bool = false; var v: T? = any; var peer: P? = any; }
+        action go(x, y: P) when next(x, y) & x.v < y.v & !y.first { y.v := x.v; x.peer := y; }
+        error rises = exists x, y, z in P: next+(x, y) & x.v < y.v & y.v < z.v;
+        error points = exists x, y in P: next(x, y) & x.peer == y & y.peer != x;";
+    let protocol = load(text).protocol.unwrap();
+
+    let declared = protocol.properties.iter();
+    let safety =
+        declared.map(|own| Safety::without_products(&own.name, SafetyGoal::Condition(&own.error))).collect();
+    let properties =
+        Properties { safety, liveness: Vec::new(), monitored: Vec::new(), fairness: &protocol.fairness };
+    let budget = Budget::unlimited();
+    let mut validator = Validator::new(20, &budget);
+    validator.protocol(&protocol, &properties).unwrap();
+    assert_eq!(validator.coverage.skipped, 0);
+}

@@ -16,6 +16,7 @@ use super::nets::NetModel;
 pub(crate) mod arrays;
 pub(crate) mod combination;
 pub(crate) mod idioms;
+pub(crate) mod links;
 pub(crate) mod live;
 pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;

@@ -24,10 +24,12 @@ use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Step, Theory};
+use paramcheck_rewriting_rules::error::NamedError;
 use tableau::{Branch, Tableau};
 
 use self::read::reject;
 use super::{Rejection, compare};
+use crate::data::Certificate;
 use crate::data::clauses::ClauseCertificate;
 
 /// The maximum number of nested splits on witness variables.
@@ -56,6 +58,20 @@ pub fn check(
     Invariant::check(theory, certificate, budget)?.excludes(name, goal, certificate, budget)
 }
 
+/// Checks the certificate of the direct engine that this `field` of a proof holds.
+fn check_skeleton(
+    field: &'static str,
+    skeleton: &Skeleton,
+    error: &NamedError,
+    certificate: &Certificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    super::check(&skeleton.system, error, certificate, budget).map_err(|reason| match reason {
+        Rejection::Stopped(_) => reason,
+        _ => Rejection::Safety { field, reason: Box::new(reason) },
+    })
+}
+
 impl Invariant {
     /// Checks the start and the steps.
     ///
@@ -71,11 +87,7 @@ impl Invariant {
         for ((cube, start), skeleton) in
             proof.starts.iter().zip(&certificate.start).zip(skeleton.iter().cycle())
         {
-            super::check(&skeleton.system, &skeleton.error(&theory, cube), &start.certificate, budget)
-                .map_err(|reason| match reason {
-                    Rejection::Stopped(_) => reason,
-                    _ => Rejection::Safety { field: "start", reason: Box::new(reason) },
-                })?;
+            check_skeleton("start", skeleton, &skeleton.error(&theory, cube), &start.certificate, budget)?;
         }
         let clauses = Checker { tableau: Tableau { theory: &theory, budget } }.induction(&proof)?;
         Ok(Invariant { theory, cubes: proof.clauses, clauses, certificate: certificate.clone() })

@@ -93,7 +93,7 @@ pub enum Rejection {
     /// A safety proof that another proof depends on fails.
     #[error("{field}: {reason}")]
     Safety {
-        /// `never_proof`, `ending` or `start`.
+        /// `never_proof`, `ending`, `start` or `links`.
         field: &'static str,
         /// The failure.
         reason: Box<Rejection>,

@@ -5,6 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Certificate;
+
 /// Lemmas that are inductive together, given the clauses, and that exclude the error.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -110,6 +112,36 @@ pub enum Inference {
         /// The condition that the name 0 precedes the name 1.
         order: Formula,
     },
+    /// Ends the refutation by an induction along links.
+    Links(Box<Links>),
+}
+
+/// A proof that no instance satisfies an abstraction of the obligation, the axiom, and the clauses and the lemmas that have
+/// been assumed. `docs/internals/links.md` defines the abstraction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Links {
+    /// The pivots, at most one of each type.
+    pub pivots: Vec<Pivot>,
+    /// The link that defines parents, and whether the parent is its first argument.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent: Option<(String, bool)>,
+    /// The proof, about the skeleton of the model.
+    pub certificate: Certificate,
+}
+
+/// An element with which the others of its type are compared.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Pivot {
+    /// The element of this type that the outer `exists` or `target` with this number binds.
+    Witness(String, usize),
+    /// The value of this variable in the first component that has one, or the value of a shared variable.
+    First(String),
+    /// The least value of this variable.
+    Least(String),
+    /// The greatest value of this variable.
+    Greatest(String),
 }
 
 /// A lower bound on a total weight. The weights are negated if the Boolean is false.

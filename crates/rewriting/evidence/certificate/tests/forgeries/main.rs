@@ -1,5 +1,5 @@
 //! Forged proofs by clauses, induction and rankings. Each would be accepted if one inference of a checker were too
-//! generous, and `tests/faults` seeds those faults. No prover takes part.
+//! generous, and `tests/faults` seeds those faults. No prover takes part, except for the direct engine in `links`.
 
 #![cfg(test)]
 
@@ -8,6 +8,7 @@ mod clauses;
 mod extensions;
 mod induction;
 mod lemmas;
+mod links;
 mod rankings;
 
 use paramcheck_base::limits::Budget;
@@ -114,7 +115,12 @@ struct Problem {
 impl Problem {
     /// Translates [`DECLARATIONS`] with further `items`.
     fn new(items: &str, error: &str) -> Problem {
-        let protocol = protocol(&format!("{DECLARATIONS} {items} error e = {error};"));
+        Problem::of(&format!("{DECLARATIONS} {items} error e = {error};"))
+    }
+
+    /// Translates a model and its first property.
+    fn of(text: &str) -> Problem {
+        let protocol = protocol(text);
         let mut translation = Translation::new(&protocol, &Budget::unlimited()).unwrap();
         let goal = translation.goal(goal::SafetyGoal::Condition(&protocol.properties[0].error)).unwrap();
         Problem { theory: translation.theory, goal }

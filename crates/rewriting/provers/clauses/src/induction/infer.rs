@@ -12,6 +12,7 @@ use rounds::Course;
 pub(crate) use rounds::Inferrer;
 
 use super::finite::Finite;
+use super::links::AlongLinks;
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
 use super::{Claim, Claims, Duty, Endings, Failure, Source, Task, atoms, lemmas_of};
@@ -102,7 +103,10 @@ impl Prover<'_, '_> {
         // A concrete state gives a better guess than a structure, which has no derived fields.
         let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
 
-        if has_failed && (self.test(task, failure, CONFLICTS[1])? || self.follow_chain(task, false)?)
+        if has_failed
+            && (self.test(task, failure, CONFLICTS[1])?
+                || self.along_links(task)?
+                || self.follow_chain(task, false)?)
             || self.advance(task, brief)?
             || self.test(task, failure, CONFLICTS[2])?
             || self.follow_chain(task, true)?
@@ -145,6 +149,23 @@ impl Prover<'_, '_> {
             // With counts, each further component multiplies the work of the solver.
             if self.search.has_counts() && self.search.effort.spent() - before > LONG.work / 2 {
                 break;
+            }
+        }
+        Ok(false)
+    }
+
+    /// Tries an induction along links: for the error that needs the obligation, and then for the obligation itself. Returns
+    /// whether either is refuted.
+    fn along_links(&mut self, task: Task) -> Result<bool, Stop> {
+        'tasks: for task in self.claims.own_error(self.search, task).into_iter().chain([task]).dedup() {
+            let Some(mut attempt) = AlongLinks::new(self.search, self.claims, task) else { break };
+            for Encoded { instance, finite } in self.encoded.iter_mut() {
+                if !attempt.excludes(self.search, self.claims, *instance, finite)? {
+                    continue 'tasks;
+                }
+            }
+            if attempt.refute(self.search, self.claims)? {
+                return Ok(true);
             }
         }
         Ok(false)

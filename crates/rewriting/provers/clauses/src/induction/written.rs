@@ -66,7 +66,9 @@ impl Written {
 
         // An abandoned lemma is probably true, so the others may still assume it. That finds the real obstacles.
         loop {
-            let needed = self.next_task(self.claims.roots().filter(|root| invariants.contains(root)));
+            // The backward search is no substitute for an induction along links, so its lemmas are needed too.
+            let is_needed = |root: &usize| invariants.contains(root) || self.claims.all[*root].uses_links();
+            let needed = self.next_task(self.claims.roots().filter(is_needed));
             let Some(task) = needed.or_else(|| self.next_task(self.claims.roots())) else { break };
             let max_wasted = if depth == Depth::Broad { MAX_WASTED_IF_BROAD } else { MAX_WASTED };
             let persistence = if self.wasted >= max_wasted || (needed.is_none() && !is_last) {

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
+use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::{Meaning, StepId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
@@ -16,6 +17,7 @@ use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
 use crate::tuning::deadlock_splits;
 use crate::tuning::ghosts::{GHOST_WALKS, MAX_HITS};
+use crate::tuning::links::MAX_CHECKS;
 use crate::tuning::named_values::MAX_NAMED;
 use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
@@ -25,6 +27,8 @@ const MAX_SPLITS: usize = 2;
 
 /// The work between two budget checks of the direct engine.
 const TREE_CHECK_COST: u64 = 1_000;
+/// The same for a formula with sets.
+const SETS_CHECK_COST: u64 = 30_000;
 
 /// The part of a duty that is being covered.
 #[derive(Clone, Copy)]
@@ -145,6 +149,16 @@ impl Search<'_> {
             Start::Possible(tree) if self.samples.open(&tree, &self.effort)? => Ok(None),
             Start::Possible(_) | Start::Unknown => Err(Obstacle::Start.into()),
         }
+    }
+
+    /// Asks the direct engine whether an instance satisfies `abstraction`. Returns the number of a certificate that none does.
+    pub(crate) fn refute_abstraction(&mut self, abstraction: &Abstraction) -> Result<Option<usize>, Stop> {
+        let Search { theory, direct_engine, effort, .. } = self;
+        let certificate = effort.metered(SETS_CHECK_COST, |budget| {
+            budget.bounded(MAX_CHECKS, |budget| direct_engine.refute(theory, abstraction, budget))
+        });
+        effort.budget.check()?;
+        Ok(certificate)
     }
 
     /// Returns the clauses that cover `region`, or `None` if that would take a guess and none is allowed.

@@ -101,7 +101,13 @@ impl Writer<'_> {
     }
 }
 
-/// Returns the queries of a proof that may assume `clauses`.
+/// Returns a comment on the obligations that have no query, if there are any.
+pub(super) fn omissions(proof: &Induction) -> Option<String> {
+    let count = proof.inferences().filter(|inference| matches!(inference, Inference::Links(_))).count();
+    (count > 0).then(|| format!("\n; Obligations without a query, which the direct engine has proved by induction along links: {count}\n"))
+}
+
+/// Returns the queries of a proof that may assume `clauses`. An induction along links is beyond first-order logic.
 pub(super) fn queries(
     theory: &Theory,
     goal: &ErrorStates,
@@ -120,6 +126,7 @@ pub(super) fn queries(
                 Inference::Clause(at) => now.excluded(&clauses[*at..=*at]),
                 Inference::Lemma(at) => format!("lemma{at}"),
                 Inference::Instance { .. } | Inference::Witness(_) => continue,
+                Inference::Links(_) => return,
                 Inference::Split(split) => {
                     queries.push(side_condition(theory, split));
                     writer.split(split)

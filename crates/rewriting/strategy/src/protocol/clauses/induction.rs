@@ -1,20 +1,29 @@
 //! Writes a proof by induction in the format of certificates.
 
 use itertools::Itertools;
-use paramcheck_rewriting_certificate::data::induction as data;
+use paramcheck_rewriting_certificate::data::{Certificate, induction as data};
 use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::{Formula, Name};
+use paramcheck_rewriting_logic::links::Focus;
+use paramcheck_rewriting_logic::links::pivot::Pivot;
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Refutation};
 use paramcheck_rewriting_logic::theory::{FieldId, Theory};
 use paramcheck_rewriting_logic::threshold::{Bound, Subject, Time};
 
 use super::{write_atom, write_literal};
 
-/// Writes the induction of `proof`, if it has one, for a certificate whose clauses are `shared`.
-pub(super) fn write(theory: &Theory, proof: &Proof, shared: &[Cube]) -> Option<data::Induction> {
+/// Writes the induction of `proof`, if it has one, for a certificate whose clauses are `shared`. `direct` has the
+/// certificates of the inductions along links.
+pub(super) fn write(
+    theory: &Theory,
+    proof: &Proof,
+    shared: &[Cube],
+    direct: &[Certificate],
+) -> Option<data::Induction> {
     let induction = proof.induction.as_ref()?;
     let clause = |at: usize| shared.iter().take_while(|cube| **cube != proof.clauses[at]).count();
-    let refutation = |steps: &Refutation| steps.iter().map(|step| inference(theory, step, &clause)).collect();
+    let refutation =
+        |steps: &Refutation| steps.iter().map(|step| inference(theory, step, &clause, direct)).collect();
     let lemmas = induction.lemmas.iter().map(|lemma| data::Lemma {
         formula: formula(theory, &lemma.formula),
         start: refutation(&lemma.start),
@@ -80,7 +89,12 @@ fn formula(theory: &Theory, whole: &Formula) -> data::Formula {
     }
 }
 
-fn inference(theory: &Theory, inference: &Inference, clause: &dyn Fn(usize) -> usize) -> data::Inference {
+fn inference(
+    theory: &Theory,
+    inference: &Inference,
+    clause: &dyn Fn(usize) -> usize,
+    direct: &[Certificate],
+) -> data::Inference {
     match *inference {
         Inference::Axiom => data::Inference::Axiom,
         Inference::Law(at) => data::Inference::Law(at),
@@ -93,11 +107,29 @@ fn inference(theory: &Theory, inference: &Inference, clause: &dyn Fn(usize) -> u
             set: formula(theory, &least.set),
             order: formula(theory, &least.order),
         },
+        Inference::Links(ref own) => {
+            data::Inference::Links(links(theory, &own.focus, &direct[own.certificate]).into())
+        }
         Inference::Split(ref split) => data::Inference::Split {
             over: theory.sorts[split.sort].name.clone(),
             bounds: split.bounds.iter().map(|part| bound(theory, part)).collect(),
             above: i32::try_from(split.above).unwrap_or_else(|_| unreachable!("weights are small")),
         },
+    }
+}
+
+fn links(theory: &Theory, focus: &Focus, certificate: &Certificate) -> data::Links {
+    let name = |field: FieldId| theory.fields[field].name.clone();
+    let pivots = focus.pivots.iter().map(|pivot| match *pivot {
+        Pivot::Witness(sort, number) => data::Pivot::Witness(theory.sorts[sort].name.clone(), number),
+        Pivot::First(field) => data::Pivot::First(name(field)),
+        Pivot::Least(field) => data::Pivot::Least(name(field)),
+        Pivot::Greatest(field) => data::Pivot::Greatest(name(field)),
+    });
+    data::Links {
+        pivots: pivots.collect(),
+        parent: focus.parent.map(|parent| (name(parent.link), parent.is_first)),
+        certificate: certificate.clone(),
     }
 }
 

@@ -1,6 +1,8 @@
 //! Validates the first-order theory, by evaluating its formulas in states of an instance. Each field gets the value
 //! that its [`Meaning`] defines.
 
+pub(super) mod links;
+
 use std::cell::Cell;
 
 use itertools::Itertools;
@@ -15,7 +17,7 @@ use paramcheck_rewriting_unfolding::structure::{Relations, Signature};
 use rustc_hash::FxHashSet;
 
 use super::Compared;
-use super::sample::{Samples, Source};
+use super::sample::{Sample, Samples, Source};
 use crate::theory::{Translation, argument};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference};
@@ -44,23 +46,7 @@ pub(super) fn compare(
     let relations = &relations(theory, instance);
     let facts = [vec![theory.axiom()], theory.laws()].concat();
     for sample in &samples.all {
-        let mut values = samples.interpreter.known(&sample.state).iter().flatten().copied().collect_vec();
-        for step in &sample.steps {
-            if let Origin::Action(id) = step.origin {
-                let arguments = instance.protocol.actions[id].parameters.iter().zip(&step.arguments);
-                values.extend(arguments.filter_map(|(parameter, value)| parameter.ty.sort().map(|_| *value)));
-            }
-        }
-        let values = values.into_iter().unique().collect();
-        let structure = Structure {
-            translation,
-            instance,
-            relations,
-            state: &sample.state,
-            values,
-            budget,
-            work: Cell::new(0),
-        };
+        let structure = Structure::new(translation, relations, samples, sample, budget);
         if sample.source == Source::Initial && !structure.is_initial()? {
             return samples.mismatch(sample, "lacks an initial state");
         }
@@ -193,16 +179,54 @@ struct Structure<'a> {
     work: Cell<u64>,
 }
 
-impl Structure<'_> {
+impl<'a> Structure<'a> {
+    fn new(
+        translation: &'a Translation<'a>,
+        relations: &'a IndexVec<FieldId, Tuples>,
+        samples: &'a Samples<'a>,
+        sample: &'a Sample,
+        budget: &'a Budget,
+    ) -> Self {
+        let instance = samples.interpreter.instance;
+        let mut values = samples.interpreter.known(&sample.state).iter().flatten().copied().collect_vec();
+        for step in &sample.steps {
+            if let Origin::Action(id) = step.origin {
+                let arguments = instance.protocol.actions[id].parameters.iter().zip(&step.arguments);
+                values.extend(arguments.filter_map(|(parameter, value)| parameter.ty.sort().map(|_| *value)));
+            }
+        }
+        let values = values.into_iter().unique().collect();
+        Structure {
+            translation,
+            instance,
+            relations,
+            state: &sample.state,
+            values,
+            budget,
+            work: Cell::new(0),
+        }
+    }
+
+    /// Counts the evaluation of one subformula.
+    fn count_work(&self) -> Result<(), Stop> {
+        if self.work.replace(self.work.get() + 1).is_multiple_of(1_024) {
+            self.budget.check()?;
+        }
+        Ok(())
+    }
+
+    fn elements(&self, sort: SortId) -> Vec<i64> {
+        match self.translation.theory.component_type(sort) {
+            Some(ty) => self.instance.values(&Domain::Component(ty).into()).collect(),
+            None => self.values.clone(),
+        }
+    }
+
     /// Returns all ways to extend `names` by `more`.
     fn bindings(&self, names: &Names, more: &[(Name, SortId)]) -> impl Iterator<Item = Vec<(Name, i64)>> {
-        let choices = more.iter().map(|&(name, sort)| {
-            let elements = match self.translation.theory.component_type(sort) {
-                Some(ty) => self.instance.values(&Domain::Component(ty).into()).collect(),
-                None => self.values.clone(),
-            };
-            elements.into_iter().map(move |element| (name, element))
-        });
+        let choices = more
+            .iter()
+            .map(|&(name, sort)| self.elements(sort).into_iter().map(move |element| (name, element)));
         choices.multi_cartesian_product().map(move |chosen| [names, &chosen].concat())
     }
 
@@ -274,9 +298,7 @@ impl Structure<'_> {
     }
 
     fn holds(&self, formula: &Formula, names: &Names) -> Result<bool, Stop> {
-        if self.work.replace(self.work.get() + 1).is_multiple_of(1_024) {
-            self.budget.check()?;
-        }
+        self.count_work()?;
         match formula {
             Formula::And(parts) => all(parts.iter(), |part| self.holds(part, names)),
             Formula::Or(parts) => any(parts.iter(), |part| self.holds(part, names)),

@@ -7,12 +7,16 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::least::Least;
+use paramcheck_rewriting_logic::links::pivot::Pivot;
+use paramcheck_rewriting_logic::links::{Abstraction, Focus, Parent};
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
+use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{ErrorStates, MAX_ARITY, Meaning, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{
     Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
 };
 
+use super::check_skeleton;
 use super::ground::Ground;
 use super::read::{self, Read, Vocabulary, reject};
 use crate::data::induction::{self as data, Inference};
@@ -78,6 +82,10 @@ impl Checker<'_> {
         refutation: Option<&data::Refutation>,
     ) -> Read<bool> {
         let Some(refutation) = refutation else { return Ok(false) };
+        if let [premises @ .., Inference::Links(links)] = &refutation[..] {
+            return self.along_links(obligation, lemmas, premises, links).map(|()| true);
+        }
+
         let mut ground = Ground::new(obligation.theory, obligation.constants().collect(), self.budget);
         ground.assume(&obligation.formula, &[])?;
 
@@ -90,6 +98,7 @@ impl Checker<'_> {
                 Inference::Lemma(index) => ground.assume(premise(lemmas, *index, "lemma")?, &[])?,
                 Inference::Instance(quantifier, constant) => ground.instance(*quantifier, *constant)?,
                 Inference::Witness(quantifier) => ground.witness(*quantifier)?,
+                Inference::Links(_) => return reject("an induction along links must end its refutation"),
                 Inference::Least { over, set, order } => {
                     let sort = counted_sort(obligation.theory, over)?;
                     let set = formula(&self.vocabulary, &[sort], set, 0)?;
@@ -105,6 +114,54 @@ impl Checker<'_> {
         }
 
         Ok(ground.refute()?)
+    }
+
+    /// Checks that no instance satisfies the abstraction of `obligation` and `premises`.
+    fn along_links(
+        &self,
+        obligation: &Obligation<'_>,
+        lemmas: &[Formula],
+        premises: &[Inference],
+        links: &data::Links,
+    ) -> Read<()> {
+        let mut assumed = Vec::new();
+        for inference in premises {
+            assumed.push(match inference {
+                Inference::Clause(index) => premise(&self.clauses, *index, "clause")?,
+                Inference::Lemma(index) => premise(lemmas, *index, "lemma")?,
+                _ => return reject("an induction along links can assume only clauses and lemmas"),
+            });
+        }
+
+        let theory = obligation.theory;
+        let focus = self.focus(links)?;
+        let Some(abstraction) = Abstraction::new(theory, &obligation.given(assumed), &self.axiom, &focus)
+        else {
+            return reject("an induction along links is not well-formed");
+        };
+
+        let skeleton = Skeleton::new(theory);
+        let error = skeleton.satisfiable(theory, &abstraction);
+        check_skeleton("links", &skeleton, &error, &links.certificate, self.budget)
+    }
+
+    fn focus(&self, links: &data::Links) -> Read<Focus> {
+        let vocabulary = &self.vocabulary;
+        let mut focus = Focus::default();
+        for pivot in &links.pivots {
+            focus.pivots.push(match pivot {
+                data::Pivot::Witness(sort, number) => {
+                    Pivot::Witness(read::sort(vocabulary.theory, sort)?, *number)
+                }
+                data::Pivot::First(name) => Pivot::First(vocabulary.field(name)?),
+                data::Pivot::Least(name) => Pivot::Least(vocabulary.field(name)?),
+                data::Pivot::Greatest(name) => Pivot::Greatest(vocabulary.field(name)?),
+            });
+        }
+        if let Some((name, is_first)) = &links.parent {
+            focus.parent = Some(Parent { link: vocabulary.field(name)?, is_first: *is_first });
+        }
+        Ok(focus)
     }
 
     /// Reads a pigeonhole split, and checks its side condition.

@@ -79,7 +79,7 @@ impl<'a> Vocabulary<'a> {
         Vocabulary { theory, derived: witnesses.map(|(id, field)| (field.name.as_str(), id)).collect() }
     }
 
-    fn field(&self, name: &str) -> Read<FieldId> {
+    pub(super) fn field(&self, name: &str) -> Read<FieldId> {
         let basic = self.theory.fields.enumerate().filter(|(_, field)| !field.is_derived());
         let mut all = basic.map(|(id, field)| (field.name.as_str(), id)).chain(self.derived.iter().copied());
         all.find(|(other, _)| *other == name)

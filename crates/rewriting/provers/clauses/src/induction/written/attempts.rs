@@ -4,13 +4,13 @@
 //! may. Only without one does the refuter persist: directed by the goal, with least elements, with any number of
 //! generations, and with the facts about the topology that it lacks.
 
-use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::FieldId;
 
 use crate::cube::{Cube, Pattern};
 use crate::induction::finite::Finite;
+use crate::induction::links::AlongLinks;
 use crate::induction::topology::{impossible_shape, shape_relations};
 use crate::induction::{Claims, Duty, Task, least};
 use crate::refute::{Directed, Refuter, Sketch, Structure};
@@ -46,6 +46,10 @@ enum Attempt {
     /// The search for a counterexample in the sampled instances.
     Instances,
     Directed,
+    /// The proof of the property from the other invariants, by induction along links.
+    ErrorAlongLinks,
+    /// The refutation of an obligation of a lemma, by induction along links.
+    LemmaAlongLinks,
     /// The proof of the property from the other invariants, by a least element.
     Least,
     /// The refuter with more and more generations.
@@ -61,6 +65,19 @@ pub(super) struct Instances {
     encoded: Vec<Option<Finite>>,
     /// The shapes that the direct engine has not decided.
     rejected: Vec<Pattern>,
+}
+
+impl Instances {
+    /// Returns the encoding of the sampled instance at this position, after those of the earlier ones.
+    fn encoding(&mut self, search: &Search<'_>, position: usize) -> Result<Option<&mut Finite>, Stop> {
+        let setting = search.setting(position);
+        if position == self.encoded.len() {
+            self.encoded.push(setting.effort.at_most(ENCODING_WORK, || Finite::new(setting))?);
+        }
+
+        // The assumptions may exclude an instance that has no sample.
+        Ok(self.encoded[position].as_mut().filter(|_| setting.instance.count() > 0))
+    }
 }
 
 /// The result of one run of the refuter.
@@ -95,11 +112,11 @@ impl<'s, 'a> Attempts<'s, 'a> {
 
     /// Makes the attempts until one has a result.
     pub(super) fn run(&mut self, persistence: Persistence) -> Result<Ended, Stop> {
-        let mut plan = vec![(Attempt::Brief, BRIEF_WORK)];
+        let mut plan = vec![(Attempt::Brief, BRIEF_WORK), (Attempt::ErrorAlongLinks, MODERATE_WORK)];
         if persistence >= Persistence::Moderate {
             plan.push((Attempt::Instances, 2 * MODERATE_WORK));
             plan.extend(
-                [Attempt::Directed, Attempt::Least, Attempt::Deepening]
+                [Attempt::Directed, Attempt::LemmaAlongLinks, Attempt::Least, Attempt::Deepening]
                     .map(|attempt| (attempt, MODERATE_WORK)),
             );
         }
@@ -115,6 +132,12 @@ impl<'s, 'a> Attempts<'s, 'a> {
             let ended = match attempt {
                 Attempt::Brief => self.briefly(),
                 Attempt::Instances => self.test(),
+                Attempt::ErrorAlongLinks => match self.claims.own_error(self.search, self.task) {
+                    Some(error) => self.along_links(error),
+                    None => continue,
+                },
+                Attempt::LemmaAlongLinks if !self.claims.all[self.task.claim].is_lemma() => continue,
+                Attempt::LemmaAlongLinks => self.along_links(self.task),
                 Attempt::Least => self.derive_own(),
                 Attempt::Bypass => self.bypass(),
                 Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
@@ -151,16 +174,9 @@ impl<'s, 'a> Attempts<'s, 'a> {
     /// Tests whether the obligation is satisfiable in one of the sampled instances.
     fn test(&mut self) -> Result<Ended, Stop> {
         let failure = self.claims.duty(self.task).failure();
-        let encoded = &mut self.instances.encoded;
         for position in 0..self.search.samples.instances.len() {
             let setting = self.search.setting(position);
-            if position == encoded.len() {
-                encoded.push(setting.effort.at_most(ENCODING_WORK, || Finite::new(setting))?);
-            }
-
-            // The assumptions may exclude an instance that has no sample.
-            if let Some(finite) = &mut encoded[position]
-                && setting.instance.count() > 0
+            if let Some(finite) = self.instances.encoding(self.search, position)?
                 && self.claims.has_counterexample(finite, setting, self.task.claim, failure, CONFLICTS)?
             {
                 return Ok(Ended::Satisfiable);
@@ -169,9 +185,24 @@ impl<'s, 'a> Attempts<'s, 'a> {
         Ok(Ended::Undecided)
     }
 
+    /// Tries to refute `task` by induction along links.
+    fn along_links(&mut self, task: Task) -> Result<Ended, Stop> {
+        let Some(mut attempt) = AlongLinks::new(self.search, self.claims, task) else {
+            return Ok(Ended::Undecided);
+        };
+        for position in 0..self.search.samples.instances.len() {
+            if let Some(finite) = self.instances.encoding(self.search, position)?
+                && !attempt.excludes(self.search, self.claims, position, finite)?
+            {
+                return Ok(Ended::Undecided);
+            }
+        }
+        Ok(if attempt.refute(self.search, self.claims)? { Ended::Settled } else { Ended::Undecided })
+    }
+
     /// Tries to derive the obligation's own property from other invariants.
     fn derive_own(&mut self) -> Result<Ended, Stop> {
-        let Some(task) = self.error_tasks().into_iter().find(|task| self.is_own(*task)) else {
+        let Some(task) = self.claims.own_error(self.search, self.task) else {
             return Ok(Ended::Undecided);
         };
 
@@ -190,7 +221,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
         self.claims.hard.push(self.task);
         let stuck = self.claims.stuck();
 
-        for task in self.error_tasks() {
+        for task in self.claims.error_tasks(self.search, self.task) {
             if !self.is_own(task) {
                 self.search.effort.allow(MODERATE_WORK);
                 let derived = self.derive(task, &stuck);
@@ -235,27 +266,6 @@ impl<'s, 'a> Attempts<'s, 'a> {
             }
         }
         Ok(Ended::Undecided)
-    }
-
-    /// Returns the obligation itself if it is about an error, or else the errors of invariants that its lemma excludes.
-    fn error_tasks(&self) -> Vec<Task> {
-        if !self.claims.all[self.task.claim].is_lemma() {
-            return vec![self.task];
-        }
-
-        let lemma = Inference::Lemma(self.task.claim);
-        let mut tasks = Vec::new();
-        for claim in self.claims.roots() {
-            for (position, (duty, refutation)) in self.claims.all[claim].duties.iter().enumerate() {
-                if let Duty::Error(property, _) = duty
-                    && self.search.properties[*property].is_invariant()
-                    && refutation.iter().flatten().contains(&lemma)
-                {
-                    tasks.push(Task { claim, duty: position });
-                }
-            }
-        }
-        tasks
     }
 
     /// Alternates between the refuter and the direct engine, which proves the shape clauses that the refuter lacks.
