@@ -384,10 +384,9 @@ pub(crate) mod least_elements {
     pub(crate) const ATTEMPT_WORK: u64 = 1_500_000;
     /// The maximum number of laws for the obligation of a step. Most of these fail for other reasons.
     pub(crate) const MAX_STEP_LAWS: usize = 4;
-    /// The number of laws whose failures suggest guesses, and the maximum numbers of guesses and shape clauses for each.
+    /// The number of laws whose failures suggest guesses, and the maximum number of guesses for each.
     pub(crate) const GUESSING_LAWS: usize = 4;
     pub(crate) const MAX_GUESSES: usize = 6;
-    pub(crate) const MAX_SHAPES: usize = 6;
     /// The ratio of all work to that of failed attempts, below which an obligation gets none: with hints, and without.
     pub(crate) const HINTED_SHARE: u64 = 2;
     pub(crate) const SHARE: u64 = 5;
