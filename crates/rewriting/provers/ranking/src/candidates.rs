@@ -7,7 +7,7 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_certificate::data::ranking::Set;
 use paramcheck_rewriting_protocol::model::build::{
-    all, any, compare, constant, equal, exists, fits, having, none, not, read, value,
+    all, any, choice, compare, constant, equal, exists, fits, having, none, not, read, value,
 };
 use paramcheck_rewriting_protocol::model::hints::HintedSet;
 use paramcheck_rewriting_protocol::model::{
@@ -116,13 +116,23 @@ fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Templ
 }
 
 /// Removes the comparisons between constants, which switch parts of a model on and off.
-fn folded(condition: &Expr) -> Expr {
-    match &condition.kind {
+fn folded(expression: &Expr) -> Expr {
+    match &expression.kind {
         ExprKind::Not(inner) => not(folded(inner)),
         ExprKind::And(operands) => all(operands.iter().map(folded)),
         ExprKind::Or(operands) => any(operands.iter().map(folded)),
-        ExprKind::Compare(comparison, sides) => compare(sides[0].clone(), *comparison, sides[1].clone()),
-        _ => condition.clone(),
+        ExprKind::Compare(comparison, sides) => compare(folded(&sides[0]), *comparison, folded(&sides[1])),
+        ExprKind::If(parts) => {
+            let [test, then, otherwise] = parts.each_ref().map(folded);
+            choice(test, then, otherwise, &expression.ty)
+        }
+        _ => {
+            let mut copy = expression.clone();
+            for operand in copy.operands_mut() {
+                *operand = folded(operand);
+            }
+            copy
+        }
     }
 }
 

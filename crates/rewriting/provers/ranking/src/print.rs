@@ -8,13 +8,10 @@ use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 
 /// Returns the name with this number, which hides no name of the model.
 pub(crate) fn name(protocol: &Protocol, number: usize) -> String {
-    let mut name = ["x", "y", "z", "u", "v", "w"]
-        .get(number)
-        .map_or_else(|| format!("x{number}"), |name| (*name).to_owned());
-    while protocol.declares(&name) {
-        name.push('_');
-    }
-    name
+    let letters = ["x", "y", "z", "u", "v", "w"].map(str::to_owned);
+    let numbered = (letters.len()..).map(|number| format!("x{number}"));
+    let mut unused = letters.into_iter().chain(numbered).filter(|name| !protocol.declares(name));
+    unused.nth(number).unwrap_or_else(|| unreachable!("a model declares finitely many names"))
 }
 
 /// The levels of precedence, from the loosest to the tightest.

@@ -64,3 +64,14 @@ fn a_claim_that_was_not_proved_is_not_conjectured_again() {
     let next = argument(COUNTDOWN, &hints);
     assert!(next.iter().flat_map(|next| &next.lemmas).all(|lemma| lemma.claim != claim), "{next:?}");
 }
+
+#[test]
+fn a_set_has_plain_names_and_no_comparison_of_constants() {
+    let text = "const BUG = 0; var x: bool = false; system many P;
+        component P { states a; init a; var l, r: bool = any; }
+        action swap(p: P) when p.l != (if BUG == 0 then p.r else x) { p.l := p.r; }
+        live it = terminates;";
+    let found = argument(text, &Hints::default()).unwrap();
+    let Claim::Constant { set, .. } = &found.lemmas[0].claim else { panic!("{found:?}") };
+    assert_eq!(set.condition, "y.l != y.r");
+}
