@@ -154,6 +154,7 @@ groups! {
     progress: "tests/cases/rewriting/", ["progress"];
     counters: "tests/cases/rewriting/", ["counters"];
     unbounded: "tests/cases/rewriting/", ["unbounded"];
+    queues: "tests/cases/rewriting/", ["queues"];
     caveats: "tests/cases/rewriting/", ["caveats", "premises", "commands", "syntax"];
     processes: "tests/cases/ccs/", ["models", "syntax"];
     labs_examples: "tests/cases/labs", ["", "/examples"];

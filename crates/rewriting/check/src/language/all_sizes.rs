@@ -146,7 +146,10 @@ impl AllSizes<'_> {
                 excludes_faults: proof.excludes_faults,
                 ..Support::new(self.model, starts, Coverage::All)
             },
-            None => Support::new(self.model, starts, Coverage::Some),
+            None => Support {
+                has_all_runs: matches!(&task.decision, Some(Ok(Decision::Proved(proof))) if is_ranking(proof)),
+                ..Support::new(self.model, starts, Coverage::Some)
+            },
         }
     }
 
@@ -167,6 +170,15 @@ impl AllSizes<'_> {
             warnings.extend(warnings::idle_actions(self.model, &seen.enabled, budget));
         }
         warnings
+    }
+}
+
+/// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
+fn is_ranking(proof: &Proof) -> bool {
+    match proof {
+        Proof::Ranking { .. } => true,
+        Proof::Counters { proof, .. } => is_ranking(proof),
+        Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Limits(_) => false,
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) struct Support {
     pub(super) may_exclude_instances: bool,
     /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
     pub(super) excludes_faults: bool,
-    /// Whether a search has shown that the bounds on infinite types exclude no run of the model.
+    /// Whether the proof covers all runs of a model with infinite types: it is by rankings, or the bounds exclude no run.
     pub(super) has_all_runs: bool,
 }
 
@@ -117,13 +117,18 @@ pub(super) fn conclude(
     // A run that never reaches its goal may leave every bound.
     let id =
         model.find(&result.property.name).ok_or_else(|| Bug::new("a proof is about an unknown property"))?;
-    if let (_, Goal::Temporal(temporal)) = model.get(id)?
+    if let (property, Goal::Temporal(temporal)) = model.get(id)?
         && model.protocol.has_passive_types()
         && !support.has_all_runs
     {
         let text = "not proved, because runs may exceed the bounds; no counterexample was found";
         result.scope.settings.fairness = model.stated_fairness(temporal);
-        return Ok(withdrawn(result, Unknown::new(Reason::Bounded, text)));
+        let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
+        if temporal.goal().is_some() {
+            let command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];
+            result.advice.push(Advice { text: "a proof for all sizes needs no bounds:".to_owned(), command });
+        }
+        return Ok(result);
     }
 
     // A runtime error hides the runs that go on after it.

@@ -188,11 +188,13 @@ fn add_obstacle(
         |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("product", text) };
 
     match obstacle {
-Obstacle::Counters(gap) => {
-if let Some((reduced, obstacles)) = counters::add_gap(problem, gap, result) {
-for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result, evidence, budget); }
-}
-}
+        Obstacle::Counters(gap) => {
+            if let Some((reduced, obstacles)) = counters::add_gap(problem, gap, result) {
+                for obstacle in obstacles {
+                    add_obstacle(model, reduced, task, obstacle, result, evidence, budget);
+                }
+            }
+        }
 
         Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
         Obstacle::Clauses(outcomes, position) => {
@@ -228,7 +230,11 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
             result.details.push(words::product_size(&product.system));
         }
         Obstacle::Limits(Some(found), None) => {
-            result.details.push(limit(model, found, task.is_cleared(&Product::project(&model.protocol, &found.tree))));
+            result.details.push(limit(
+                model,
+                found,
+                task.is_cleared(&Product::project(&model.protocol, &found.tree)),
+            ));
             if let Goal::Temporal(Temporal::Liveness(live)) = task.goal {
                 evidence.limit = Some((live.clone(), (**found).clone()));
             }
@@ -238,12 +244,10 @@ for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result,
             result.remarks.push("there are too many kinds of infinite runs".to_owned())
         }
 
-        Obstacle::NoMonitor(_) if model.protocol.has_passive_types() => result.remarks.push(
-"with unbounded types, liveness is not proved for all sizes; an `ordered` type can replace tickets and timestamps".to_owned()),
-Obstacle::OpenLemma(name) => {
-result.details.push(Detail::new("lemma", format!("`{name}` was not proved, so it could not be used")))
-}
-Obstacle::NoMonitor(reason) => {
+        Obstacle::OpenLemma(name) => result
+            .details
+            .push(Detail::new("lemma", format!("`{name}` was not proved, so it could not be used"))),
+        Obstacle::NoMonitor(reason) => {
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }
         Obstacle::Ranking(monitor, gap) => add_gap(model, monitor, gap, result, budget),

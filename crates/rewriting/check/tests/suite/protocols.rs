@@ -19,6 +19,7 @@ mod notation;
 mod petri;
 mod product;
 mod progress;
+mod queues;
 mod rankings;
 mod refutation;
 mod schedule;

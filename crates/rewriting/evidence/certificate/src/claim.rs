@@ -292,10 +292,11 @@ impl Subject<'_> {
         proof: &AnyProof,
         budget: &Budget,
     ) -> Result<(), Rejection> {
-        // Every run of an instance may end at its bounds, although the model goes on forever.
+        // Every run of an instance may end at its bounds, although the model goes on forever. Only a monitor
+        // accounts for that.
         let protocol = self.protocol;
-        if protocol.has_passive_types() {
-            return Err(inapplicable("the proof rules for liveness assume that every instance is finite"));
+        if protocol.has_passive_types() && matches!(proof, AnyProof::Liveness(_) | AnyProof::Product { .. }) {
+            return Err(inapplicable("the limit rule assumes that every instance is finite"));
         }
 
         let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;

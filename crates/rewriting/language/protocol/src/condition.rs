@@ -117,13 +117,14 @@ impl StepKind {
         condition.is_only_for_properties() || condition.body.mentions(is_assigned)
     }
 
-    /// Returns the parameters that are components.
-    pub fn components(&self) -> impl Iterator<Item = &Local> {
-        self.fires.names.iter().filter(|name| name.ty.component().is_some())
+    /// Returns the parameters that are the user's components.
+    pub fn components(&self, protocol: &Protocol) -> impl Iterator<Item = &Local> {
+        self.fires.names.iter().filter(|name| protocol.is_actor(&name.ty))
     }
 
     /// Returns a sufficient condition for `fires`, if the first component parameters are `components`. Opaque and
-    /// ordered parameters get fresh values, so a guard that asks only for a new or a greater value holds.
+    /// ordered parameters get fresh values, so a guard that asks only for a new or a greater value holds. A parameter of
+    /// a passive type may have any value within the bound.
     ///
     /// # Errors
     /// The result is too large.
@@ -134,7 +135,9 @@ impl StepKind {
         for name in &self.fires.names {
             if name.ty.sort().is_some() {
                 bindings.insert(name.id, Binding::Fresh(name.id.index()));
-            } else if let Some(component) = name.ty.component().and_then(|_| components.next()) {
+            } else if rewriter.protocol.is_actor(&name.ty)
+                && let Some(component) = components.next()
+            {
                 bindings.insert(name.id, Binding::Value(value(component)));
             } else {
                 chosen.push(rewriter.rename(name, &mut bindings));

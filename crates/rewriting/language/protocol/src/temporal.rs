@@ -80,7 +80,7 @@ pub struct Label {
 
 impl Label {
     /// Returns the arguments that are the user's components. Fairness does not distinguish the values that a step chooses.
-    fn actors(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
+    pub fn actors(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
         self.arguments.iter().copied().filter(|argument| !instance.is_passive(*argument)).collect()
     }
 }
@@ -298,10 +298,7 @@ impl Instance<'_> {
                 Formula::Atom(Atom::Condition(body))
             };
             let to = bound(response.to.clone().negated()).negated();
-            let first = response
-                .locals
-                .first()
-                .filter(|local| local.ty.component().is_some() && !self.protocol.is_passive(&local.ty));
+            let first = response.locals.first().filter(|local| self.protocol.is_actor(&local.ty));
             Obligation {
                 component: first.and_then(|_| component(values[0])),
                 demand: match &response.from {

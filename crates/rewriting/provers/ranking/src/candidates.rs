@@ -1,5 +1,7 @@
 //! Proposes the sets of an argument. Any set is sound, so these are only heuristics.
 
+mod numbers;
+
 use std::slice;
 
 use itertools::Itertools;
@@ -15,6 +17,7 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
+use self::numbers::Limit;
 use crate::print::{Level, Printer, name};
 use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
 use crate::tuning::targets::MAX_TARGET_TESTS;
@@ -154,7 +157,12 @@ fn add_paths(path: Vec<Expr>, block: &[Statement], paths: &mut Vec<Vec<Expr>>) {
 
 /// Returns the conjuncts of the guard of an action, and the conditions under which it takes each branch.
 fn branch_tests(protocol: &Protocol, action: &Action) -> Vec<Template> {
-    let guard = all([action.body.guard.clone()]);
+    // The encoding of numbers nests the written guard in a further conjunction.
+    let guard = if protocol.has_passive_types() {
+        folded(&action.body.guard)
+    } else {
+        all([action.body.guard.clone()])
+    };
     let conjuncts = if let ExprKind::And(parts) = guard.kind { parts } else { vec![guard] };
     let mut paths = conjuncts.iter().map(|conjunct| vec![conjunct.clone()]).collect();
     add_paths(conjuncts, &action.body.block, &mut paths);
@@ -225,13 +233,25 @@ pub(crate) struct Candidates<'a> {
     compounds: Vec<Template>,
     /// The tests of the targets of references.
     targets: Vec<Template>,
+    /// The stored natural numbers and lengths.
+    numbers: Vec<Template>,
 }
 
 impl<'a> Candidates<'a> {
     pub(crate) fn new(monitor: &'a Monitor) -> Self {
         let protocol = &monitor.protocol;
-        let variables = protocol.variables.indices().filter(|id| Some(*id) != monitor.history);
-        let elements = variables.flat_map(|id| elements(protocol, id)).collect_vec();
+        let is_written = |id: &VariableId| {
+            Some(*id) != monitor.history && !protocol.is_arithmetic(*id) && protocol.length_of(*id).is_none()
+        };
+        let variables = protocol.variables.indices().filter(is_written);
+        let (mut numbers, elements): (Vec<_>, Vec<_>) = variables
+            .flat_map(|id| elements(protocol, id))
+            .partition(|element| protocol.natural(&element.body.ty).is_some());
+        numbers.retain(|number| {
+            number.names.len() < MAX_ARITY && number.names.iter().all(|name| protocol.is_actor(&name.ty))
+        });
+        numbers.truncate(MAX_VALUES);
+
         let branches = protocol.actions.iter().flat_map(|action| branch_tests(protocol, action));
         let unbounded = protocol
             .variables
@@ -259,6 +279,7 @@ impl<'a> Candidates<'a> {
                 .filter(is_narrow)
                 .take(MAX_SETS)
                 .collect(),
+            numbers,
         }
     }
 
@@ -312,26 +333,34 @@ impl<'a> Candidates<'a> {
         self.hinted_ranks().into_iter().chain(self.ranks_of(&self.values)).unique().collect()
     }
 
+    /// Returns the ways to make each of `names` a distinct waiter or a component of a member. Each consists of the names of
+    /// the member, and the number of each of `names`.
+    fn roles(&self, names: &[Local]) -> Vec<(Vec<Local>, Vec<usize>)> {
+        let waiters = self.monitor.waiters();
+        let roles = names.iter().map(|own| {
+            waiters.iter().positions(|waiter| waiter.ty == own.ty).map(Some).chain([None]).collect_vec()
+        });
+
+        let mut ways = Vec::new();
+        for roles in
+            roles.multi_cartesian_product().take(MAX_SETS).filter(|roles| roles.iter().flatten().all_unique())
+        {
+            let mut tuple = Vec::new();
+            let mut numbers = Vec::new();
+            for (name, waiter) in names.iter().zip(roles) {
+                numbers.push(waiter.unwrap_or(waiters.len() + tuple.len()));
+                tuple.extend(waiter.is_none().then(|| name.clone()));
+            }
+            ways.push((tuple, numbers));
+        }
+        ways
+    }
+
     /// Returns the hinted sets, with each parameter as a waiter or as a component of a member.
     pub(crate) fn hinted_ranks(&self) -> Vec<Set> {
-        let waiters = self.monitor.waiters();
         let mut sets = Vec::new();
         for hint in &self.monitor.protocol.hinted_sets {
-            let parameters = &hint.condition.names;
-            let roles = parameters.iter().map(|own| {
-                waiters.iter().positions(|waiter| waiter.ty == own.ty).map(Some).chain([None]).collect_vec()
-            });
-            for roles in roles
-                .multi_cartesian_product()
-                .take(MAX_SETS)
-                .filter(|roles| roles.iter().flatten().all_unique())
-            {
-                let mut tuple = Vec::new();
-                let mut numbers = Vec::new();
-                for (parameter, waiter) in parameters.iter().zip(roles) {
-                    numbers.push(waiter.unwrap_or(waiters.len() + tuple.len()));
-                    tuple.extend(waiter.is_none().then(|| parameter.clone()));
-                }
+            for (tuple, numbers) in self.roles(&hint.condition.names) {
                 sets.push(self.set(&tuple, self.call(hint, &numbers)));
             }
         }
@@ -363,7 +392,9 @@ impl<'a> Candidates<'a> {
             templates.iter().flat_map(|template| self.placings(template, &[])).collect_vec()
         });
         let pairs = local.iter().cartesian_product(&shared).take(MAX_SETS);
-        let mut sets = self.ranks_of(&self.compounds);
+        let mut sets =
+            [self.intervals(Limit::Fixed), self.countdowns(), self.intervals(Limit::Changing)].concat();
+        sets.extend(self.ranks_of(&self.compounds));
         sets.extend(pairs.map(|(first, second)| self.set(&[], format!("{first} & {second}"))));
         // A single comparison can decrease only once, which may suffice in small instances by coincidence.
         sets.extend(
@@ -372,6 +403,7 @@ impl<'a> Candidates<'a> {
                 .sorted_by_key(|set| set.names.len() == self.monitor.waiters().len()),
         );
         sets.extend(self.ranks_of(&self.targets));
+        sets.extend(self.ranks_of(&self.threshold_tests()));
         sets
     }
 
@@ -394,8 +426,8 @@ impl<'a> Candidates<'a> {
         self.set(&action.enabled.names, ALL.to_owned())
     }
 
-    /// Returns the choices of components for an action in which some are waiters, the set of all choices, and then
-    /// the hinted ones.
+    /// Returns the choices of components for an action in which some are waiters, the set of all choices, the hinted
+    /// ones, and then those in which a number has not passed a limit.
     pub(crate) fn simple_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;
         let equations = self.equations(tuple);
@@ -408,6 +440,7 @@ impl<'a> Candidates<'a> {
             .chain(equations)
             .chain([ALL.to_owned()])
             .chain(self.hinted_choices(tuple))
+            .chain(self.limit_tests(tuple))
             .map(|condition| self.set(tuple, condition))
             .collect()
     }

@@ -48,7 +48,8 @@ fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> St
         return monitor.action_name(members);
     }
     let action = &monitor.protocol.actions[members[0]];
-    let positions = action.parameters.iter().positions(|own| own.ty.component().is_some()).collect_vec();
+    let positions =
+        action.parameters.iter().positions(|own| monitor.protocol.is_actor(&own.ty)).collect_vec();
     if members.len() > 1 || action.arrow.is_some() || positions.len() != components.len() {
         return format!("{} of `{}`", monitor.action_name(members), components.join(", "));
     }
@@ -235,6 +236,12 @@ pub fn progress(monitor: &Monitor, examples: &Examples) -> Vec<String> {
     if !lines.is_empty() {
         lines.insert(0, "small instances suggest that late in a wait:".to_owned());
     }
+    for set in &examples.infinite {
+        lines.push(format!(
+            "{} was ignored, since it may be infinite; limit each number by a stored one, as in `k < #log`",
+            set_name(monitor, set)
+        ));
+    }
     lines
 }
 
@@ -253,7 +260,7 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
 }
 
 /// Returns the next step toward a proof, if there is one.
-pub fn advice(gap: &Gap, examples: &Examples) -> Option<&'static str> {
+pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'static str> {
     Some(match (gap, examples.states.first()) {
         (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
             "add an invariant that is false in this state; if a run reaches it, but not during a wait, the property \
@@ -264,6 +271,10 @@ pub fn advice(gap: &Gap, examples: &Examples) -> Option<&'static str> {
         }
         (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
             "change the set after `by`, so that no step of a wait adds a member"
+        }
+        (Gap::Cycle(..), _) if monitor.protocol.has_passive_types() => {
+            "define a finite set of components or numbers that such a step shrinks, with a Boolean `def`, and name it \
+             after `by`; or check the fairness of the action that should end the wait"
         }
         (Gap::Cycle(..), _) => {
             "define a set of components that such a step shrinks, with a Boolean `def`, and name it after `by`; \

@@ -55,6 +55,11 @@ struct Rated {
 /// # Errors
 /// The budget is exhausted.
 pub fn propose(protocol: &Protocol, budget: &Budget) -> Result<Vec<Order>, Stop> {
+    // Such a model cannot use `longer`.
+    if protocol.has_passive_types() {
+        return Ok(Vec::new());
+    }
+
     let types =
         protocol.architecture.types.indices().filter(|ty| !relations(protocol, *ty).is_empty()).collect_vec();
     let monitors =

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Relation,
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Quantifier, Relation,
 };
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 
@@ -35,7 +35,7 @@ pub(crate) struct Printer<'a> {
 
 impl Printer<'_> {
     /// Writes an expression, in parentheses if it binds more loosely than `level`. Returns `None` if it has a name that
-    /// is not in scope, or a form that only properties have.
+    /// is not in scope, or a form that only properties or the encoding of numbers have.
     pub(crate) fn text(&mut self, expression: &Expr, level: Level) -> Option<String> {
         let (text, actual) = self.bare(expression)?;
         Some(if actual < level { format!("({text})") } else { text })
@@ -49,9 +49,44 @@ impl Printer<'_> {
         Some(self.texts(operands, level)?.join(&format!(" {operator} ")))
     }
 
+    fn is_number(&self, expression: &Expr) -> bool {
+        self.protocol.natural(&expression.ty).is_some()
+    }
+
+    /// Returns the natural number that an expression encodes, if it is a constant.
+    fn numeral(&self, expression: &Expr) -> Option<usize> {
+        let ExprKind::Read(place) = &expression.kind else { return None };
+        let natural = self.protocol.natural(&expression.ty)?;
+        match &place.owner {
+            Some(previous) if place.variable == natural.up => Some(self.numeral(previous)? + 1),
+            _ => (place.variable == natural.zero).then_some(0),
+        }
+    }
+
+    /// Whether an expression encodes `<` on natural numbers.
+    fn is_less(&self, expression: &Expr) -> bool {
+        matches!(&expression.kind, ExprKind::Related(Relation::Tree(TreeRelation::Left), sides) if self.is_number(&sides[0]))
+    }
+
     fn bare(&mut self, expression: &Expr) -> Option<(String, Level)> {
         let protocol = self.protocol;
         Some(match &expression.kind {
+            ExprKind::Compare(_, sides)
+                if self.is_number(&sides[0]) && matches!(sides[1].kind, ExprKind::Constant(NONE)) =>
+            {
+                return None;
+            }
+            ExprKind::Related(_, sides) if self.is_less(expression) => {
+                (self.infix("<", sides, Level::Sum)?, Level::Comparison)
+            }
+            ExprKind::Not(inner)
+                if let ExprKind::Related(_, sides) = &inner.kind
+                    && self.is_less(inner) =>
+            {
+                (self.infix(">=", sides, Level::Sum)?, Level::Comparison)
+            }
+
+            _ if let Some(number) = self.numeral(expression) => (number.to_string(), Level::Operand),
             ExprKind::Constant(value) => match expression.ty.domain {
                 Domain::Component(_) | Domain::Sort(_) | Domain::Empty => ("none".to_owned(), Level::Operand),
                 _ => (protocol.constant_name(&expression.ty, *value), Level::Operand),

@@ -8,6 +8,7 @@ use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::validation::initial_state;
 use paramcheck_rewriting_unfolding::enumerate::{Trees, small_instances};
@@ -17,6 +18,7 @@ use paramcheck_rewriting_unfolding::unfold::try_unfold;
 use rustc_hash::FxBuildHasher;
 use std::ops::Range;
 
+use crate::tuning::numbers::{BOUND, MAX_CONSTANT};
 use crate::tuning::samples::{
     INITIAL_STATES, INSTANCES, MAX_SIZES, MAX_STEPS, MAX_TREES, MAX_WORK, SIZES, WALK,
 };
@@ -31,7 +33,7 @@ pub(crate) struct Step {
     pub(crate) kind: usize,
     /// Its position among the steps of its source.
     pub(crate) number: usize,
-    /// The arguments that are components.
+    /// The arguments that are the user's components.
     pub(crate) components: Vec<i64>,
     pub(crate) source: usize,
     pub(crate) target: usize,
@@ -69,7 +71,7 @@ impl Graph {
                 self.steps.push(Step {
                     kind: step.origin.action().map_or(instance.protocol.actions.len(), Idx::index),
                     number,
-                    components: step.components(instance).into_iter().map(reference).collect(),
+                    components: step.label(instance).actors(instance).into_iter().map(reference).collect(),
                     source,
                     target: self.states.insert_full(interpreter.spread(target)).0,
                 });
@@ -114,7 +116,8 @@ impl<'a> Samples<'a> {
     /// # Errors
     /// The budget is exhausted. Another call goes on with the size that was interrupted.
     pub fn complete(&mut self, budget: &Budget) -> Result<(), Stop> {
-        let mut instances = small_instances(&self.protocol.architecture, self.sizes.start, budget);
+        let written = self.protocol.architecture.without_bounds();
+        let mut instances = small_instances(&written, self.sizes.start, budget);
         while self.sampled < SIZES && !self.sizes.is_empty() {
             let Some((size, trees)) = instances.next().transpose()? else { break };
             let known = self.instances.len();
@@ -144,10 +147,19 @@ impl<'a> Samples<'a> {
     }
 
     fn add_some(&mut self, mut trees: Trees<'_>, budget: &Budget) -> Result<(), Stop> {
+        let system = &self.protocol.architecture;
+        let bounds = sampled_bounds(system);
         let end = self.instances.len() + INSTANCES;
         for _ in 0..MAX_TREES {
             let Some(tree) = trees.next_within(budget)?.filter(|_| self.instances.len() < end) else { break };
-            self.add(&tree, budget, initial_states)?;
+            let is_first = self.instances.is_empty();
+            self.add(&system.with_bounds(tree.clone(), &bounds), budget, initial_states)?;
+
+            // Small bounds end many waits early, so that a step may only seem to stop.
+            if is_first && !bounds.is_empty() {
+                let wider = bounds.iter().map(|bound| bound + BOUND).collect_vec();
+                self.add(&system.with_bounds(tree, &wider), budget, initial_states)?;
+            }
         }
         Ok(())
     }
@@ -183,6 +195,17 @@ impl<'a> Samples<'a> {
         self.instances.extend(sampled.filter(|(_, graph)| !graph.states.is_empty()));
         Ok(())
     }
+}
+
+/// Returns the bound of each infinite type in the samples. If possible, a wait can pass the constants of the model.
+fn sampled_bounds(system: &System) -> Vec<usize> {
+    let mut bounds = Vec::new();
+    for &bounded in &system.bounded {
+        let initial = *system.possible_bounds(bounded).start();
+        let compared = bounded.greatest_constant.min(MAX_CONSTANT);
+        bounds.push((initial + BOUND).max(compared + 2));
+    }
+    bounds
 }
 
 /// Returns random initial states, and variants of them in which the components agree. Many waits begin only in those.

@@ -321,8 +321,9 @@ impl Search<'_> {
                 self.sets.remove(&candidate);
                 continue;
             };
+            let is_allowed = from || set.table.may_grow;
             let guess = Claim::Constant { set, grows: !from };
-            if self.is_plausible(&guess) {
+            if is_allowed && self.is_plausible(&guess) {
                 self.add_all(vec![guess]);
                 added += 1;
             } else {

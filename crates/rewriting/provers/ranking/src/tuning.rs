@@ -39,6 +39,17 @@ pub(crate) mod sets {
     pub(crate) const MAX_SETS: usize = 600;
 }
 
+/// Intervals of natural numbers, and comparisons of their ends.
+///
+/// Without them, `queues/catch-up.rws` and `examples/variables/ticket-lock.rws` are not proved.
+pub(crate) mod numbers {
+    /// The number of values in the samples, besides those up to the initial ones. The smallest instance is also
+    /// sampled with twice as many, without which the first argument for `queues/lease.rws` is wrong.
+    pub(crate) const BOUND: usize = 4;
+    /// The greatest constant of a model up to which numbers are sampled, and get a set each.
+    pub(crate) const MAX_CONSTANT: usize = 12;
+}
+
 /// Sets by the target of a reference.
 ///
 /// Without them, `progress/retry.rws` is not proved.

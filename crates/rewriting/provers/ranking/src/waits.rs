@@ -5,6 +5,7 @@ use std::cell::{Cell, RefCell};
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
+use paramcheck_rewriting_certificate::check::ranking::may_grow;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::{Initial, Local};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
@@ -46,6 +47,8 @@ pub(crate) struct Table {
     /// The number of its names that are subjects.
     waiters: usize,
     pub(crate) depends_on_subjects: bool,
+    /// Whether it can be a ranking by growing.
+    pub(crate) may_grow: bool,
     /// Whether each kind of steps may change it.
     pub(crate) is_affected: Vec<bool>,
     /// The possible members in each instance.
@@ -161,6 +164,7 @@ impl<'a> Waits<'a> {
         Table {
             waiters,
             depends_on_subjects: condition.mentions_first(waiters),
+            may_grow: may_grow(self.monitor, &condition),
             is_affected: self.monitor.steps.iter().map(|step| step.affects(&condition)).collect(),
             tuples: self
                 .interpreters

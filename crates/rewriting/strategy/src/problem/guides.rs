@@ -67,11 +67,10 @@ impl Guide {
 }
 
 impl<'s> Problem<'s> {
-    /// Returns the hints of a property. No method for a model with unbounded types uses any.
+    /// Returns the hints of a property.
     pub(crate) fn hints(&self, id: PropertyId) -> Option<&'s Hints> {
         let subject = self.subject;
-        let hints = subject.protocol.hints.get(&subject.properties[id.index()].name);
-        hints.filter(|_| !subject.protocol.has_passive_types())
+        subject.protocol.hints.get(&subject.properties[id.index()].name)
     }
 
     /// Returns the other liveness properties that a property names after `by`.

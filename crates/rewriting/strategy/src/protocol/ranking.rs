@@ -280,11 +280,12 @@ pub(crate) fn lemmas<'a>(
     translation: &mut Translation<'_>,
 ) -> Vec<Claim<'a>> {
     let mut claims = Vec::new();
+    let built_in = protocol.passive.lemmas.iter().chain(protocol.history_lemmas());
     let declared = protocol
         .properties
         .iter()
         .map(|invariant| (invariant.name.as_str(), &invariant.error))
-        .chain(protocol.history_lemmas().map(|error| (BUILT_IN_LEMMA, error)));
+        .chain(built_in.map(|error| (BUILT_IN_LEMMA, error)));
     for (name, error) in declared.chain(generated.map(|error| ("the premise of a wait", error))) {
         let source = SafetyGoal::Condition(error);
         if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {

@@ -334,7 +334,8 @@ fn reduced(
         counts.action(original, action)?;
     }
     let errors = properties.iter_mut().map(|property| &mut property.error).chain(&mut passive.lemmas);
-    for condition in errors.chain(termination).chain(&mut passive.cut).chain(&mut passive.open) {
+    let at_bounds = [&mut passive.cut, &mut passive.tight, &mut passive.open].into_iter().flatten();
+    for condition in errors.chain(termination).chain(at_bounds) {
         counts.condition(original, &[], condition)?;
     }
     for lemma in histories.iter_mut().flat_map(|history| &mut history.lemmas) {

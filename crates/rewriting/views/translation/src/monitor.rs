@@ -41,12 +41,12 @@ pub struct FairAction {
 fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairAction>, Inexpressible> {
     // The members of a union have only their first component parameter in common.
     let union = |id: ActionId| {
-        let first = steps[id.index()].components().next()?;
+        let first = steps[id.index()].components(protocol).next()?;
         Some((protocol.fairness.union_of(Subject::Action(id.index()))?, &first.ty))
     };
     let mut actions = Vec::new();
     for id in protocol.actions.indices() {
-        let mut components = steps[id.index()].components().cloned().collect_vec();
+        let mut components = steps[id.index()].components(protocol).cloned().collect_vec();
         let mut members = vec![id];
         if union(id).is_some() {
             components.truncate(1);
@@ -81,9 +81,11 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
         LiveGoal::Response(response) => {
             let mut subjects = response.locals.clone();
             let mut from = response.from.as_ref();
-            // `(exists y: A) ~> B` means `forall y: A ~> B`, whose invariants need no `exists`.
+            // `(exists y: A) ~> B` means `forall y: A ~> B`, whose invariants need no `exists`. But an induction
+            // needs finitely many subjects.
             while let Some(Expr { kind: ExprKind::Quantified(Quantifier::Exists, name, body), .. }) = from
                 && subjects.len() < MAX_SUBJECTS
+                && !protocol.is_passive(&name.ty)
             {
                 subjects.push(name.clone());
                 from = Some(body);
@@ -109,6 +111,19 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
             subjects: vec![subject],
         })
         .collect()
+}
+
+/// Returns the condition that a wait for `goal` ends. It also ends where the bound cuts a step that may be helpful.
+/// A larger instance has the same wait, and continues it.
+fn ends(protocol: &Protocol, subjects: &[Local], goal: &Expr) -> Result<Condition, Inexpressible> {
+    let is_reached = Condition::new(protocol, subjects, goal)?;
+    let Some(tight) = &protocol.passive.tight else { return Ok(is_reached) };
+    let is_tight = Condition::new(protocol, &[], tight)?;
+
+    let mut rewriter = Rewriter::new(protocol);
+    let names = rewriter.names(subjects);
+    let body = any([rewriter.apply(&is_reached, &values(&names))?, rewriter.apply(&is_tight, &[])?]);
+    Ok(Condition { names, body })
 }
 
 /// A protocol that records which subjects wait.
@@ -137,10 +152,6 @@ impl Monitor {
     /// # Errors
     /// A condition of the protocol or the property has no translation.
     pub fn all(protocol: &Protocol, goal: LiveGoal<'_>) -> Result<Vec<Monitor>, Inexpressible> {
-        // A ranking needs finite instances, and would take a bound for the end of a run.
-        if protocol.has_passive_types() {
-            return Err(Inexpressible);
-        }
         waits(protocol, goal).iter().map(|wait| Monitor::new(protocol, goal, wait)).collect()
     }
 
@@ -149,6 +160,7 @@ impl Monitor {
         goal: LiveGoal<'_>,
         Wait { subjects, from, to }: &Wait,
     ) -> Result<Monitor, Inexpressible> {
+        assert!(subjects.iter().all(|subject| !protocol.is_passive(&subject.ty)), "no value waits");
         let mut steps: Vec<_> =
             protocol.actions.indices().map(|id| StepKind::of_action(protocol, id)).try_collect()?;
         steps.extend(StepKind::of_interactions(protocol));
@@ -157,7 +169,7 @@ impl Monitor {
             protocol: protocol.clone(),
             history: None,
             has_begun: Condition::new(protocol, subjects, &truth(true))?,
-            goes_on: Condition::new(protocol, subjects, to)?.negated(),
+            goes_on: ends(protocol, subjects, to)?.negated(),
             actions: fair_actions(protocol, &steps)?,
             steps,
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),

@@ -44,7 +44,7 @@ pub(in crate::language) fn add_gap(
         result.details.extend(detail.map(|detail| Detail { is_verbose: position >= MAX_SHOWN, ..detail }));
     }
 
-    let advice = explain::advice(gap, examples);
+    let advice = explain::advice(monitor, gap, examples);
     result.advice.extend(advice.map(|text| Advice { text: text.to_owned(), command: Vec::new() }));
 }
 
@@ -89,16 +89,17 @@ fn detail(
 impl Reporter<'_> {
     /// Explains why the helpful actions are disabled.
     fn disabled(&self, helpful: &[Helpful]) -> Result<Vec<Fact>, Stop> {
+        let protocol = self.interpreter.instance.protocol;
         let mut facts = Vec::new();
         for action in helpful.iter().map(|own| own.action).sorted().dedup() {
-            let parameters = &self.interpreter.instance.protocol.actions[action].parameters;
+            let parameters = &protocol.actions[action].parameters;
             let choices = helpful
                 .iter()
                 .filter(|own| own.action == action)
                 .flat_map(|own| &own.components)
                 .collect_vec();
             let reasons = self.reasons(action, |arguments| {
-                let positions = parameters.iter().positions(|parameter| parameter.ty.component().is_some());
+                let positions = parameters.iter().positions(|parameter| protocol.is_actor(&parameter.ty));
                 let components = positions.map(|position| arguments[position]).collect_vec();
                 choices.iter().any(|choice| components.starts_with(choice))
             })?;

@@ -26,7 +26,7 @@ const RULES: [(&str, &str); 5] = [
     ("induction", r#""induction":""#),
 ];
 
-fn results(
+pub(super) fn results(
     model: &mut dyn Model,
     names: &[&str],
     options: &Options<'_>,

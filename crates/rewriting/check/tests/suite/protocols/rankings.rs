@@ -242,6 +242,39 @@ fn forged_certificates_are_rejected() {
     assert!(subject.check(&RankingCertificate { rankings: Vec::new() }).is_err());
 }
 
+/// The search proposes none of these arguments. The obligations of each hold within every bound, or would if a wait
+/// ended wherever a step is cut.
+#[test]
+fn an_argument_that_relies_on_a_bound_proves_nothing() {
+    let set = |names: &str, condition: &str| Set {
+        names: names.split(", ").map(str::to_owned).collect(),
+        condition: condition.to_owned(),
+    };
+    let lemma = |claim| Lemma { claim, premises: Vec::new() };
+    let ranked = |set, grows| {
+        let stops =
+            Lemma { claim: Claim::Stops(0), premises: vec![Premise { step: 0, lemma: 0, is_after: true }] };
+        Argument { lemmas: vec![lemma(Claim::Constant { set, grows }), stops], helpful: Vec::new() }
+    };
+    let per_value = Claim::Disabled { action: 1, set: set("j in nat", "j == n"), by: Assumed::Strong };
+
+    for (model, name, argument) in [
+        ("always-cut", "finishes", Argument { lemmas: Vec::new(), helpful: Vec::new() }),
+        ("growing-set", "ends", ranked(set("k in nat", "below(k)"), true)),
+        ("fresh-ids", "ends", ranked(set("i in Id", "i in used"), true)),
+        ("infinite-set", "ends", ranked(set("k in nat", "beyond(k)"), false)),
+        ("infinite-pairs", "ends", ranked(set("i in nat, j in nat", "diagonal(i, j)"), false)),
+        ("per-value", "served", Argument { lemmas: vec![lemma(per_value)], helpful: vec![0] }),
+    ] {
+        let subject = Subject::new(&corpus::read_case(&format!("rewriting/queues/{model}.rws")).text, name);
+        assert!(subject.prove(Some(&argument), 2_000).is_none(), "{model}");
+    }
+
+    let countdown =
+        Subject::new("var x: nat = any; action go() when x > 0 { x -= 1; } live it = terminates;", "it");
+    assert!(countdown.prove(Some(&ranked(set("k in nat", "k < x"), false)), 2_000).is_some());
+}
+
 #[test]
 #[ignore = "few random liveness properties hold"]
 fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {

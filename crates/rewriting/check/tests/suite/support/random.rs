@@ -20,6 +20,7 @@ pub(crate) mod links;
 pub(crate) mod live;
 pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;
+pub(crate) mod queues;
 pub(crate) mod ranges;
 pub(crate) mod structure;
 pub(crate) mod unbounded;

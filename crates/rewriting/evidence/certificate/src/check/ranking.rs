@@ -10,7 +10,9 @@ use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::build::{all, any, equal, exists, forall, is, none, truth, values};
-use paramcheck_rewriting_protocol::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
+use paramcheck_rewriting_protocol::model::{
+    Action, Body, Expr, ExprKind, Local, Protocol, Quantifier, SafetyKind,
+};
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::{
@@ -78,7 +80,7 @@ pub fn check_monitors(
 /// Reads a set. Its first names are the [waiters](Monitor::waiters).
 ///
 /// # Errors
-/// The text is not a condition on these components.
+/// The text is not a condition on these components, or the set may be infinite in some state.
 pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
     let invalid = || reject(format!("`{}` is not a condition on its components", set.condition));
     let binders = set.names.iter().map(|name| format!("exists {name}: ")).join("");
@@ -86,10 +88,16 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
         parse_safety(&format!("member = {binders}({})", set.condition), SafetyKind::Error);
     let Some(written) = written.filter(|_| diagnostics.is_empty()) else { return invalid() };
     let Ok((lowered, _)) = lower_safety(&monitor.protocol, &written) else { return invalid() };
+
+    // If all names are confined, every instance that a state fits has all members of the set, and no others.
+    if lowered.has_free_witness {
+        return reject(format!("`{}` may depend on infinitely many values", set.condition));
+    }
+
     let mut names = Vec::new();
     let mut body = &lowered.error;
     for _ in &set.names {
-        let ExprKind::Quantified(_, name, inner) = &body.kind else { return invalid() };
+        let ExprKind::Quantified(Quantifier::Exists, name, inner) = &body.kind else { return invalid() };
         names.push(name.clone());
         body = inner;
     }
@@ -99,6 +107,11 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
     // A set must be finite, or it could shrink forever.
     let is_finite = names.iter().all(|name| name.ty.component().is_some());
     if has_waiters && is_finite && !condition.is_only_for_properties() { Ok(condition) } else { invalid() }
+}
+
+/// Whether a set that only grows must become constant. One of numbers can grow forever, although it is always finite.
+pub fn may_grow(monitor: &Monitor, set: &Condition) -> bool {
+    set.names.iter().all(|name| monitor.protocol.is_actor(&name.ty))
 }
 
 fn have_same_types(left: &[Local], right: &[Local]) -> bool {
@@ -235,6 +248,12 @@ impl Known<'_> {
 
     fn check_side_conditions(&self, claim: &Claim<Condition>, granted: &Fairness) -> Result<(), Rejection> {
         let monitor = self.monitor;
+        if let Claim::Constant { set, grows: true } = claim
+            && !may_grow(monitor, set)
+        {
+            return reject("a set of unbounded values may grow forever");
+        }
+
         let Claim::Disabled { action, set, by } = claim else { return Ok(()) };
         let Some(action) = monitor.actions.get(*action) else {
             return reject(format!("there is no action {action}"));
@@ -381,7 +400,7 @@ impl<'a> Wait<'a> {
     /// The first components among `arguments` are in `set`.
     fn contains(&mut self, set: &Condition, arguments: &[Expr]) -> Expr {
         let tuple = self.tuple(set);
-        let components = arguments.iter().filter(|argument| argument.ty.component().is_some());
+        let components = arguments.iter().filter(|argument| self.monitor.protocol.is_actor(&argument.ty));
         let is_chosen = all(values(&tuple)
             .into_iter()
             .zip(components)

@@ -82,7 +82,7 @@ pub enum Assumed {
     Strong,
 }
 
-/// A set of tuples of components, in the model's language.
+/// A set of tuples of components, in the model's language. If it shrinks, the tuples may also contain unbounded values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Set {

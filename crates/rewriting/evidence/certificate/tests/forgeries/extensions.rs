@@ -193,12 +193,13 @@ fn a_definition_that_reads_an_eliminated_counter_disables_no_step() {
 }
 
 #[test]
-fn no_extension_applies_to_unbounded_types() {
+fn unbounded_types_allow_liveness_lemmas_but_no_history() {
     let proof = by_lemma("either", "often").unwrap();
     for variable in ["var n: nat = 0;", "var n: seq of bool = [];"] {
         let text = format!("{MODEL} {variable}");
         let history = json!({ "definitions": ["def order = longer(up, done);"] });
         assert_rejected(argue(&text, "often", &history, 0, &everything()).map(drop), "unbounded types");
-        assert_rejected(check(&text, "either", &proof, None), "every instance is finite");
+        check(&text, "either", &proof, None).unwrap();
+        assert_rejected(check(&text, "never", &by_lemma("never", "often").unwrap(), None), "lemma 0");
     }
 }

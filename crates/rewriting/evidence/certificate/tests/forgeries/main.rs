@@ -9,6 +9,7 @@ mod extensions;
 mod induction;
 mod lemmas;
 mod links;
+mod numbers;
 mod rankings;
 
 use paramcheck_base::limits::Budget;

@@ -17,14 +17,14 @@ use crate::{assert_rejected, certificate, protocol};
 const BLINK: &str = "action blink() { x := !x; }";
 
 /// Returns a model of three Booleans. Unless `items` has a property, `done` must become true.
-fn model(items: &str) -> Protocol {
+pub(crate) fn model(items: &str) -> Protocol {
     let property = if items.contains("live ") { "" } else { "live it = true ~> done;" };
     protocol(&format!(
         "var x, y, done: bool = any; component P {{ var a: bool = any; }} system many P; {items} {property}"
     ))
 }
 
-fn goal(protocol: &Protocol) -> LiveGoal<'_> {
+pub(crate) fn goal(protocol: &Protocol) -> LiveGoal<'_> {
     match protocol.responses.first() {
         Some(response) => LiveGoal::Response(response),
         None => LiveGoal::States(&protocol.architecture.lives[0].form),
@@ -38,7 +38,7 @@ fn check_rankings(protocol: &Protocol, rankings: Vec<Ranking>) -> Result<(), Str
 }
 
 /// Checks an argument whose obligations need no invariant. All its lemmas about fair actions are helpful.
-fn argue(items: &str, lemmas: &[Lemma]) -> Result<(), String> {
+pub(crate) fn argue(items: &str, lemmas: &[Lemma]) -> Result<(), String> {
     let protocol = model(items);
     let helpful =
         (0..lemmas.len()).filter(|at| matches!(lemmas[*at].claim, Claim::Disabled { .. })).collect();
@@ -58,20 +58,20 @@ fn argue(items: &str, lemmas: &[Lemma]) -> Result<(), String> {
     check_rankings(&protocol, vec![Ranking { argument, proofs }])
 }
 
-fn set(names: &[&str], condition: &str) -> Set {
+pub(crate) fn set(names: &[&str], condition: &str) -> Set {
     Set { names: names.iter().map(|name| (*name).to_owned()).collect(), condition: condition.to_owned() }
 }
 
-fn lemma(claim: Claim) -> Lemma {
+pub(crate) fn lemma(claim: Claim) -> Lemma {
     Lemma { claim, premises: Vec::new() }
 }
 
-fn disabled(action: usize, condition: &str, by: Assumed) -> Lemma {
+pub(crate) fn disabled(action: usize, condition: &str, by: Assumed) -> Lemma {
     lemma(Claim::Disabled { action, set: set(&[], condition), by })
 }
 
 /// Returns the lemma that the action 0 stops, because of the lemma 0.
-fn stops_by_first(is_after: bool) -> Lemma {
+pub(crate) fn stops_by_first(is_after: bool) -> Lemma {
     Lemma { claim: Claim::Stops(0), premises: vec![Premise { step: 0, lemma: 0, is_after }] }
 }
 
@@ -166,6 +166,8 @@ const MONITORED: &[&str] = &[
     "action go(p: P) when x { y := true; } action stay(p: P) { x := true; } fair weak go | stay;",
     "S() <- new p . <flip(p)> (P(p)); live it = true ~> exists p in P: p.a;",
     "action go() { for p in P { p.state := on; } } live it = true ~> #on >= 2;",
+    "var n: nat = 0; action go() when x { n += 1; } live it = x ~> y;",
+    "var n: nat = any; action go(k: nat, p: P) when k <= n { p.a := true; } fair weak go;",
 ];
 
 #[test]

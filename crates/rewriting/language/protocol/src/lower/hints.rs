@@ -11,7 +11,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 
 use super::expression::{Context, Lowering, Scope, ambiguous};
-use super::{did_you_mean, items};
+use super::{did_you_mean, encoding, items};
 use crate::codes::{BAD_HINT, UNKNOWN_NAME};
 use crate::model::hints::{HintedSet, Hints};
 use crate::model::names::Global;
@@ -64,7 +64,11 @@ fn resolve(model: &Model, protocol: &Protocol, properties: &Properties<'_>, user
             }
             (Some(Global::Definition(definition)), _) => {
                 applied(protocol, definition, Context::Definition).map_err(|_| {
-                    bad_hint(name, "is not a Boolean `def` whose parameters are components", USAGE)
+                    bad_hint(
+                        name,
+                        "is not a Boolean `def` whose parameters are components or natural numbers",
+                        USAGE,
+                    )
                 })?;
                 hints.sets.push(name.text.clone());
             }
@@ -137,7 +141,7 @@ fn cycle(properties: &Properties<'_>, all: &BTreeMap<String, Hints>) -> Option<D
     Some(bad_hint(name, &problem, "remove one of the hints"))
 }
 
-/// Applies a Boolean definition to its parameters, which must be components.
+/// Applies a Boolean definition to its parameters, which must be components or values of passive types.
 fn applied(protocol: &Protocol, definition: &Definition, context: Context) -> Lowering<(Vec<Local>, Expr)> {
     let mut scope = Scope::new(protocol);
     scope.enter(context);
@@ -151,10 +155,11 @@ fn applied(protocol: &Protocol, definition: &Definition, context: Context) -> Lo
 }
 
 /// Lowers the definition `name` as a set. Returns `None` if it is none, or is too large, or needs a history variable
-/// that `protocol` lacks.
+/// that `protocol` lacks, or quantifies over infinitely many values.
 pub fn hinted_set(protocol: &Protocol, name: &str) -> Option<HintedSet> {
     let (Global::Definition(definition), _) = protocol.names.globals.get(name)? else { return None };
     let (parameters, body) = applied(protocol, definition, Context::Property).ok()?;
+    let body = encoding::condition(protocol, &body, &parameters).ok()?;
     Some(HintedSet { name: name.to_owned(), condition: Condition::new(protocol, &parameters, &body).ok()? })
 }
 

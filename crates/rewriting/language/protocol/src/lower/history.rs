@@ -50,12 +50,12 @@ fn variable_of(protocol: &Protocol, name: &str) -> Option<VariableId> {
 }
 
 impl Scope<'_> {
-    /// Binds the parameters of a definition, which must be components.
+    /// Binds the parameters of a definition, which must be components or values of passive types.
     pub(super) fn bind_components(&mut self, definition: &Definition) -> Lowering<Vec<Local>> {
         let mut locals = Vec::new();
         for group in &definition.parameters {
             let ty = resolve_optional(self.protocol, &group.domain, group.is_optional)?;
-            let is_component = matches!(&ty, DataType::Scalar(own) if own.component().is_some() && !self.protocol.is_passive(own));
+            let is_component = matches!(&ty, DataType::Scalar(own) if own.component().is_some());
             if !is_component || group.is_optional {
                 return Err(invalid(
                     "the parameters of `longer` must be components",

@@ -11,7 +11,7 @@ pub struct Hints {
     pub lemmas: Vec<String>,
 }
 
-/// A Boolean definition whose parameters are components.
+/// A Boolean definition whose parameters are components or values of passive types.
 #[derive(Clone, Debug)]
 pub struct HintedSet {
     /// The name of the definition.

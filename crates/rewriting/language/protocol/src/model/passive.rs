@@ -25,6 +25,11 @@ pub struct Passive {
     /// A sufficient condition for the model to have a step that the instance lacks, because it stores or chooses a value
     /// beyond the bound. It has no fault, and every `deadlock` excludes it. `None` means false.
     pub cut: Option<Expr>,
+    /// The part of `cut` that does not depend on choosing a large value: a step would exceed the bound by adding to a
+    /// stored number. In each state of the model, it is false for all large bounds. It has no fault. `None` means false.
+    ///
+    /// It is only for the monitors of liveness properties, whose waits it ends.
+    pub tight: Option<Expr>,
     /// A necessary condition for the model to have a step that the instance lacks. It has no fault. `None` means false.
     pub open: Option<Expr>,
     /// Whether the model may have initial states, or values of a `param`, that an instance lacks.
@@ -68,6 +73,12 @@ impl Protocol {
     /// Whether the values of `ty` are components of a passive type.
     pub fn is_passive(&self, ty: &Type) -> bool {
         ty.component().is_some_and(|ty| self.passive_type(ty).is_some())
+    }
+
+    /// Whether the values of `ty` are the user's components. Unlike those of a passive type, they are finitely many in
+    /// a run, and fairness distinguishes them.
+    pub fn is_actor(&self, ty: &Type) -> bool {
+        ty.component().is_some() && !self.is_passive(ty)
     }
 
     /// Returns the arithmetic of `ty`, if its values are natural numbers.

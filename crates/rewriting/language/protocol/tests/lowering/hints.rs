@@ -18,6 +18,7 @@ fn a_hint_is_a_set_of_components_or_a_liveness_lemma() {
             ("", "live l = a ~> b by lit, l; invariant i = !flag by lit; error e = #b >= 2 by lit;"),
             ("", "def phase = flag; live l = terminates by phase, m; live m = always eventually b;"),
             ("", "def by(p: P) = p.on; live longer = a ~> b by by; live l = eventually flag by longer;"),
+            ("", "var n: nat = 0; def d(p: P, k: nat) = p.on & k < n; live l = a ~> b by d;"),
             ("E1101", "live l = a ~> b by lid;"),
             ("E1125", "live l = a ~> b by flag;"),
             ("E1125", "def d(p: P) = p.peer; live l = a ~> b by d;"),

@@ -21,6 +21,8 @@ pub struct Examples {
     pub lemmas: Vec<Claim>,
     /// The sets after `by` that no late step of the samples changes.
     pub unchanged: Vec<Set>,
+    /// The sets after `by` that are not evidently finite.
+    pub infinite: Vec<Set>,
     /// The states, the most telling first.
     pub states: Vec<Example>,
 }
@@ -112,6 +114,12 @@ impl Search<'_> {
     pub(super) fn gap(&mut self) -> Result<Gap, Stop> {
         let mut examples =
             Examples { lemmas: self.lemmas.iter().map(written).collect(), ..Examples::default() };
+        for set in self.candidates.hinted_ranks() {
+            if self.waits.monitor.protocol.has_passive_types() && self.sampled(&set)?.is_none() {
+                examples.infinite.push(set);
+            }
+        }
+
         let kinds = self.moves.iter().map(|step| step.kind).unique().sorted().collect_vec();
         if kinds.is_empty() {
             examples.states.extend(self.final_state());
@@ -158,6 +166,7 @@ impl Search<'_> {
                 self.late_step(Role::Removes(set.clone()), |step| self.waits.changes(table, true, step))?;
             match (adds, removes) {
                 (Some(adds), Some(removes)) => examples.states.extend([adds, removes]),
+                (Some(adds), None) if !table.may_grow => examples.states.push(adds),
                 (None, None) => examples.unchanged.push(set),
                 _ => {}
             }

@@ -79,8 +79,10 @@ impl Monitor {
             }
         }
 
+        // A set may compare numbers.
+        let needs_order = has_induction || self.protocol.has_passive_types();
         let mut signature = signature(&self.protocol, conditions);
-        signature.relations.extend(has_induction.then_some(TreeRelation::Left));
+        signature.relations.extend(needs_order.then_some(TreeRelation::Left));
         signature
     }
 

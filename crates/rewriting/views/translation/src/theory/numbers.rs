@@ -2,6 +2,7 @@
 
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId};
+use paramcheck_rewriting_protocol::lower::hints::hinted_set;
 use paramcheck_rewriting_protocol::model::passive::Natural;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol, VariableId};
 
@@ -17,6 +18,15 @@ pub(super) fn is_unused(protocol: &Protocol, variable: VariableId) -> bool {
     let mut note = |part: &Expr| is_read |= part.kind.variable() == Some(variable);
     protocol.visit(&mut note);
     protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+        side.visit(&mut note);
+    }
+
+    // The checker has no `hinted_sets`, but must get the same theory as the search.
+    let hinted = protocol.hints.values().flat_map(|hints| &hints.sets);
+    for set in hinted.filter_map(|name| hinted_set(protocol, name)) {
+        set.condition.body.visit(&mut note);
+    }
     !is_read
 }
 

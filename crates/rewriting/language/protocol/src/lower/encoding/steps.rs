@@ -14,15 +14,17 @@ use crate::model::{
     Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build, is_same,
 };
 
-/// Encodes all actions and transitions, and sets the conditions `cut` and `open`.
+/// Encodes all actions and transitions, and sets the conditions `cut`, `tight` and `open`.
 pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
     let ideal = protocol.clone();
     let mut cut = Vec::new();
+    let mut tight = Vec::new();
     let mut open = Vec::new();
 
     for action in protocol.actions.iter_mut() {
         let lacking = step(&ideal, &action.parameters, &mut action.body, action.span)?;
         cut.push(lacking.surely);
+        tight.push(lacking.tight);
         open.push(lacking.possibly);
     }
 
@@ -33,14 +35,18 @@ pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
         open.push(step(&ideal, &[own], &mut transition.body, transition.span)?.possibly);
     }
 
-    protocol.passive.cut = Some(build::any(cut)).filter(|condition| !build::is(condition, false));
-    protocol.passive.open = Some(build::any(open)).filter(|condition| !build::is(condition, false));
+    let unless_false = |cases| Some(build::any(cases)).filter(|condition| !build::is(condition, false));
+    protocol.passive.cut = unless_false(cut);
+    protocol.passive.tight = unless_false(tight);
+    protocol.passive.open = unless_false(open);
     Ok(())
 }
 
 /// Conditions without faults and free names for an instance to lack a step with some guard and block.
 struct Lacking {
     surely: Expr,
+    /// The part of `surely` that a larger bound makes false.
+    tight: Expr,
     possibly: Expr,
 }
 
@@ -106,6 +112,10 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
         does_choose = encoder.holds(others, span)?;
     }
 
+    // A free parameter can be the last number of every instance, so a cut that depends on one may never go away.
+    let is_tight = build::all([without(&guard, &sorted, false), without(&cut, &unknown, false)]);
+    let tight = for_some(protocol, parameters, encoder.holds(is_tight, span)?);
+
     body.guard = if build::is(&cut, false) {
         guard
     } else {
@@ -119,7 +129,7 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     };
     body.block = block;
     let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
-    Ok(Lacking { surely: either([does_choose, surely]), possibly: either([may_choose, possibly]) })
+    Ok(Lacking { surely: either([does_choose, surely]), tight, possibly: either([may_choose, possibly]) })
 }
 
 /// Returns a natural number that `parameter` cannot exceed if `condition` holds, as the `2` in `k < 2`.
@@ -143,9 +153,7 @@ fn upper_limit<'e>(protocol: &Protocol, condition: &'e Expr, parameter: LocalId)
 fn for_some(protocol: &Protocol, parameters: &[Local], condition: Expr) -> Expr {
     // Only a component type can be empty.
     let mut needed = parameters.to_vec();
-    needed.retain(|own| {
-        condition.uses(&[own.id]) || own.ty.component().is_some() && !protocol.is_passive(&own.ty)
-    });
+    needed.retain(|own| condition.uses(&[own.id]) || protocol.is_actor(&own.ty));
     build::exists(&needed, condition)
 }
 

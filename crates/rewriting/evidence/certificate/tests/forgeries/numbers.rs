@@ -1,0 +1,99 @@
+//! Forged arguments by rankings about models with unbounded types. Most are valid in every instance with bounds.
+
+use paramcheck_rewriting_certificate::data::ranking::{Assumed, Claim};
+use paramcheck_rewriting_translation::monitor::Monitor;
+
+use crate::assert_rejected;
+use crate::rankings::{argue, goal, lemma, model, set, stops_by_first};
+
+const TICK: &str = "var n: nat = 0; action tick() { n += 1; }";
+
+/// Checks the argument that the only action stops, because it changes a monotone set.
+fn terminates(items: &str, names: &[&str], condition: &str, grows: bool) -> Result<(), String> {
+    let constant = lemma(Claim::Constant { set: set(names, condition), grows });
+    argue(&format!("{items} live it = terminates;"), &[constant, stops_by_first(false)])
+}
+
+#[test]
+fn choosing_a_large_number_ends_no_wait() {
+    for action in [
+        "when t > n { n := t; }",
+        "when t >= n { n := t + 1; }",
+        "{ n := max(n, t) + 1; }",
+        "{ for k <= t { next[k] := k + 1; } }",
+    ] {
+        let items = format!("var n, next[nat]: nat = 0; action jump(t: nat) {action}");
+        assert_rejected(argue(&items, &[]), "a helpful action");
+
+        // A proof may need an invariant to exploit `tight`.
+        let passive = model(&items).passive;
+        assert!(passive.cut.is_some() && passive.tight.is_none(), "{action}");
+    }
+
+    for action in ["when t <= n { n := t + 1; }", "when t > 0 { n += 1; }"] {
+        assert!(model(&format!("var n: nat = 0; action go(t: nat) {action}")).passive.tight.is_some());
+    }
+}
+
+#[test]
+fn a_set_of_values_must_shrink() {
+    let used = "type Id; var used: set of Id = {};";
+    let removes = format!("{used} action go(i: Id) when i in used {{ used -= i; }}");
+    terminates(&removes, &["i in Id"], "i in used", false).unwrap();
+
+    let adds = format!("{used} action go(i: Id) when !(i in used) {{ used += i; }}");
+    assert_rejected(terminates(&adds, &["i in Id"], "i in used", true), "may grow forever");
+    assert_rejected(terminates(TICK, &["k in nat"], "k < n", true), "may grow forever");
+    assert_rejected(terminates(TICK, &["p in P", "k in nat"], "k < n", true), "may grow forever");
+}
+
+#[test]
+fn a_set_of_values_must_be_finite() {
+    let fresh = "type Id; var used: set of Id = {}; action go(i: Id) when !(i in used) { used += i; }";
+    let log = "var log: seq of P = []; action write(p: P) { log += p; }";
+    for (items, names, condition) in [
+        (fresh, &["i in Id"][..], "!(i in used)"),
+        (TICK, &["k in nat"], "n <= k"),
+        (log, &["k in nat"], "k >= #log"),
+        (TICK, &["i in nat", "j in nat"], "i == j & n <= i"),
+        (TICK, &[], "exists k in nat: n < k"),
+    ] {
+        assert_rejected(terminates(items, names, condition, false), "infinitely many values");
+    }
+}
+
+#[test]
+fn a_set_cannot_smuggle_in_a_quantifier_or_the_bound() {
+    for (names, condition) in [
+        (&["p in P: forall k in nat: n <= k | exists q in P", "r in P"][..], "false"),
+        (&[], "#nat > 2"),
+        (&[], "n.up == none"),
+    ] {
+        assert_rejected(terminates(TICK, names, condition, false), "not a condition");
+    }
+}
+
+#[test]
+fn fairness_does_not_apply_to_each_number() {
+    let items = "var n: nat = any; action serve(j: nat) { if j == n { done := true; } } fair strong serve;";
+    let chosen = Claim::Disabled { action: 0, set: set(&["j in nat"], "j == n"), by: Assumed::Strong };
+    assert_rejected(argue(items, &[lemma(chosen)]), "the components of");
+}
+
+#[test]
+fn a_number_is_not_taken_for_the_component_of_an_action() {
+    let items =
+        "action go(k: nat, p: P) { p.a := false; } fair strong go; live it = forall w in P: true ~> w.a;";
+    let own = Claim::Disabled { action: 0, set: set(&["w in P", "p in P"], "p == w"), by: Assumed::Strong };
+    assert_rejected(argue(items, &[lemma(own)]), "lemma 0 for `go`");
+}
+
+#[test]
+fn there_is_no_induction_over_numbers() {
+    let protocol = model(&format!("{TICK} live it = (exists j < n: x) ~> done;"));
+    for is_left in [false, true] {
+        let mut monitor = Monitor::all(&protocol, goal(&protocol)).unwrap().remove(0);
+        let assumed = monitor.assume("it", goal(&protocol), Some(is_left));
+        assert_rejected(assumed.map_err(str::to_owned), "an induction needs");
+    }
+}
