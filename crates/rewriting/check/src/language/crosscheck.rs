@@ -241,7 +241,7 @@ impl<'a> Row<'a> {
                 Verdict::Unknown
             }
             None if limit.is_some() => Verdict::Unknown,
-            None if (totals.has_fault || totals.may_lack_runs) && matches!(query.goal, Goal::Temporal(_)) => {
+            None if (totals.has_fault || query.may_lack_runs) && matches!(query.goal, Goal::Temporal(_)) => {
                 Verdict::Unknown
             }
             None => Verdict::Proved,

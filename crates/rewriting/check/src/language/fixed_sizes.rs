@@ -114,7 +114,7 @@ impl FixedSizes<'_> {
             (None, None) => {
                 let proof = Exhaustive::new(&query, totals);
                 support.excludes_faults = proof.excludes_faults;
-                support.has_all_runs = matches!(goal, Goal::Temporal(_)) && !totals.may_lack_runs;
+                support.has_all_runs = matches!(goal, Goal::Temporal(_)) && !query.may_lack_runs;
                 proofs::exhaustive(model, property, goal, &proof)
             }
             (None, Some(_)) if model.subject().is_typed(goal) && support.start.is_some() => {

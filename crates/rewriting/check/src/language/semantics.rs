@@ -15,7 +15,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State, component};
-use paramcheck_rewriting_protocol::model::{Domain, Expr};
+use paramcheck_rewriting_protocol::model::{Domain, Expr, VariableId};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
@@ -43,7 +43,8 @@ use super::{imported, pictures};
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: usize = 1_000;
 
-/// A state. It is compared up to a renaming of opaque and ordered values, so that a cycle can close.
+/// A state. It is compared up to a renaming of opaque and ordered values, and without the variables that no step
+/// observes, so that a cycle can close. [`judge`] also compares those that the property observes.
 #[derive(Clone, Debug)]
 pub(super) struct Concrete {
     pub(super) values: State,
@@ -70,6 +71,7 @@ pub(super) struct Reference<'a> {
     instance: &'a Instance<'a>,
     interpreter: Interpreter<'a>,
     entries: Vec<Entry>,
+    unobserved: Vec<VariableId>,
     /// The source positions of the interactions. They are used if the transitions are only arrows.
     rules: Option<WrittenRules>,
 }
@@ -80,6 +82,7 @@ impl<'a> Reference<'a> {
             model,
             instance: interpreter.instance,
             entries: interpreter.instance.entries(),
+            unobserved: model.protocol.unobserved([]),
             interpreter: interpreter.with_numbers(),
             rules: None,
         }
@@ -183,7 +186,7 @@ impl<'a> Reference<'a> {
     }
 
     pub(super) fn concrete(&self, values: State) -> Concrete {
-        Concrete { canonical: self.interpreter.canonical(&values), values }
+        Concrete { canonical: self.interpreter.observation(&values, &self.unobserved), values }
     }
 
     pub(super) fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {

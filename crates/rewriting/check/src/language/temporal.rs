@@ -5,7 +5,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Bug, CheckResult, End, Property, Trace};
 use paramcheck_rewriting_protocol::instance::Instance;
-use paramcheck_rewriting_protocol::property::Temporal;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live;
@@ -18,6 +18,7 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::model::RewritingModel;
 use super::semantics::Reference;
+use super::words;
 
 /// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
 pub(super) fn refuted(
@@ -54,6 +55,7 @@ pub(super) fn refuted(
         }
     }
     remarks.extend(fault_remark(&interpreter, temporal, &lasso));
+    remarks.extend(unobserved_remark(instance, temporal, &lasso));
 
     let mut reference = Reference::new(model, interpreter);
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
@@ -79,6 +81,24 @@ pub(super) struct Refuted {
     pub(super) result: CheckResult,
     /// Whether a remark traces the counterexample to `unfair`, or to a missing `each`.
     pub(super) blames_declaration: bool,
+}
+
+/// Names the variables that a cycle need not restore, and does not.
+fn unobserved_remark(instance: &Instance<'_>, temporal: &Temporal, lasso: &Lasso) -> Option<String> {
+    let protocol = instance.protocol;
+    let first = lasso.run.states().nth(lasso.loop_from?)?;
+    let unobserved = protocol.unobserved(Goal::Temporal(temporal.clone()).conditions());
+
+    let mut names = Vec::new();
+    for (id, slot) in instance.slots.enumerate() {
+        if unobserved.contains(&slot.variable) && first[id] != lasso.run.last()[id] {
+            let variable = protocol.length_of(slot.variable).unwrap_or(slot.variable);
+            names.push(format!("`{}`", protocol.variables[variable].name));
+        }
+    }
+    let names = names.into_iter().unique().collect_vec();
+    let names = (!names.is_empty()).then(|| words::listed(&names))?;
+    Some(format!("the cycle changes {names}, on which neither a guard nor the property depends"))
 }
 
 /// Points out the first state of a counterexample in which an atom of an LTL property has a runtime error.

@@ -1,5 +1,7 @@
 //! Searches instances in order of size. One pass serves several properties, and ends when all are decided.
 
+mod unobserved;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
@@ -16,6 +18,7 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::source::Span;
 
+use self::unobserved::Frozen;
 use super::encoded::{reduction, search_limits, withdraw};
 use crate::Status;
 use crate::instances::encoded::{Encoded, Prepared, Run, Violated, Wanted};
@@ -75,6 +78,8 @@ pub struct Query<'a> {
     inconclusive: Option<Unsearched>,
     /// The states in which the property has been found to hold.
     pub tally: Tally,
+    /// Whether a temporal property was checked in an instance whose bounds may exclude runs of the model.
+    pub may_lack_runs: bool,
 }
 
 /// The first instance that has no verdict.
@@ -98,6 +103,7 @@ impl<'a> Query<'a> {
             gap: None,
             inconclusive: None,
             tally: Tally::default(),
+            may_lack_runs: false,
         }
     }
 
@@ -164,6 +170,14 @@ pub struct Observations {
     pub enabled: BTreeSet<ActionId>,
 }
 
+impl Observations {
+    fn record_enabled(&mut self, encoded: &Encoded<'_>) {
+        for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
+            self.enabled.extend(command.origin.action());
+        }
+    }
+}
+
 /// The statistics of a pass.
 #[derive(Default)]
 pub struct Totals {
@@ -181,8 +195,6 @@ pub struct Totals {
     pub has_initial_state: bool,
     /// Whether a runtime error was reached.
     pub has_fault: bool,
-    /// Whether a temporal property was checked in an instance whose bounds may exclude runs of the model.
-    pub may_lack_runs: bool,
 }
 
 impl Totals {
@@ -287,6 +299,7 @@ impl Sweep<'_> {
         for (query, done) in queries.iter_mut().zip(all) {
             query.result = done.result;
             query.gap = done.gap;
+            query.may_lack_runs = done.may_lack_runs;
         }
         Ok(Totals { incomplete, ..totals })
     }
@@ -321,17 +334,19 @@ impl Sweep<'_> {
         }
 
         let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));
-        self.check_temporal(
-            encoded,
-            searched,
-            queries,
-            &Limits { max_states, job: None, ..*limits },
-            totals,
-        )?;
-
-        for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
-            seen.enabled.extend(command.origin.action());
+        let limits = &Limits { max_states, job: None, ..*limits };
+        let mut temporal = Vec::new();
+        for query in
+            queries.iter_mut().filter(|query| query.is_open() && matches!(query.goal, Goal::Temporal(_)))
+        {
+            match Frozen::new(*self, query.goal) {
+                Some(frozen) => frozen.check(net, query, limits, totals, seen)?,
+                None => temporal.push(query),
+            }
         }
+        self.check_temporal(encoded, searched, temporal, limits, totals)?;
+
+        seen.record_enabled(encoded);
         for query in queries.iter().filter(|query| self.is_selected && matches!(query.result, Some(Ok(_)))) {
             self.subject.announce_violation(query.property, limits.budget);
         }
@@ -368,17 +383,15 @@ impl Sweep<'_> {
         Some(searched)
     }
 
-    /// Checks the open temporal properties. `searched` is the result of [`Sweep::check_safety`].
+    /// Checks some `open` temporal properties. `searched` is the result of [`Sweep::check_safety`].
     fn check_temporal(
         &self,
         encoded: &Encoded<'_>,
         searched: Option<Searched<Violated>>,
-        queries: &mut [Query<'_>],
+        mut open: Vec<&mut Query<'_>>,
         limits: &Limits<'_>,
         totals: &mut Totals,
     ) -> Result<(), Invalid> {
-        let mut open = queries.iter_mut().filter(|query| query.is_open()).collect_vec();
-        open.retain(|query| matches!(query.goal, Goal::Temporal(_)));
         let grounded;
         let commands = match encoded.commands() {
             _ if open.is_empty() => return Ok(()),
@@ -409,10 +422,12 @@ impl Sweep<'_> {
             let searched = searched.filter(Searched::is_exhaustive);
             let reachable = searched.unwrap_or_else(|| encoded.search(&[], Reduction::default(), limits));
             totals.has_fault |= reachable.faulty > 0;
-            totals.may_lack_runs = totals.may_lack_runs
-                || !commands
-                    .is_ok_and(|Prepared { instance, system }| has_all_runs(instance, system, limits));
-            open.into_iter().for_each(|query| query.tally.add(&reachable));
+            let is_complete = open.iter().any(|query| !query.may_lack_runs)
+                && commands.is_ok_and(|Prepared { instance, system }| has_all_runs(instance, system, limits));
+            for query in open {
+                query.may_lack_runs |= !is_complete;
+                query.tally.add(&reachable);
+            }
         }
         Ok(())
     }

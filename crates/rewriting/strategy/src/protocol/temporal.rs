@@ -209,8 +209,8 @@ pub(super) fn recheck(
     })
 }
 
-/// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first. The result is
-/// undecided if it depends on steps that the bounds may hide.
+/// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first, apart from
+/// the variables that no step observes. The result is undecided if it depends on steps that the bounds may hide.
 ///
 /// # Errors
 /// The interpreter's budget is exhausted.
@@ -226,6 +226,10 @@ pub fn judge(
         Demand::Formula(formula) => numbered_atoms(formula),
         Demand::Possible(goal) => return judge_possible(interpreter, run.last(), goal),
     };
+    if !is_closed(interpreter, lasso, &atoms) {
+        return Ok(Truth::NotViolated("the cycle does not return to the state in which it began".to_owned()));
+    }
+
     let states = run.states().take(run.steps.len() + usize::from(loop_from.is_none())).collect_vec();
     let enabled: Vec<Vec<Step>> =
         states.iter().map(|state| interpreter.steps(state, &interpreter.known(state))).try_collect()?;
@@ -280,6 +284,17 @@ pub fn judge(
     })
 }
 
+/// Whether the cycle of a lasso, if it has one, restores all variables that can affect the steps or the `atoms`.
+fn is_closed(interpreter: &Interpreter<'_>, Lasso { run, loop_from }: &Lasso, atoms: &[Atom]) -> bool {
+    let Some(first) = loop_from.and_then(|from| run.states().nth(from)) else { return true };
+    let conditions = atoms.iter().filter_map(|atom| match atom {
+        Atom::Condition(condition) => Some(condition),
+        Atom::State(..) | Atom::Step(..) => None,
+    });
+    let unobserved = interpreter.instance.protocol.unobserved(conditions);
+    interpreter.observation(first, &unobserved) == interpreter.observation(run.last(), &unobserved)
+}
+
 fn undecided() -> Truth {
     Truth::Undecided("the bounds may hide a step that the run depends on".to_owned())
 }
@@ -321,7 +336,9 @@ pub(super) fn unfair_cycle(
 
 /// Checks that no state in `goal` is reachable from `last`.
 fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> Result<Truth, Stop> {
-    let mut seen = FxHashSet::from_iter([interpreter.canonical(last)]);
+    let instance = interpreter.instance;
+    let unobserved = &instance.protocol.unobserved([goal]);
+    let mut seen = FxHashSet::from_iter([interpreter.observation(last, unobserved)]);
     let mut open = vec![last.clone()];
     while let Some(state) = open.pop() {
         if interpreter.holds(goal, &state)? != Ok(false) {
@@ -331,11 +348,13 @@ fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> R
         }
         // Spreading the values out again leaves room for new ones between them.
         let state = interpreter.spread(&state);
-        let targets = interpreter
-            .steps(&state, &interpreter.known(&state))?
-            .into_iter()
-            .filter_map(|step| step.target.ok());
-        open.extend(targets.filter(|target| seen.insert(interpreter.canonical(target))));
+        for step in interpreter.steps(&state, &interpreter.known(&state))? {
+            if let Ok(target) = step.target
+                && seen.insert(interpreter.observation(&target, unobserved))
+            {
+                open.push(instance.with_values_of(target, unobserved, &state));
+            }
+        }
     }
     Ok(Truth::Violated)
 }

@@ -330,6 +330,7 @@ fn reduced(
         starts.condition(original, &[], condition)?;
     }
 
+    passive.ideal = None;
     for action in actions.iter_mut() {
         counts.action(original, action)?;
     }

@@ -2,7 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
-use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_driver::{Request, check_with_defaults, replay_on};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
     About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Verdict,
@@ -183,9 +183,9 @@ fn liveness_is_proved_only_if_no_run_can_exceed_the_bounds() {
     assert_verdicts("var x: nat = 0; action tick() when x < 2 { x += 1; }", ends, &[Unknown, Proved]);
     assert_verdicts("var x: nat = any; action spin() when x > 1 { }", ends, &[Unknown, Violated]);
     assert_verdicts("var x: nat = 0; action jump(t: nat) when t > x { x := t; }", ends, &[Unknown]);
-    assert_verdicts("var q: seq of bool = []; action put() { q += true; }", ends, &[Unknown]);
+    assert_verdicts("var q: seq of bool = []; action put() when #q >= 0 { q += true; }", ends, &[Unknown]);
 
-    let mut endless = load(&source("var x: nat = 0; action tick() { x += 1; }"));
+    let mut endless = load(&source("var x: nat = 0; action tick() when x >= 0 { x += 1; }"));
     assert_eq!(decide(&mut *endless, ends).verdict(), Unknown);
 }
 
@@ -198,7 +198,45 @@ fn a_counterexample_does_not_rely_on_a_hidden_step_being_disabled() {
     let idling = format!("{counter} action idle() {{ }}");
     assert_verdicts(&idling, "live grows = eventually x > 3", &[Violated]);
     assert_verdicts(&format!("{idling} fair weak tick;"), "live grows = eventually x > 3", &[Unknown]);
-    assert_verdicts(&format!("{idling} action reset() {{ x := 0; }}"), "ltl ready = G can tick", &[Unknown]);
+    let resetting = format!("{idling} action reset() when x > 0 {{ x := 0; }}");
+    assert_verdicts(&resetting, "ltl ready = G can tick", &[Unknown]);
+}
+
+#[test]
+fn a_search_ignores_the_variables_that_nothing_observes() {
+    for block in
+        ["x += 1;", "y := x; x += 5;", "log += d;", "if x > 1 { seen += x; } x += 1;", "hits[r] += 1;"]
+    {
+        let text = format!(
+            "type Data; var x, y, hits[P]: nat = 0; var log: seq of Data = []; var seen: set of nat = {{}};
+            var b: bool = false; var r: P? = any; component P {{ states start, done; init start; }} system P;
+            action go(d: Data) when r != none {{ b := !b; {block} }} init r != none;"
+        );
+        assert_verdicts(&text, "live often = true ~> b", &[Proved]);
+        for property in ["live ends = terminates", "ltl settles = F G b", "live may = possible done"] {
+            let result = decide(&mut *bounded(&text, 1), property);
+            replay(ALL, &source(&text), result.trace().unwrap_or_else(|| panic!("{block} {property}")));
+        }
+    }
+}
+
+#[test]
+fn a_runtime_error_beyond_the_bounds_prevents_a_proof() {
+    let text = "var x: nat = 0; var n: 0..3 = 0; action go() { x += 1; n += 1; }";
+    assert_verdicts(text, "live moves = eventually n > 0", &[Unknown]);
+}
+
+#[test]
+fn a_cycle_must_restore_the_variables_that_its_property_reads() {
+    let text = "var x: nat = 0; action tick() { x += 1; } live it = eventually false;";
+    let result = decide(&mut *bounded(text, 3), "it");
+    assert_eq!(result.remarks, ["the cycle changes `x`, on which neither a guard nor the property depends"]);
+
+    let trace = serde_json::to_string(result.trace().unwrap()).unwrap();
+    let forged = serde_json::from_str(&trace.replace("eventually false", "eventually x > 2")).unwrap();
+    let model = bounded(&text.replace("false", "x > 2"), 3);
+    let replayed = format!("{:?}", replay_on(&*model, &forged, &Budget::unlimited()).map(|own| own.truth));
+    assert!(replayed.contains("does not return"), "{replayed}");
 }
 
 #[test]
@@ -209,7 +247,7 @@ fn fairness_does_not_distinguish_numbers() {
 }
 
 #[test]
-fn the_checker_rejects_every_liveness_certificate() {
+fn the_checker_rejects_the_limit_rule() {
     let text = "var x: N = 0; component P { states a, b; init a; a -> b when x == 0; } system many P; live ends = terminates;";
     let mut finite = load(&source(&format!("type N = 0..3; {text}")));
     let proved = decide(&mut *finite, "ends");

@@ -7,6 +7,7 @@
 //!
 //! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
 //! the help of `facts`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
+//! `unobserved` encodes them again, without the variables that cannot affect a property.
 
 mod beyond;
 mod confinement;
@@ -14,6 +15,7 @@ mod facts;
 mod faults;
 mod numbers;
 mod steps;
+mod unobserved;
 
 use std::sync::Arc;
 
@@ -25,7 +27,8 @@ use paramcheck_rewriting_rules::component::TypeId;
 use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use super::value::Measure;
 use crate::model::{
-    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Response, Safety, Type, build, is_same,
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Response, Safety, Type, VariableId, build,
+    is_same,
 };
 use facts::Facts;
 
@@ -47,7 +50,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     note_constants(protocol);
 
     // The steps come first, because `deadlock` depends on them.
-    steps::encode(protocol)?;
+    steps::encode(protocol, &[])?;
     protocol.passive.lemmas = empty_cells(protocol);
 
     let context = protocol.clone();
@@ -174,6 +177,8 @@ struct Encoder<'a> {
     protocol: &'a Protocol,
     /// The comparisons that hold wherever the current expression is evaluated.
     facts: Facts<'a>,
+    /// The variables whose assignments are reduced to their faults.
+    frozen: &'a [VariableId],
     /// A number above the ids of all local names.
     locals: usize,
     work: usize,
@@ -187,7 +192,8 @@ type Encode<'a> = fn(&mut Encoder<'a>, &Expr) -> Lowering<Expr>;
 impl<'a> Encoder<'a> {
     /// Creates an encoder whose new names differ from `locals`, and from those that `expression` binds.
     fn new(protocol: &'a Protocol, locals: &[Local], expression: &Expr) -> Self {
-        let mut encoder = Encoder { protocol, facts: Facts::new(protocol), locals: 0, work: 0, depth: 0 };
+        let mut encoder =
+            Encoder { protocol, facts: Facts::new(protocol), frozen: &[], locals: 0, work: 0, depth: 0 };
         locals.iter().for_each(|local| encoder.reserve(local));
         encoder.reserve_names(expression);
         encoder

@@ -4,9 +4,11 @@
 //! many opaque values. They take no steps. So an instance fixes the bounds as well as the size, and its runs are those
 //! runs of the model whose values fit the bounds. `docs/internals/numbers.md` has the argument.
 
+use std::sync::Arc;
+
 use paramcheck_rewriting_rules::component::TypeId;
 
-use super::{Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
+use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
 pub const NAT: &str = "nat";
@@ -36,6 +38,9 @@ pub struct Passive {
     pub has_free_start: bool,
     /// The error conditions that a used cell of a sequence is `none`. Provers may prove and use them as lemmas.
     pub lemmas: Vec<Expr>,
+    /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded. A translation that changes what
+    /// they read removes them.
+    pub ideal: Option<Arc<[Body]>>,
 }
 
 /// A component type whose components are values.

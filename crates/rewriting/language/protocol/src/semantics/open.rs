@@ -7,7 +7,7 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::Interpreter;
 use crate::instance::{Instance, State};
-use crate::model::{Expr, ExprKind, Protocol, Reads, build};
+use crate::model::{Expr, ExprKind, NONE, Protocol, Reads, VariableId, build};
 
 impl Expr {
     /// Whether the value depends on which steps are enabled, as that of `deadlock` does.
@@ -33,6 +33,16 @@ impl Instance<'_> {
         self.protocol.passive_type(self.type_of(component)).is_some()
     }
 
+    /// Returns `state` with the values that some `variables` have in `other`.
+    pub fn with_values_of(&self, mut state: State, variables: &[VariableId], other: &State) -> State {
+        for (id, slot) in self.slots.enumerate() {
+            if variables.contains(&slot.variable) {
+                state[id] = other[id];
+            }
+        }
+        state
+    }
+
     /// Whether a component is a natural number.
     pub fn is_number(&self, component: ComponentId) -> bool {
         self.protocol.passive_type(self.type_of(component)).is_some_and(|passive| passive.natural.is_some())
@@ -40,6 +50,18 @@ impl Instance<'_> {
 }
 
 impl Interpreter<'_> {
+    /// Like [`Interpreter::canonical`], but also identifies the states that differ only in `unobserved` variables. The result
+    /// is only for comparisons.
+    pub fn observation(&self, state: &State, unobserved: &[VariableId]) -> State {
+        let mut observed = state.clone();
+        for (id, slot) in self.instance.slots.enumerate() {
+            if unobserved.contains(&slot.variable) {
+                observed[id] = NONE;
+            }
+        }
+        self.canonical(&observed)
+    }
+
     /// Whether the model may have a step from `state` that the instance lacks.
     ///
     /// # Errors

@@ -6,3 +6,4 @@ mod hints;
 mod numbers;
 mod readings;
 mod shapes;
+mod unobserved;

@@ -60,13 +60,18 @@ pub(super) fn is_nonnegative(number: &Expr) -> bool {
     }
 }
 
+/// Whether an ideal value may be outside `ty`.
+pub(super) fn may_be_outside(protocol: &Protocol, value: &Expr, ty: &Type) -> bool {
+    !ty.includes(&value.ty) || protocol.natural(ty).is_some() && !is_nonnegative(value)
+}
+
 /// Returns the operands of an ideal place that may be outside their types.
-fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<&'e Expr> {
+pub(super) fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<&'e Expr> {
     let variable = &protocol.variables[place.variable];
     let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
     let mut operands = Vec::new();
     for (operand, ty) in place.operands().zip_eq(owner.iter().chain(&variable.indices)) {
-        if !ty.includes(&operand.ty) || protocol.natural(ty).is_some() && !is_nonnegative(operand) {
+        if may_be_outside(protocol, operand, ty) {
             operands.push(operand);
         }
     }

@@ -11,18 +11,22 @@ use super::beyond::may_fault;
 use super::confinement::{self, free_parameters, holds_beyond};
 use crate::lower::expression::Lowering;
 use crate::model::{
-    Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build, is_same,
+    Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, VariableId, build,
+    is_same,
 };
 
-/// Encodes all actions and transitions, and sets the conditions `cut`, `tight` and `open`.
-pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
+/// Encodes all actions and transitions, and sets the conditions `cut`, `tight` and `open`. No encoded step
+/// assigns a `frozen` variable.
+pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering<()> {
     let ideal = protocol.clone();
     let mut cut = Vec::new();
     let mut tight = Vec::new();
     let mut open = Vec::new();
+    let mut bodies = Vec::new();
 
     for action in protocol.actions.iter_mut() {
-        let lacking = step(&ideal, &action.parameters, &mut action.body, action.span)?;
+        let (expanded, lacking) = step(&ideal, frozen, &action.parameters, &mut action.body, action.span)?;
+        bodies.push(expanded);
         cut.push(lacking.surely);
         tight.push(lacking.tight);
         open.push(lacking.possibly);
@@ -32,13 +36,16 @@ pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
     for transition in protocol.port_transitions.iter_mut() {
         let ty = Domain::Component(transition.arrow.owner).into();
         let own = Local { id: LocalId::new(0), name: "self".to_owned(), ty };
-        open.push(step(&ideal, &[own], &mut transition.body, transition.span)?.possibly);
+        let (expanded, lacking) = step(&ideal, frozen, &[own], &mut transition.body, transition.span)?;
+        bodies.push(expanded);
+        open.push(lacking.possibly);
     }
 
     let unless_false = |cases| Some(build::any(cases)).filter(|condition| !build::is(condition, false));
     protocol.passive.cut = unless_false(cut);
     protocol.passive.tight = unless_false(tight);
     protocol.passive.open = unless_false(open);
+    protocol.passive.ideal = Some(bodies.into());
     Ok(())
 }
 
@@ -50,12 +57,19 @@ struct Lacking {
     possibly: Expr,
 }
 
-/// Replaces an ideal `body` by its encoding.
-fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) -> Lowering<Lacking> {
-    let mut encoder = Encoder::new(protocol, parameters, &body.guard);
+/// Replaces an ideal `body` by its encoding. Returns the ideal one, with each `let` expanded.
+fn step(
+    protocol: &Protocol,
+    frozen: &[VariableId],
+    parameters: &[Local],
+    body: &mut Body,
+    span: Span,
+) -> Lowering<(Body, Lacking)> {
+    let mut encoder = Encoder { frozen, ..Encoder::new(protocol, parameters, &body.guard) };
     encoder.expand_lets(&mut body.block, &mut FxHashMap::default())?;
     confinement::check(protocol, &body.guard, None)?;
     confinement::check_block(protocol, &body.block, span)?;
+    let expanded = body.clone();
 
     let guard = encoder.expression(&body.guard)?;
     let Encoded { mut block, cut } =
@@ -129,7 +143,9 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     };
     body.block = block;
     let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
-    Ok(Lacking { surely: either([does_choose, surely]), tight, possibly: either([may_choose, possibly]) })
+    let lacking =
+        Lacking { surely: either([does_choose, surely]), tight, possibly: either([may_choose, possibly]) };
+    Ok((expanded, lacking))
 }
 
 /// Returns a natural number that `parameter` cannot exceed if `condition` holds, as the `2` in `k < 2`.
@@ -253,6 +269,9 @@ impl Encoder<'_> {
         let mut cuts = Vec::new();
         for statement in ideal {
             match statement {
+                Statement::Assign { place, .. } if self.frozen.contains(&place.variable) => {
+                    block.extend(self.fault_tests(std::slice::from_ref(statement))?)
+                }
                 Statement::Assign { place, value } => {
                     block.push(self.assignment(place, value.as_ref(), &mut cuts)?)
                 }

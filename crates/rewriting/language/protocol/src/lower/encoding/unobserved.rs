@@ -1,0 +1,147 @@
+//! Finds the variables that affect no guard, no runtime error and no given condition, such as a statistic.
+//!
+//! If such an *unobserved* variable grows, no state repeats. But two states that differ only in unobserved variables have
+//! the same steps, whose targets again differ only in those. So a search for lassos can ignore them.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+
+use super::beyond::{may_be_outside, may_fault, unsafe_operands};
+use super::steps;
+use crate::model::{Evaluation, Expr, OwnFault, Place, Protocol, Statement, VariableId};
+
+impl Protocol {
+    /// Returns the variables that some step assigns, but that affect no guard, no runtime error and none of `conditions`.
+    /// The result is empty unless one of them may exceed the bounds.
+    pub fn unobserved<'e>(&'e self, conditions: impl IntoIterator<Item = &'e Expr>) -> Vec<VariableId> {
+        let (Some(bodies), Some(_)) = (&self.passive.ideal, &self.passive.open) else { return Vec::new() };
+        let observed = self.variables.indices().filter(|id| self.is_state(*id)).collect();
+        let mut cone = Cone { protocol: self, observed, assigned: BTreeSet::new() };
+        let guards = bodies.iter().map(|body| &body.guard);
+        for condition in guards.chain(&self.termination).chain(conditions) {
+            cone.observe(condition);
+        }
+
+        loop {
+            let known = cone.observed.len();
+            for body in bodies.iter() {
+                cone.block(&body.block);
+            }
+            if cone.observed.len() == known {
+                break;
+            }
+        }
+
+        let unobserved = cone.assigned.difference(&cone.observed).copied().collect_vec();
+        let is_unbounded = |id: &VariableId| {
+            let variable = &self.variables[*id];
+            variable.indices.iter().chain([&variable.ty]).any(|ty| self.is_passive(ty))
+        };
+        if unobserved.iter().any(is_unbounded) { unobserved } else { Vec::new() }
+    }
+
+    /// Returns the protocol in which the [`unobserved`](Protocol::unobserved) variables keep their initial values, so that
+    /// they cut no step. Returns `None` if there are none, or if the result is too large.
+    pub fn freezing(&self, unobserved: &[VariableId]) -> Option<Protocol> {
+        let ideal = self.passive.ideal.as_ref().filter(|_| !unobserved.is_empty())?;
+        let mut frozen = self.clone();
+        let actions = frozen.actions.iter_mut().map(|action| &mut action.body);
+        let ports = frozen.port_transitions.iter_mut().map(|transition| &mut transition.body);
+        for (body, ideal) in actions.chain(ports).zip_eq(ideal.iter()) {
+            body.clone_from(ideal);
+        }
+
+        steps::encode(&mut frozen, unobserved).ok()?;
+        Some(frozen)
+    }
+}
+
+/// A cone of influence in ideal blocks, in which each `let` has been expanded.
+struct Cone<'a> {
+    protocol: &'a Protocol,
+    observed: BTreeSet<VariableId>,
+    assigned: BTreeSet<VariableId>,
+}
+
+impl Cone<'_> {
+    /// Adds the variables that the value of an expression depends on.
+    fn observe(&mut self, expression: &Expr) {
+        expression.visit(&mut |part| {
+            let Some(variable) = part.kind.variable() else { return };
+
+            // A sequence is observed as a whole, so that its cells always match its length.
+            let whole = self.protocol.length_of(variable).unwrap_or(variable);
+            self.observed.insert(whole);
+            self.observed.extend(self.protocol.cells(whole).unwrap_or_default());
+        });
+    }
+
+    /// Adds the variables that decide whether an expression has a fault. Returns whether it may have one.
+    fn observe_faults(&mut self, expression: &Expr) -> bool {
+        if !may_fault(self.protocol, expression) {
+            return false;
+        }
+
+        match expression.kind.own_fault() {
+            OwnFault::Never => {}
+            OwnFault::Access(place) => {
+                unsafe_operands(self.protocol, place).into_iter().for_each(|operand| self.observe(operand));
+            }
+        }
+        match expression.kind.evaluation() {
+            Evaluation::Strict | Evaluation::ForEach(..) => {}
+            Evaluation::Until(..) => self.observe(expression),
+            Evaluation::Branch([test, ..]) => self.observe(test),
+        }
+        for operand in expression.operands() {
+            self.observe_faults(operand);
+        }
+        true
+    }
+
+    /// Adds the variables that the faults of a block depend on, or its effect on those that are observed. Returns whether
+    /// it may have a fault or such an effect.
+    fn block(&mut self, block: &[Statement]) -> bool {
+        let mut matters = false;
+        for statement in block {
+            matters |= match statement {
+                Statement::Assign { place, value } => self.assignment(place, value.as_ref()),
+                Statement::Let(_, value) => self.observe_faults(value),
+                Statement::If(test, then, otherwise) => {
+                    let branches = [then, otherwise].map(|branch| self.block(branch));
+                    if branches.contains(&true) {
+                        self.observe(test);
+                        true
+                    } else {
+                        self.observe_faults(test)
+                    }
+                }
+                Statement::For(_, body) => self.block(body),
+                Statement::Fail(..) => true,
+            };
+        }
+        matters
+    }
+
+    /// Like [`Cone::block`], for one assignment.
+    fn assignment(&mut self, place: &Place, value: Option<&Expr>) -> bool {
+        let ty = &self.protocol.variables[place.variable].ty;
+        let target = Expr::read(place.clone(), ty.clone());
+        self.assigned.insert(place.variable);
+
+        // `any` disables the step if the type has no value.
+        let Some(value) = value.filter(|_| !self.observed.contains(&place.variable)) else {
+            value.into_iter().chain([&target]).for_each(|operand| self.observe(operand));
+            return true;
+        };
+
+        let mut can_fault = may_be_outside(self.protocol, value, ty);
+        if can_fault {
+            self.observe(value);
+        }
+        can_fault |= self.observe_faults(&target);
+        can_fault |= self.observe_faults(value);
+        can_fault
+    }
+}

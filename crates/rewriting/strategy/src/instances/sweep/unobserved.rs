@@ -1,0 +1,187 @@
+//! Checks a temporal property without the variables that cannot affect it, since they may keep states from repeating.
+//!
+//! The search runs on a protocol in which they are frozen. A counterexample is then extended to the whole model, and
+//! rechecked there. `docs/internals/bounds.md` has the argument.
+
+use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{Reason, Truth, Unknown};
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::{NONE, Protocol, VariableId};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Known, Step};
+use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
+use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::unfold::unfold;
+
+use super::{Observations, Query, Sweep, Totals};
+use crate::Status;
+use crate::instances::encoded::{Prepared, Run, Violated};
+use crate::protocol::temporal::{Lasso, Refutation, check, judge};
+use crate::protocol::{Counterexample, Found, not_built};
+use crate::subject::{Invalid, Subject, obligations};
+
+/// The amounts by which the bounds are raised, until the unobserved numbers of a counterexample fit.
+const MARGINS: [usize; 9] = [0, 1, 2, 4, 8, 16, 32, 64, 128];
+
+/// The search for one property, in a model that has unobserved variables.
+pub(super) struct Frozen<'a> {
+    whole: Sweep<'a>,
+    temporal: &'a Temporal,
+    unobserved: Vec<VariableId>,
+    /// The protocol in which no step assigns them.
+    protocol: Protocol,
+}
+
+impl<'a> Frozen<'a> {
+    /// Returns `None` if there is nothing to ignore.
+    pub(super) fn new(whole: Sweep<'a>, goal: &'a Goal) -> Option<Self> {
+        let Goal::Temporal(temporal) = goal else { return None };
+        let unobserved = whole.subject.protocol.unobserved(goal.conditions());
+        let protocol = whole.subject.protocol.freezing(&unobserved)?;
+        Some(Frozen { whole, temporal, unobserved, protocol })
+    }
+
+    fn subject(&self) -> Subject<'_> {
+        Subject { protocol: &self.protocol, ..self.whole.subject }
+    }
+
+    /// Checks the property in one instance.
+    pub(super) fn check(
+        &self,
+        net: &Net,
+        query: &mut Query<'_>,
+        limits: &Limits<'_>,
+        totals: &mut Totals,
+        seen: &mut Observations,
+    ) -> Result<(), Invalid> {
+        let subject = self.subject();
+        match subject.encode(net, &[query.goal], limits)? {
+            Ok(encoded) => {
+                Sweep { subject, ..self.whole }.check_temporal(
+                    &encoded,
+                    None,
+                    vec![query],
+                    limits,
+                    totals,
+                )?;
+                seen.record_enabled(&encoded);
+            }
+            Err(limit) => query.record(Ok(Status::Unknown(limit)), net),
+        }
+
+        // The whole model may reach a runtime error only beyond the bounds, where the check of `fault` would miss it.
+        query.may_lack_runs |= totals.has_fault || query.tally.is_incomplete;
+
+        if query.result.take_if(|result| result.is_ok()).is_some() {
+            let found = self.counterexample(net, &query.assumptions[0], limits)?;
+            query.record(found, net);
+        }
+        Ok(())
+    }
+
+    /// Returns a counterexample of the whole model, given that the frozen one has one in `net`. Its bounds may be larger.
+    fn counterexample(
+        &self,
+        net: &Net,
+        assumption: &Assumption,
+        limits: &Limits<'_>,
+    ) -> Result<Found<Violated>, Invalid> {
+        let system = self.whole.subject.architecture();
+        let components = system.strip_bounds(net.tree()).into_owned();
+        for margin in MARGINS {
+            let mut bounds = system.bounds(net.tree());
+            for (bound, &bounded) in
+                bounds.iter_mut().zip_eq(&system.bounded).filter(|(_, own)| own.is_natural)
+            {
+                *bound = (*bound + margin).min(*system.possible_bounds(bounded).end());
+            }
+
+            let larger = unfold(system, &system.with_bounds(components.clone(), &bounds));
+            match self.search(&larger, assumption, limits)? {
+                Ok(Status::Proved(())) => {}
+                found => return Ok(found),
+            }
+        }
+
+        let text = "a counterexample was found, but its numbers are too large to recheck it";
+        Ok(Ok(Status::Unknown(Unknown::new(Reason::Inconclusive, text))))
+    }
+
+    /// Searches `net` for a counterexample of the frozen model, and extends it. A proof means only that this has failed.
+    fn search(
+        &self,
+        net: &Net,
+        assumption: &Assumption,
+        limits: &Limits<'_>,
+    ) -> Result<Found<Violated>, Invalid> {
+        let unknown = |why| Ok(Ok(Status::Unknown(why)));
+        let Prepared { instance, system } = &match self.subject().prepare(net, limits)? {
+            Ok(prepared) => prepared,
+            Err(limit) => return unknown(limit),
+        };
+        let (whole, obligations) =
+            match (self.whole.subject.instance(net, limits.budget), obligations(instance, self.temporal)?) {
+                (Ok(whole), Ok(obligations)) => (whole, obligations),
+                (Err(reason), _) | (_, Err(reason)) => return unknown(not_built(reason)),
+            };
+
+        let found = match check(instance, system, &obligations, assumption, limits).status {
+            Ok(Status::Violated(found)) => found,
+            Ok(Status::Proved(())) => return Ok(Ok(Status::Proved(()))),
+            Ok(Status::Unknown(why)) => return unknown(why),
+            Err(bug) => return Ok(Err(bug)),
+        };
+        let interpreter = Interpreter::new(&whole, &limits.budget.for_evidence());
+        Ok(Ok(match self.extended(&interpreter, &found, &obligations, assumption) {
+            Ok(Some(extended)) => Status::Violated(Violated::new(net, Run::Lasso(extended))),
+            Ok(None) => Status::Proved(()),
+            Err(stop) => Status::Unknown(stop.into()),
+        }))
+    }
+
+    /// Takes the steps of a counterexample in the whole model, and rechecks it. Returns `None` if the bounds are too small.
+    fn extended(
+        &self,
+        interpreter: &Interpreter<'_>,
+        found: &Refutation,
+        obligations: &[Obligation],
+        assumption: &Assumption,
+    ) -> Result<Option<Refutation>, Stop> {
+        let frozen = &found.lasso.run;
+        let mut run = Counterexample { initial: frozen.initial.clone(), steps: Vec::new() };
+        for (wanted, target) in frozen.steps.iter().zip_eq(frozen.states().skip(1)) {
+            let is_wanted = |step: &Step| {
+                let freeze = |own| interpreter.instance.with_values_of(own, &self.unobserved, target);
+                Step { target: step.target.clone().map(freeze), ..step.clone() } == *wanted
+            };
+            let steps =
+                interpreter.steps_toward(run.last(), &chosen_values(interpreter, wanted, target), target)?;
+            let Some(step) = steps.into_iter().find(is_wanted) else { return Ok(None) };
+            run.steps.push(step);
+        }
+
+        let lasso = Lasso { run, ..found.lasso };
+        for obligation in obligations.iter().filter(|obligation| obligation.component == found.component) {
+            if judge(interpreter, &lasso, obligation, assumption)? == Truth::Violated {
+                return Ok(Some(Refutation { lasso, ..*found }));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// Returns the opaque and ordered values in the arguments of a step, and in its `target`.
+fn chosen_values(interpreter: &Interpreter<'_>, step: &Step, target: &State) -> Known {
+    let mut known = interpreter.known(target);
+    let Some(action) = step.origin.action() else { return known };
+    for (parameter, &value) in
+        interpreter.instance.protocol.actions[action].parameters.iter().zip_eq(&step.arguments)
+    {
+        if let Some(sort) = parameter.ty.sort().filter(|_| value != NONE) {
+            known[sort].push(value);
+        }
+    }
+    known
+}
