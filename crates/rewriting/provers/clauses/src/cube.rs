@@ -95,6 +95,16 @@ pub(crate) fn is_static(theory: &Theory, field: FieldId) -> bool {
     }
 }
 
+/// Whether a field is a link or an interaction between several components.
+pub(crate) fn is_link(theory: &Theory, field: FieldId) -> bool {
+    matches!(theory.fields[field].meaning, Meaning::Bound(_)) && theory.fields[field].arguments.len() > 1
+}
+
+/// Whether the components of a sort encode values, such as numbers.
+pub(crate) fn is_passive(theory: &Theory, sort: SortId) -> bool {
+    theory.component_type(sort).is_some_and(|ty| theory.architecture.is_bounded(ty))
+}
+
 impl Place {
     /// The arguments of an order must be ascending. [`Literal::new`] accepts any.
     pub(crate) fn new(

@@ -47,15 +47,20 @@ pub(crate) fn alternates(formula: &Formula) -> bool {
 /// Returns the atom for an existential formula or a target, or for the negation of a universal formula. `scope` has the
 /// sorts of the free names. There is none if the formula is too large, or if the model's language cannot express it.
 pub(crate) fn define(theory: &mut Theory, formula: &Formula, scope: &[(Name, SortId)]) -> Option<FieldId> {
-    let (bound, body) = match formula {
-        Formula::Exists(name, _, body) => (*name, Formula::clone(body)),
-        Formula::Forall(name, _, body) => (*name, body.negated()),
-        Formula::Target(name, atom, body) => {
-            (*name, Formula::all([atom.points_to(*name), Formula::clone(body)]))
+    let mut free = free_names(formula);
+    let (bound, sort, body) = match formula {
+        Formula::Exists(name, sort, body) => (*name, *sort, Formula::clone(body)),
+        Formula::Forall(name, sort, body) => (*name, *sort, body.negated()),
+        Formula::Target(name, atom, body) if theory.is_component(theory.bound_sort(formula)) => {
+            (*name, theory.bound_sort(formula), Formula::all([atom.points_to(*name), Formula::clone(body)]))
+        }
+        // Only components can be counted, so a claim about a value counts its first argument.
+        Formula::Target(name, ..) => {
+            let &first = free.first()?;
+            (*name, sort_in(scope, first), Formula::all([Formula::same(*name, first, true), formula.clone()]))
         }
         Formula::And(_) | Formula::Or(_) | Formula::Test(..) | Formula::Same(..) => return None,
     };
-    let sort = theory.bound_sort(formula);
     let ranges_over_values = formula.subformulas().any(|part| {
         matches!(part, Formula::Exists(_, sort, _) | Formula::Forall(_, sort, _) if !theory.is_component(*sort))
     });
@@ -63,7 +68,6 @@ pub(crate) fn define(theory: &mut Theory, formula: &Formula, scope: &[(Name, Sor
         return None;
     }
 
-    let mut free = free_names(formula);
     if free.len() > MAX_ARITY || formula.subformulas().count() > MAX_SIZE {
         return None;
     }
@@ -94,6 +98,13 @@ pub(crate) fn definition(theory: &Theory, field: FieldId) -> Option<Formula> {
     let threshold = is_defined(theory, field).then(|| theory.threshold(field))?;
     let bound = element(theory.fields[field].arguments.len());
     let condition = &threshold.counts[0].condition;
+
+    if let [Formula::Same(counted, _, true), claim] = conjuncts(condition)
+        && *counted == bound
+        && !free_names(claim).contains(&bound)
+    {
+        return Some(theory.normalized(claim, &(0..position(bound)).map(element).collect_vec()));
+    }
 
     // If a reference determines the component, the refuter need not search for it.
     for part in conjuncts(condition) {

@@ -10,8 +10,10 @@
 
 mod aliases;
 mod atoms;
+mod comparisons;
 mod counterexample;
 mod finite;
+mod guards;
 mod infer;
 mod instances;
 mod least;

@@ -71,6 +71,38 @@ fn a_harmless_edit_loses_no_verdict() {
     }
 }
 
+#[test]
+fn a_proof_does_not_depend_on_how_a_quorum_is_chosen() {
+    for name in ["inference/rounds", "relational/paxos"] {
+        let text = read(&format!("tests/cases/rewriting/{name}.rws"));
+        for edit in [Edit::Store, Edit::Quantify] {
+            let found = verdicts(&edit.apply(&text).unwrap(), &["safe"]);
+            assert_eq!(found["safe"], Verdict::Proved, "{name}, {edit:?}");
+        }
+    }
+}
+
+#[test]
+fn a_parameter_of_any_type_can_be_stored_or_quantified() {
+    let enumerable = ["Node", "bool", "0..2", "Kind", "Message"];
+    for domain in enumerable.into_iter().chain(["nat", "Data", "Id", "set of Node"]) {
+        let text = format!(
+            "type Data; type Id ordered; type Kind = {{ask, ack}}; type Message = {{src: Node, kind: Kind}};
+             component Node {{ var holds: bool = false; }}
+             system many Node;
+             var key: {domain} = any;
+             var free: bool = true;
+             action enter(n: Node, k: {domain}) when free & k == key {{ n.holds := true; free := false; }}
+             invariant safe = forall m, n in Node: m.holds & n.holds => m == n;"
+        );
+        let quantified = Edit::Quantify.apply(&text);
+        assert_eq!(quantified.is_some(), enumerable.contains(&domain), "{domain}");
+        for edited in quantified.into_iter().chain([Edit::Store.apply(&text).unwrap()]) {
+            assert_eq!(verdicts(&edited, &["safe"])["safe"], Verdict::Proved, "{edited}");
+        }
+    }
+}
+
 /// Each of these invariants implies `safe`, but like `safe`, it follows only by a least element.
 #[test]
 fn invariants_that_imply_each_other_are_all_derived() {
@@ -96,7 +128,11 @@ fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
     ] {
         let text = read(&format!("tests/cases/rewriting/cubicle/{name}.cub"));
         for edit in Edit::ALL {
-            let found = verdicts(&edit.apply(&text).unwrap(), &[property]);
+            let Some(edited) = edit.apply(&text) else {
+                assert!(matches!(edit, Edit::Store | Edit::Quantify), "{name}, {edit:?}");
+                continue;
+            };
+            let found = verdicts(&edited, &[property]);
             assert_eq!(found[property], Verdict::Proved, "{name}, {edit:?}");
         }
     }
@@ -104,7 +140,7 @@ fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
 
 /// `PARAMCHECK_ONLY` selects the models whose path contains it.
 #[test]
-#[ignore = "it checks the corpus eight times"]
+#[ignore = "it checks the corpus ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     let folders = [corpus::folders("examples"), corpus::folders("tests/cases/rewriting")].concat();
     let mut entries = folders.iter().flat_map(|folder| corpus::entries(folder)).collect_vec();

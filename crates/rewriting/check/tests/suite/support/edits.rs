@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use paramcheck_rewriting_syntax::ast::data::Behavior;
+use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
 
@@ -21,11 +21,23 @@ pub(crate) enum Edit {
     Reorder,
     /// Component types, variables and actions get other names, in another alphabetical order.
     Rename,
+    /// The actions store the parameters that only their guards use, in variables that nothing reads.
+    Store,
+    /// The guards choose these parameters with `exists`, if a quantifier can range over their type.
+    Quantify,
 }
 
 impl Edit {
-    pub(crate) const ALL: [Edit; 6] =
-        [Edit::Guard, Edit::Toggle, Edit::Repeat, Edit::Trivial, Edit::Reorder, Edit::Rename];
+    pub(crate) const ALL: [Edit; 8] = [
+        Edit::Guard,
+        Edit::Toggle,
+        Edit::Repeat,
+        Edit::Trivial,
+        Edit::Reorder,
+        Edit::Rename,
+        Edit::Store,
+        Edit::Quantify,
+    ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
     pub(crate) fn apply(self, text: &str) -> Option<String> {
@@ -36,6 +48,8 @@ impl Edit {
             Edit::Repeat => repeated(model),
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
+            Edit::Store => stored(text, &model),
+            Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
             Edit::Rename => Some(renamed(text, &model)).filter(|edited| parse(edited).diagnostics.is_empty()),
         }
@@ -64,6 +78,140 @@ fn guarded(text: &str, model: &Model, guard: &str, assignment: &str) -> Option<S
         None => format!("{head} when {guard}"),
     };
     Some(format!("{}var zz: bool = false; {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
+}
+
+/// A parameter of an action.
+struct Parameter<'a> {
+    name: &'a str,
+    domain: &'a Type,
+    /// Whether the block mentions it.
+    is_used: bool,
+}
+
+/// The parts of an action.
+struct Parts<'a> {
+    parameters: Vec<Parameter<'a>>,
+    guard: String,
+    statements: String,
+}
+
+/// Rewrites each action that has a guard and a block, if `edit` returns that it has changed the parts.
+fn with_actions<'a>(
+    text: &str,
+    model: &'a Model,
+    mut edit: impl FnMut(&mut Parts<'a>) -> bool,
+) -> Option<String> {
+    let mut edited = text.to_owned();
+    for item in model.items.iter().rev() {
+        let Item::Action(Action { name, behavior, span }) = item else { continue };
+        let Behavior { parameters, guard: Some(guard), block: Some(block) } = behavior else { continue };
+        let statements = &text[block.span.start + 1..block.span.end - 1];
+        let guard = text[guard.span.start..guard.span.end].to_owned();
+
+        let mut parts = Parts { parameters: Vec::new(), guard, statements: statements.to_owned() };
+        for group in parameters {
+            for name in &group.names {
+                let is_used = statements.split(is_separator).any(|word| word == name.text);
+                parts.parameters.push(Parameter { name: &name.text, domain: &group.domain, is_used });
+            }
+        }
+
+        if edit(&mut parts) {
+            let Parts { parameters, guard, statements } = parts;
+            let declared: Vec<_> = parameters
+                .iter()
+                .map(|own| format!("{}: {}", own.name, type_text(text, own.domain)))
+                .collect();
+            let action =
+                format!("action {}({}) when {guard} {{{statements}}}", name.text, declared.join(", "));
+            edited.replace_range(span.start..span.end, &action);
+        }
+    }
+    (edited != text).then_some(edited)
+}
+
+fn is_separator(letter: char) -> bool {
+    !letter.is_alphanumeric() && letter != '_'
+}
+
+fn type_text(text: &str, domain: &Type) -> String {
+    let inner = &text[domain.span().start..domain.span().end];
+    match domain {
+        Type::Set(member) => format!("set of {}", type_text(text, member)),
+        Type::Enumeration(_) => format!("{{{inner}}}"),
+        _ => inner.to_owned(),
+    }
+}
+
+/// Returns the definition of a declared type.
+fn definition<'a>(model: &'a Model, name: &str) -> Option<&'a TypeBody> {
+    model.items.iter().find_map(|item| match item {
+        Item::Type(definition) if definition.name.text == name => Some(&definition.body),
+        _ => None,
+    })
+}
+
+/// Whether a quantifier can range over a type.
+fn is_enumerable(model: &Model, domain: &Type) -> bool {
+    let Type::Named(name) = domain else { return matches!(domain, Type::Range(_)) };
+    match definition(model, &name.text) {
+        None => name.text != "nat",
+        Some(TypeBody::Alias(other)) => matches!(other, Type::Enumeration(_)) || is_enumerable(model, other),
+        Some(TypeBody::Record(fields)) => fields.iter().all(|field| is_enumerable(model, &field.domain)),
+        Some(TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural) => false,
+    }
+}
+
+/// Stores the last such parameter of each action. There is one variable for each type, since each multiplies the states.
+fn stored(text: &str, model: &Model) -> Option<String> {
+    let mut types = Vec::new();
+    let mut edited = with_actions(text, model, |parts| {
+        let Some(parameter) = parts.parameters.iter().rfind(|own| !own.is_used) else { return false };
+        let domain = type_text(text, parameter.domain);
+        let number = types.iter().position(|known| *known == domain).unwrap_or(types.len());
+        if number == types.len() {
+            types.push(domain);
+        }
+        parts.statements += &format!(" zz{number} := {}; ", parameter.name);
+        true
+    })?;
+
+    // A type may have no components, and then `any` has no value.
+    for (number, domain) in types.iter().enumerate() {
+        let is_component =
+            model.items.iter().any(|item| matches!(item, Item::Component(own) if own.name.text == *domain));
+        let initial = if is_component { "? = none" } else { " = any" };
+        edited += &format!("\nvar zz{number}: {domain}{initial};\n");
+    }
+    Some(edited)
+}
+
+fn quantified(text: &str, model: &Model) -> Option<String> {
+    // Fairness depends on the parameters.
+    if model
+        .items
+        .iter()
+        .any(|item| matches!(item, Item::Liveness(_) | Item::Response(_) | Item::Fairness(_)))
+    {
+        return None;
+    }
+
+    with_actions(text, model, |parts| {
+        // `other` excludes the parameters.
+        if [&parts.guard, &parts.statements]
+            .iter()
+            .any(|part| part.split(is_separator).any(|word| word == "other"))
+        {
+            return false;
+        }
+        let before = parts.parameters.len();
+        for chosen in parts.parameters.extract_if(.., |own| !own.is_used && is_enumerable(model, own.domain))
+        {
+            parts.guard =
+                format!("exists {} in {}: ({})", chosen.name, type_text(text, chosen.domain), parts.guard);
+        }
+        parts.parameters.len() < before
+    })
 }
 
 fn repeated(mut model: Model) -> Option<String> {
@@ -118,7 +266,6 @@ fn renamed(text: &str, model: &Model) -> String {
         }
     }
 
-    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
     let mut edited = String::new();
     for piece in text.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);

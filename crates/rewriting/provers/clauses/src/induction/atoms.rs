@@ -1,17 +1,19 @@
 //! Proposes the derived fields that guesses may use: counts, and [defined atoms](crate::defined). Any definition is sound,
 //! so these are only heuristics.
 //!
-//! Most come from the guards. A step that has waited for a quorum records only its decision, so an invariant must say
+//! Most come from the [`guards`]. A step that has waited for a quorum records only its decision, so an invariant must say
 //! that *some* quorum satisfies the guard. That quorum may also be gone later, or may still be forming. So invariants are
 //! often about a *variant* of the guard's condition: without one of its parts, or with the components that can still
 //! satisfy it. The variants are the same whether the model counts a quorum or has a type of quorums.
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE, Update};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, Theory};
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
+use super::comparisons::{self, Comparison};
+use super::guards::{self, Part, Scope, hiding, quantified_parts};
 use super::views::{Derived, Polarity};
 use crate::cover::Cover;
 use crate::cube::{Cube, Literal, Pattern, Place};
@@ -21,9 +23,6 @@ use crate::search::Search;
 use crate::tuning::atoms::{MAX_ANCHORS, MAX_ATOMS, MAX_COUNTS};
 use crate::tuning::wide_arrays::WIDE_ARITY;
 use crate::witnesses;
-
-/// Names with their sorts.
-type Scope = [(Name, SortId)];
 
 /// Growing sets of derived fields, for successive rounds. A needless field invites guesses that are hard to prove.
 pub(super) struct Atoms {
@@ -38,6 +37,8 @@ struct Generator<'t> {
     /// The theory of the model, and the one that gets the definitions.
     model: &'t Theory,
     theory: &'t mut Theory,
+    /// The steps, in [normal form](guards).
+    steps: &'t [Step],
     /// The fields so far, and the number of those that have been [taken](Generator::take).
     found: Vec<FieldId>,
     taken: usize,
@@ -48,7 +49,9 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     let translation = search.samples.translation;
     let model = &translation.theory;
     let counts = model.fields.indices().filter(|field| model.fields[*field].is_threshold()).collect_vec();
-    let mut generator = Generator { model, theory: &mut search.theory, found: counts.clone(), taken: 0 };
+    let steps = &guards::normal_steps(model, &search.properties);
+    let mut generator =
+        Generator { model, steps, theory: &mut search.theory, found: counts.clone(), taken: 0 };
 
     // The counts, and the premises of the properties.
     let mut first = generator.take(usize::MAX, Polarity::Both);
@@ -59,18 +62,23 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     first.extend(generator.take(MAX_ATOMS, Polarity::Both));
 
     // A decision implies that it has had a quorum, and that its rivals can no longer get one.
-    model.steps.iter().for_each(|step| generator.guard_parts(step, true));
+    steps.iter().for_each(|step| generator.quorums(step));
     first.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
     first.iter().for_each(|atom| generator.vary_quorum(atom.field));
     first.extend(generator.take(MAX_ATOMS, Polarity::Denied));
 
     // These only abbreviate clauses with more elements.
-    model.fields.indices().for_each(|field| generator.applications(field, ordered));
+    let positions = ordered.iter().map(|sort| Comparison::by_position(model, *sort)).collect_vec();
+    let orders = positions.iter().cloned().chain(comparisons::tested(model)).unique().collect_vec();
+    for (field, order) in model.fields.indices().cartesian_product(&orders) {
+        generator.applications(field, order);
+    }
     first.extend(generator.take(MAX_ATOMS, Polarity::Both));
 
     let mut existential = first.clone();
-    ordered.iter().for_each(|sort| generator.ends(*sort));
+    positions.iter().chain(&comparisons::of_components(model)).for_each(|order| generator.ends(order));
     model.fields.indices().for_each(|field| generator.projections(field, false));
+    first.iter().for_each(|atom| generator.project_application(atom.field));
     existential.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
     for (field, owner, mask) in witnesses::templates(translation).into_iter().flat_map(|template| template.0)
     {
@@ -82,10 +90,10 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     let mut all = existential.clone();
     all[..first.len()].iter_mut().for_each(|atom| atom.polarity = Polarity::Both);
     invariants.for_each(|property| generator.error_parts(&property.goal.condition, &[], false));
-    model.steps.iter().for_each(|step| generator.guard_parts(step, false));
+    steps.iter().for_each(|step| generator.guard_parts(step));
     all.extend(generator.take(MAX_ATOMS, Polarity::Both));
     model.fields.indices().for_each(|field| generator.projections(field, true));
-    model.steps.iter().for_each(|step| generator.guard_projections(step));
+    steps.iter().for_each(|step| generator.guard_projections(step));
     all.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
     Atoms { first, existential, all }
 }
@@ -132,38 +140,6 @@ pub(super) fn projected(search: &mut Search<'_>, cube: Cube, rejected: &[Pattern
     best
 }
 
-/// Returns the outermost quantifiers and targets of a formula.
-fn quantified_parts(formula: &Formula) -> Vec<&Formula> {
-    match formula {
-        Formula::And(parts) | Formula::Or(parts) => parts.iter().flat_map(quantified_parts).collect(),
-        Formula::Test(..) | Formula::Same(..) => Vec::new(),
-        Formula::Exists(..) | Formula::Forall(..) | Formula::Target(..) => vec![formula],
-    }
-}
-
-/// Returns `body` with an existential quantifier for each of its free names that is in `hidden`.
-fn hiding(hidden: &Scope, body: Formula) -> Formula {
-    let free = free_names(&body);
-    let bound = hidden.iter().filter(|(name, _)| free.contains(name));
-    bound.rfold(body, |body, &(name, sort)| Formula::exists(name, sort, body))
-}
-
-/// Returns the parameters of a step on which its effect does not depend.
-fn unrecorded(step: &Step) -> Vec<(Name, SortId)> {
-    let mut recorded = Vec::new();
-    for part in step.updates.values().flat_map(Update::parts) {
-        match part {
-            Update::Element(name) => recorded.push(*name),
-            Update::Copy(atom) | Update::Table(atom, _) | Update::Target(_, atom, _) => {
-                recorded.extend(&atom.arguments)
-            }
-            Update::If(condition, _) => recorded.extend(free_names(condition)),
-            Update::Keep | Update::Any | Update::Constant(_) | Update::Choice(_) => {}
-        }
-    }
-    step.parameters.iter().copied().filter(|(name, _)| !recorded.contains(name)).collect()
-}
-
 /// Returns the elements of a formula in normal form, which have these sorts.
 fn elements(sorts: impl IntoIterator<Item = SortId>) -> Vec<(Name, SortId)> {
     (0..).map(element).zip(sorts).collect()
@@ -198,45 +174,69 @@ impl Generator<'_> {
         !self.model.steps.iter().any(|step| self.model.affects(step, formula))
     }
 
-    /// Adds the quantified parts of the conditions of a step, for some values of the parameters that it does not record. If
-    /// `needs_quorum`, only the parts of the form `exists q: forall n` count, where `n` may be a member of `q`.
-    fn guard_parts(&mut self, step: &Step, needs_quorum: bool) {
-        let hidden = unrecorded(step);
-        let parameters = step.parameters.iter().map(|(name, _)| *name).collect_vec();
-        for part in step.formulas().flat_map(quantified_parts) {
-            // The condition of an update may be about the cell that it assigns.
-            if self.is_rigid(part) || !free_names(part).iter().all(|name| parameters.contains(name)) {
-                continue;
-            }
-
-            let closed = hiding(&hidden, part.clone());
-            let is_quorum = matches!(&closed, Formula::Exists(_, _, inner)
-            if quantified_parts(inner).iter().any(|part| matches!(part, Formula::Forall(_, _, body) if !matches!(**body, Formula::Forall(..)))));
-            if is_quorum || !needs_quorum {
-                self.add(&closed, &step.parameters);
+    /// Adds the quantified parts of the conditions of a step, for some values of the parameters that it does not record.
+    fn guard_parts(&mut self, step: &Step) {
+        for Part { formula, hidden } in guards::parts(step) {
+            if !self.is_rigid(&formula) {
+                self.add(&hiding(&hidden, formula), &step.parameters);
             }
         }
     }
 
-    /// If a field gives each component an identifier or an epoch of an `ordered` type, applies the order and the Boolean
+    /// Adds the parts of the conditions of a step that have the form `exists q: forall n`, where `n` may be a member of `q`.
+    fn quorums(&mut self, step: &Step) {
+        for Part { formula, mut hidden } in guards::parts(step) {
+            let Formula::Forall(member, _, body) = &formula else { continue };
+            if self.is_rigid(&formula) || matches!(**body, Formula::Forall(..)) {
+                continue;
+            }
+
+            // An invariant is about some quorum even if the step records which one it has used.
+            let free = free_names(&formula);
+            hidden.retain(|(name, _)| free.contains(name));
+            if hidden.is_empty() {
+                hidden.extend(
+                    step.parameters.iter().filter(|(name, _)| self.tests_membership(body, *member, *name)),
+                );
+            }
+            if hidden.len() == 1 {
+                self.add(&hiding(&hidden, formula), &step.parameters);
+            }
+        }
+    }
+
+    /// Whether a disjunct of `body` tests a constant array that relates `member` to `quorum`, of another type.
+    fn tests_membership(&self, body: &Formula, member: Name, quorum: Name) -> bool {
+        let Formula::Or(parts) = body else { return false };
+        parts.iter().any(|part| {
+            let Formula::Test(atom, _) = part else { return false };
+            (atom.arguments[..] == [member, quorum] || atom.arguments[..] == [quorum, member])
+                && comparisons::is_constant(self.model, atom.field)
+                && !self.model.fields[atom.field].arguments.iter().all_equal()
+        })
+    }
+
+    /// If a field gives each component an identifier or an epoch that `order` compares, applies the order and the Boolean
     /// arrays to it, as in `x.epoch left of e`, `x.epoch left of y.epoch` and `x.epoch in y.offers`.
-    fn applications(&mut self, id: FieldId, ordered: &[SortId]) {
+    fn applications(&mut self, id: FieldId, order: &Comparison) {
         let field = &self.model.fields[id];
         let (&[Some(owner)], Some(sort)) = (&field.arguments[..], field.range.sort()) else { return };
-        if owner == sort || !ordered.contains(&sort) {
+        let is_identifier = comparisons::is_constant(self.model, id);
+        let is_component = self.model.is_component(sort);
+        if owner == sort || sort != order.sort || !(is_component || is_identifier) {
             return;
         }
         let [first, second] = [0, 1].map(element);
-        let [target, other_target] = [0, 1].map(Name::Witness);
+        let target = Name::Witness(0);
         let applied = |test| Formula::target(target, Atom::new(id, [first]), test);
 
-        let is_below = Atom::new(self.model.left, [target, second]).within(TRUE);
-        self.add(&applied(is_below.negated()), &elements([owner, sort]));
-        let is_below = Atom::new(self.model.left, [target, other_target]).within(TRUE);
-        self.add(
-            &applied(Formula::target(other_target, Atom::new(id, [second]), is_below)),
-            &elements([owner, owner]),
-        );
+        if is_component {
+            self.add(&applied(order.between([target, second]).negated()), &elements([owner, sort]));
+        }
+        self.add(&order.by_key(self.model, owner, id).formula, &elements([owner, owner]));
+        if is_identifier {
+            self.copies(id, owner, sort);
+        }
 
         for (array, declared) in
             self.model.fields.enumerate().filter(|(_, field)| field.range == Range::boolean())
@@ -247,6 +247,24 @@ impl Generator<'_> {
                 _ => continue,
             };
             self.add(&applied(Atom::new(array, arguments).within(TRUE)), &elements([owner, other]));
+        }
+    }
+
+    /// Adds the claims that a variable or a channel has the identifier of a component, as in `y.out == x.id` and
+    /// `x.id in y.inbox`. The identifiers are of `sort`.
+    fn copies(&mut self, identifier: FieldId, owner: SortId, sort: SortId) {
+        let target = Name::Witness(0);
+        for (id, field) in self.model.fields.enumerate() {
+            if field.range.sort() != Some(sort) || comparisons::is_constant(self.model, id) {
+                continue;
+            }
+            let scope = elements([owner].into_iter().chain(field.arguments.iter().flatten().copied()));
+            let has_copy = Atom::new(id, (1..scope.len()).map(element)).points_to(target);
+            let indices = scope.get(2..).unwrap_or_default();
+            self.add(
+                &Formula::target(target, Atom::new(identifier, [element(0)]), hiding(indices, has_copy)),
+                &scope,
+            );
         }
     }
 
@@ -311,7 +329,7 @@ impl Generator<'_> {
             }
         }
 
-        let steps = self.model.steps.iter().filter(|step| self.model.affects(step, condition));
+        let steps = self.steps.iter().filter(|step| self.model.affects(step, condition));
         let chances = steps.filter_map(|step| self.chance(step, condition, scope));
         variants.push(Formula::any([condition.clone()].into_iter().chain(chances)));
 
@@ -342,11 +360,10 @@ impl Generator<'_> {
         Some(Formula::all(tests.cloned()).renamed(&rename))
     }
 
-    /// Adds "x is not the last component of its type" and "x is not the first".
-    fn ends(&mut self, sort: SortId) {
-        for pair in [[0, 1], [1, 0]] {
-            let is_beyond = Atom::new(self.model.left, pair.map(element)).within(TRUE);
-            self.add(&Formula::exists(element(1), sort, is_beyond), &elements([sort]));
+    /// Adds "x is not the greatest component" and "x is not the least".
+    fn ends(&mut self, order: &Comparison) {
+        for is_beyond in order.directions(self.model) {
+            self.add(&Formula::exists(element(1), order.sort, is_beyond), &elements([order.sort]));
         }
     }
 
@@ -374,6 +391,17 @@ impl Generator<'_> {
         } else if scope.len() >= WIDE_ARITY {
             self.project_on_each(&is_set, &scope);
         }
+    }
+
+    /// Adds "the identifier of x is somewhere", if the atom says that it is in a certain place, as `x.id in y.inbox` does.
+    fn project_application(&mut self, field: FieldId) {
+        let Some(Formula::Target(target, key, test)) = definition(self.theory, field) else { return };
+        if !comparisons::is_constant(self.model, key.field) || self.is_rigid(&test) {
+            return;
+        }
+        let scope = elements(self.theory.fields[field].arguments.iter().flatten().copied());
+        let places = scope.iter().copied().filter(|(name, _)| !key.arguments.contains(name)).collect_vec();
+        self.add(&Formula::target(target, key, hiding(&places, Formula::clone(&test))), &scope);
     }
 
     /// Adds the claims that a step with many parameters is enabled for a certain value of one of them.

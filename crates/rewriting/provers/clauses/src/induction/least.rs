@@ -8,6 +8,7 @@ use paramcheck_rewriting_logic::proof::Inference;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, Theory};
 use paramcheck_rewriting_translation::theory::HintedFormula;
 
+use super::comparisons;
 use super::instances::ordered_sorts;
 use crate::refute::Premise;
 use crate::search::Search;
@@ -41,13 +42,17 @@ impl Set {
     }
 }
 
-/// Returns the instances that every refutation may use: each type has a first and a last component, and so do the
-/// contenders for a step, in the orders by which they block each other.
+/// Returns the instances that every refutation may use: each type has a first and a last component, by position and in
+/// the other [`comparisons`]. So do the contenders for a step, in the orders by which they block each other.
 pub(super) fn common(theory: &Theory) -> Vec<Least> {
     let mut all = Vec::new();
     for sort in theory.sorts.indices().filter(|sort| theory.is_component(*sort)) {
         let whole = Set { sort, condition: Formula::constant(true) };
         all.extend(by_relation(theory.left).map(|order| whole.ordered_by(order)));
+    }
+    for comparison in comparisons::of_components(theory) {
+        let whole = Set { sort: comparison.sort, condition: Formula::constant(true) };
+        all.extend(comparison.directions(theory).map(|order| whole.ordered_by(order)));
     }
 
     for step in &theory.steps {

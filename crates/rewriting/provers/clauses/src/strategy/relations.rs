@@ -3,11 +3,11 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::TRUE;
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Theory};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_rules::error::structure::Relation;
 
 use crate::Depth;
-use crate::cube::{Element, Literal};
+use crate::cube::{Element, Literal, is_link, is_passive, set_of};
 use crate::induction::shape_relations;
 use crate::search::Search;
 use crate::tuning::first_instances::{FEW_INSTANCES, FIRST_SAMPLE_WORK};
@@ -33,10 +33,6 @@ pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Sto
         }
     }
     Ok(true)
-}
-
-fn is_link(theory: &Theory, field: FieldId) -> bool {
-    matches!(theory.fields[field].meaning, Meaning::Bound(_)) && theory.fields[field].arguments.len() > 1
 }
 
 /// Returns the relations that the model or a property mentions.
@@ -79,7 +75,7 @@ fn orders(search: &Search<'_>) -> Vec<FieldId> {
     let theory = &search.theory;
     let links = search.relations.iter().filter(|field| is_link(theory, **field));
     let mut known = links.map(|link| extension(search, *link)).collect_vec();
-    let nearly_total = extension(search, theory.left).len() * 9 / 10;
+    let nearly_total = active_pairs(search, &extension(search, theory.left)) * 9 / 10;
 
     let mut orders = Vec::new();
     for (id, field) in theory.fields.enumerate() {
@@ -89,7 +85,7 @@ fn orders(search: &Search<'_>) -> Vec<FieldId> {
             _ => continue,
         }
         let pairs = extension(search, id);
-        if (1..nearly_total).contains(&pairs.len()) && !known.contains(&pairs) {
+        if !pairs.is_empty() && active_pairs(search, &pairs) < nearly_total && !known.contains(&pairs) {
             known.push(pairs);
             orders.push(id);
         }
@@ -109,4 +105,15 @@ fn extension(search: &Search<'_>, relation: FieldId) -> Vec<(usize, Vec<Element>
         }
     }
     pairs
+}
+
+/// Counts the pairs of an [`extension`] that have no number or other passive value. With these, every order looks partial.
+fn active_pairs(search: &Search<'_>, pairs: &[(usize, Vec<Element>)]) -> usize {
+    let passive =
+        search.theory.sorts.indices().filter(|sort| is_passive(&search.theory, *sort)).collect_vec();
+    let active = pairs.iter().filter(|(instance, pair)| {
+        let members = &search.samples.instances[*instance].members;
+        passive.iter().all(|sort| members[*sort] & set_of(pair.iter().copied()) == 0)
+    });
+    active.count()
 }

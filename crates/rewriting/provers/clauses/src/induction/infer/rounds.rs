@@ -9,11 +9,11 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
 use super::{Encoded, Prover};
-use crate::cube::Pattern;
+use crate::cube::{Pattern, is_link, is_passive};
 use crate::defined::is_defined;
 use crate::induction::topology::shape_relations;
 use crate::induction::views::{Template, Views};
-use crate::induction::{Claims, Diagnosis, Endings, atoms, instances};
+use crate::induction::{Claims, Diagnosis, Endings, atoms, comparisons, instances};
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
@@ -272,7 +272,14 @@ impl Prover<'_, '_> {
         let model = &self.search.samples.translation.theory;
         let mut ordered = instances::ordered_sorts(self.search);
         let atoms = atoms::propose(self.search, &ordered);
-        if ordered.is_empty() {
+
+        // The paths of a line or a ring are described by position.
+        let relations = &self.search.relations;
+        let is_linear = relations.iter().any(|field| is_link(model, *field))
+            && relations.iter().all(|field| {
+                *field == model.left || matches!(model.fields[*field].meaning, Meaning::Bound(_))
+            });
+        if ordered.is_empty() || is_linear && ordered.iter().all(|sort| is_passive(model, *sort)) {
             ordered.extend(model.sorts.indices());
         }
 
@@ -295,6 +302,14 @@ impl Prover<'_, '_> {
             Template { derived: atoms.all, ..first.clone() },
             Template { max_elements: 5, max_literals: 6, ..first },
         ];
+
+        // An identifier travels any distance. A guess with a link is shorter than one about the whole path, but it only
+        // leads to another guess about the next link. `examples/variables/chang-roberts-fifo.rws` needs this round.
+        if is_linear && !comparisons::of_components(model).is_empty() {
+            let mut unlinked = templates[0].clone();
+            unlinked.fields.retain(|field| !is_link(model, *field));
+            templates.insert(0, unlinked);
+        }
         templates.dedup();
         templates
     }

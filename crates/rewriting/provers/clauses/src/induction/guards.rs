@@ -1,0 +1,146 @@
+//! Brings the steps into a normal form, so that [atoms](super::atoms) do not depend on the spelling of a guard.
+//!
+//! A step may choose a value by a parameter or by `exists`, and may store it in a variable that nothing reads. All of these
+//! have the same normal form. It only suggests atoms; obligations are about the steps as they are written.
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::formula::{Formula, Name, Update};
+use paramcheck_rewriting_logic::theory::{Dependence, FieldId, SortId, Step, Theory};
+use rustc_hash::FxHashSet;
+
+use crate::Property;
+use crate::defined::{conjuncts, free_names};
+
+/// Names with their sorts.
+pub(super) type Scope = [(Name, SortId)];
+
+/// A quantifier or a target in a condition of a step.
+pub(super) struct Part {
+    pub(super) formula: Formula,
+    /// The names on which the effect of the step does not depend. The other free names are parameters.
+    pub(super) hidden: Vec<(Name, SortId)>,
+}
+
+/// Returns the steps with a parameter for each existential conjunct of the guard, and without the updates of variables
+/// that affect no guard and no property.
+pub(super) fn normal_steps(model: &Theory, properties: &[Property<'_>]) -> Vec<Step> {
+    let relevant = relevant_fields(model, properties);
+    let mut steps = model.steps.iter().cloned().collect_vec();
+    for step in &mut steps {
+        step.updates.retain(|field, _| relevant.contains(field));
+        step.guard = opened(&step.guard, &mut step.parameters);
+    }
+    steps
+}
+
+/// Returns the cone of influence of the guards and the properties.
+fn relevant_fields(model: &Theory, properties: &[Property<'_>]) -> FxHashSet<FieldId> {
+    let guards = model.steps.iter().map(|step| &step.guard);
+    let errors = properties.iter().map(|property| &property.goal.condition);
+    let mut open = guards.chain(errors).flat_map(Formula::atoms).map(|atom| atom.field).collect_vec();
+
+    let mut relevant = FxHashSet::default();
+    while let Some(field) = open.pop() {
+        if !relevant.insert(field) {
+            continue;
+        }
+        if let Dependence::Derived(sources) = model.fields[field].meaning.dependence() {
+            open.extend(sources);
+        }
+        for part in model.steps.iter().filter_map(|step| step.updates.get(&field)).flat_map(Update::parts) {
+            match part {
+                Update::Copy(atom) | Update::Table(atom, _) | Update::Target(_, atom, _) => {
+                    open.push(atom.field)
+                }
+                Update::If(condition, _) => open.extend(condition.atoms().map(|atom| atom.field)),
+                Update::Keep | Update::Any | Update::Constant(_) | Update::Element(_) | Update::Choice(_) => {
+                }
+            }
+        }
+    }
+    relevant
+}
+
+/// Removes the quantifiers of the existential conjuncts of a guard, and appends a parameter for each.
+fn opened(guard: &Formula, parameters: &mut Vec<(Name, SortId)>) -> Formula {
+    match guard {
+        Formula::And(parts) => Formula::all(parts.iter().map(|part| opened(part, parameters))),
+        Formula::Exists(bound, sort, body) => {
+            // Two conjuncts may bind the same name, but no guard has a constant.
+            let parameter = Name::numbered(Name::Constant, parameters.len());
+            parameters.push((parameter, *sort));
+            opened(&body.renamed(&|name| if name == *bound { parameter } else { name }), parameters)
+        }
+        _ => guard.clone(),
+    }
+}
+
+/// Returns the quantified parts of the conditions of a step in normal form: the outermost ones, and those that are only
+/// inside existential quantifiers.
+pub(super) fn parts(step: &Step) -> Vec<Part> {
+    let hidden = unrecorded(step);
+    let mut parts = Vec::new();
+    for condition in step.formulas() {
+        add_parts(condition, &hidden, &mut parts);
+    }
+
+    // An unrecorded parameter stands for a quantifier around the conjuncts that mention it.
+    let mut guard = step.guard.clone();
+    for &(name, sort) in hidden.iter().rev() {
+        let (inside, outside): (Vec<_>, Vec<_>) =
+            conjuncts(&guard).iter().cloned().partition(|part| free_names(part).contains(&name));
+        let quantified = hiding(&[(name, sort)], Formula::all(inside));
+        guard = Formula::all(outside.into_iter().chain([quantified]));
+    }
+    for part in conjuncts(&guard).iter().filter(|part| matches!(part, Formula::Exists(..))) {
+        parts.push(Part { formula: part.clone(), hidden: Vec::new() });
+    }
+
+    // The condition of an update may be about the cell that it assigns.
+    parts.retain(|part| {
+        let known = step.parameters.iter().chain(&part.hidden).map(|(name, _)| *name).collect_vec();
+        free_names(&part.formula).iter().all(|name| known.contains(name))
+    });
+    parts
+}
+
+fn add_parts(condition: &Formula, hidden: &Scope, parts: &mut Vec<Part>) {
+    for part in quantified_parts(condition) {
+        parts.push(Part { formula: part.clone(), hidden: hidden.to_vec() });
+        if let Formula::Exists(name, sort, body) = part {
+            add_parts(body, &[hidden, &[(*name, *sort)]].concat(), parts);
+        }
+    }
+}
+
+/// Returns the outermost quantifiers and targets of a formula.
+pub(super) fn quantified_parts(formula: &Formula) -> Vec<&Formula> {
+    match formula {
+        Formula::And(parts) | Formula::Or(parts) => parts.iter().flat_map(quantified_parts).collect(),
+        Formula::Test(..) | Formula::Same(..) => Vec::new(),
+        Formula::Exists(..) | Formula::Forall(..) | Formula::Target(..) => vec![formula],
+    }
+}
+
+/// Returns `body` with an existential quantifier for each of its free names that is in `hidden`.
+pub(super) fn hiding(hidden: &Scope, body: Formula) -> Formula {
+    let free = free_names(&body);
+    let bound = hidden.iter().filter(|(name, _)| free.contains(name));
+    bound.rfold(body, |body, &(name, sort)| Formula::exists(name, sort, body))
+}
+
+/// Returns the parameters of a step on which its effect does not depend.
+fn unrecorded(step: &Step) -> Vec<(Name, SortId)> {
+    let mut recorded = Vec::new();
+    for part in step.updates.values().flat_map(Update::parts) {
+        match part {
+            Update::Element(name) => recorded.push(*name),
+            Update::Copy(atom) | Update::Table(atom, _) | Update::Target(_, atom, _) => {
+                recorded.extend(&atom.arguments)
+            }
+            Update::If(condition, _) => recorded.extend(free_names(condition)),
+            Update::Keep | Update::Any | Update::Constant(_) | Update::Choice(_) => {}
+        }
+    }
+    step.parameters.iter().copied().filter(|(name, _)| !recorded.contains(name)).collect()
+}
