@@ -12,12 +12,13 @@ use std::ops::RangeFrom;
 
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
+pub(crate) use numbers::Arithmetic;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
-use paramcheck_rewriting_protocol::model::{Domain, Relation};
+use paramcheck_rewriting_protocol::model::{Domain, Initial, Relation};
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_translation::theory::{Source, Translation};
 
@@ -208,7 +209,7 @@ impl Printer<'_> {
                     self.theory.is_component(cube.sorts[anchor]) || holder(cube, anchor).is_some()
                 }) && inner.all(|atom| self.has_name(atom.field))
             }
-            _ => self.has_name(atom.field),
+            _ => self.has_name(atom.field) && !self.tests_root(&cube.sorts, atom),
         })
     }
 
@@ -277,9 +278,40 @@ impl Printer<'_> {
             (_, Some(Relation::Closure(link)), _) => {
                 format!("{}+({})", protocol.architecture.links[link].name, arguments.join(", "))
             }
+            (_, None, [x]) if let Some(atom) = self.brackets(field) => {
+                return Text::compare(x, ["is created as", "is not created as"], &atom);
+            }
             _ => format!("{}({})", own.name, arguments.join(", ")),
         };
         Text::new(holds.clone(), format!("!{holds}"))
+    }
+
+    /// Writes the atom of the architecture, such as `Node[root = true]`, if `relation` has the components that it creates.
+    fn brackets(&self, relation: FieldId) -> Option<String> {
+        let protocol = self.translation.protocol;
+        let Meaning::Bound(uses) = &self.theory.fields[relation].meaning else { return None };
+        let brackets = protocol.overrides.iter().find(|brackets| {
+            let created = brackets.atoms.iter().map(|&(rule, created)| (rule, vec![created]));
+            created.sorted().dedup().collect_vec() == *uses
+        })?;
+
+        let mut owner = None;
+        let mut values = Vec::new();
+        for (id, initial) in &brackets.values {
+            let variable = &protocol.variables[*id];
+            let value = match initial {
+                Initial::Any => "any".to_owned(),
+                Initial::OneOf(all) => {
+                    all.iter().map(|value| protocol.constant_name(&variable.ty, *value)).join(" | ")
+                }
+                Initial::Owner => "self".to_owned(),
+                Initial::Number(number) => number.to_string(),
+                Initial::Neighbor(_) => return None,
+            };
+            owner = variable.owner;
+            values.push(if protocol.is_state(*id) { value } else { format!("{} = {value}", variable.name) });
+        }
+        Some(format!("{}[{}]", protocol.architecture.types[owner?].name, values.join(", ")))
     }
 
     /// Writes a literal. `used` components have a name.

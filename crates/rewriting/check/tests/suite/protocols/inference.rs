@@ -221,3 +221,10 @@ fn the_checker_distinguishes_cells_by_each_of_eight_indices() {
         assert!(rejection(&model(indices), &certificate).is_some(), "index {position}");
     }
 }
+
+#[test]
+fn the_clauses_about_a_tree_with_numbers_are_in_the_terms_of_the_model() {
+    let clauses = why(&read("unbounded/repeated-wave"), "safe");
+    assert!(clauses.contains("created as Node[root = true]"), "{clauses}");
+    assert!(!clauses.contains("not shown") && !clauses.contains("start 1"), "{clauses}");
+}

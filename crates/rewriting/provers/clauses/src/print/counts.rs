@@ -147,7 +147,10 @@ impl Printer<'_> {
                 let word = if matches!(formula, Formula::Exists(..)) { "exists" } else { "forall" };
                 let name = self.bound_name(names);
                 let body = self.formula(body, &[names, std::slice::from_ref(&name)].concat());
-                format!("({word} {name} in {}: {body})", self.theory.sorts[*sort].name)
+                match self.searched_length(formula) {
+                    Some(length) => format!("({word} {name} < {}: {body})", self.place(&length, names)),
+                    None => format!("({word} {name} in {}: {body})", self.theory.sorts[*sort].name),
+                }
             }
         }
     }
@@ -163,7 +166,7 @@ impl Printer<'_> {
                 && let Some(none) = parts.iter().position(|other| *other == atom.within(NONE))
             {
                 texts[none] = None;
-                texts[at] = Some(self.formula(body, &[names, &[self.place(atom, names)]].concat()));
+                texts[at] = Some(self.operand(body, &[names, &[self.place(atom, names)]].concat()));
             }
         }
         texts.into_iter().flatten().collect()

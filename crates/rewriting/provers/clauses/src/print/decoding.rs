@@ -9,9 +9,11 @@ use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Name, TRUE, Values};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_protocol::model::VariableId;
+use paramcheck_rewriting_rules::error::structure::Relation;
 
 use super::numbers::{Arithmetic, is_natural};
 use super::{Printer, Text};
+use crate::cube::is_passive;
 use crate::defined::definition;
 
 /// The ways in which some literals involve the infinite types.
@@ -78,7 +80,15 @@ impl Printer<'_> {
     }
 
     pub(super) fn is_passive(&self, sort: SortId) -> bool {
-        self.theory.component_type(sort).is_some_and(|ty| self.theory.architecture.is_bounded(ty))
+        is_passive(self.theory, sort)
+    }
+
+    /// Whether an atom says that a component is above a passive value. All values are below the root of the rewriting
+    /// tree, in branches of their own, so this means that the root creates the component.
+    pub(super) fn tests_root(&self, sorts: &[SortId], atom: &Atom) -> bool {
+        let are_passive = atom.arguments.iter().map(|name| self.is_passive(sorts[position(*name)]));
+        matches!(self.theory.fields[atom.field].meaning, Meaning::Tree(Relation::Above))
+            && are_passive.eq([false, true])
     }
 
     /// Restates a cube for the [decoded theory](Printer::decoded_theory). Returns `None` if it is evidently empty then.
@@ -136,6 +146,19 @@ impl Printer<'_> {
         Some((Atom::new(field, outer.iter().copied()), at))
     }
 
+    /// Returns the length of a sequence, if `formula` says that some cell of it has a certain element, or that none has.
+    /// The unused cells make no difference then.
+    pub(super) fn searched_length(&self, formula: &Formula) -> Option<Atom> {
+        let (Formula::Exists(bound, _, body) | Formula::Forall(bound, _, body)) = formula else {
+            return None;
+        };
+        let Formula::Test(cell, values) = &**body else { return None };
+        let (length, at) = self.length_atom(cell)?;
+        let is_search = values.mask == 0 && values.is_complement == matches!(formula, Formula::Forall(..));
+        let is_position = at == *bound && !length.arguments.contains(bound);
+        (is_search && is_position && self.has_filler(cell.field)).then_some(length)
+    }
+
     /// Returns the premises that the cells in `cube` and among `places` are used.
     pub(super) fn cells_are_used(&self, cube: &Cube, places: &[Atom], names: &[String]) -> Vec<Text> {
         let cells = self.survey(&cube.sorts, &cube.literals).cells;
@@ -150,8 +173,10 @@ impl Printer<'_> {
             let scope =
                 (0..).map(element).zip(sorts).map(|(name, &sort)| Named { name, sort, outer: Some(name) });
             let scope = scope.collect_vec();
-            for (atom, _) in literals.iter().filter(|(atom, values)| !self.tests_filler(atom, values)) {
-                self.survey_atom(atom, &scope, &mut survey);
+            for (atom, values) in literals {
+                if !self.tests_filler(atom, values) && !self.tests_root(sorts, atom) {
+                    self.survey_atom(atom, &scope, &mut survey);
+                }
             }
         }
         survey
@@ -218,6 +243,7 @@ impl Printer<'_> {
                 parts.iter().for_each(|part| self.survey_formula(part, scope, survey));
             }
             Formula::Same(..) => {}
+            _ if self.searched_length(formula).is_some() => {}
             Formula::Test(atom, _) => {
                 // A formula prints every order as `<`, which components lack.
                 let first = scope.iter().rfind(|own| Some(&own.name) == atom.arguments.first());

@@ -8,7 +8,7 @@ use super::{Printer, Text};
 
 /// A field that counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Arithmetic {
+pub(crate) enum Arithmetic {
     Zero,
     Successor,
     Predecessor,
@@ -31,7 +31,7 @@ pub(super) fn orders_numbers(theory: &Theory, cube: &Cube, atom: &Atom) -> bool 
 
 impl Printer<'_> {
     /// Returns the role of a field in arithmetic, if it has one.
-    pub(super) fn arithmetic(&self, field: FieldId) -> Option<Arithmetic> {
+    pub(crate) fn arithmetic(&self, field: FieldId) -> Option<Arithmetic> {
         let protocol = self.translation.protocol;
         let variable = self.translation.sources.get(&field)?.variable;
         let natural = protocol.natural(&protocol.variables[variable].ty)?;
@@ -50,6 +50,11 @@ impl Printer<'_> {
         names: &[String],
         used: usize,
     ) -> Option<Text> {
+        if self.tests_root(&cube.sorts, atom) {
+            let component = &names[position(atom.arguments[0])];
+            let text = Text::compare(component, ["is", "is not"], "created by the root rule");
+            return Some(text.negated_if(values.bits() == FALSE));
+        }
         if !orders_numbers(self.theory, cube, atom) {
             return self.literal(atom, values, names, used);
         }
