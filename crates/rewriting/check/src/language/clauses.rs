@@ -23,7 +23,7 @@ use super::{induction, words};
 
 pub(super) const SMT: Output = Output {
     name: "smt",
-    help: "The proof obligations of a clause invariant, in SMT-LIB",
+    help: "The proof obligations of a safety property, in SMT-LIB",
     extensions: &["smt"],
     needs: Needs::Nothing,
 };
@@ -114,17 +114,17 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
     }
 }
 
-/// Writes the obligations of the proof of one property.
+/// Writes the obligations of the proof of one property, or else those of the invariants as written.
 pub(super) fn emit(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Result<String, Failure> {
     let tuning = Tuning::default();
     let storage = Storage::default();
     let reason = match Problem::new(model.subject(), &tuning, &storage).obligations(id, budget)? {
         Ok(script) => return Ok(script),
-        Err(reason) => reason.map_or("none was found".to_owned(), |reason| reason.to_string()),
+        Err(reason) => reason.map_or("it has no first-order form".to_owned(), |reason| reason.to_string()),
     };
 
     budget.check()?;
     let message =
-        format!("`{}` has no clause invariant, because {reason}", model.properties[id.index()].name);
+        format!("`{}` has no proof obligations, because {reason}", model.properties[id.index()].name);
     Err(Failure::input(&NOT_WRITABLE, message, "check the property to see why"))
 }

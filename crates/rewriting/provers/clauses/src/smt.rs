@@ -1,9 +1,12 @@
 //! Writes the obligations of a proof by clauses in SMT-LIB, so that a solver can confirm them.
 //!
 //! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the direct engine proves
-//! that. Values of finite types are integers, and all components have one sort.
+//! that. Values of finite types are integers, and all components have one sort. For a property without a proof, `written`
+//! has the obligations of the model's own invariants.
 
 mod induction;
+mod integers;
+mod written;
 
 use std::fmt::Write;
 
@@ -13,6 +16,7 @@ use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Range, SortId, Step, Theory};
+pub use written::open_obligations;
 
 use crate::cube::bits;
 
@@ -29,6 +33,14 @@ struct Query {
     title: String,
     declarations: String,
     claims: Vec<String>,
+}
+
+impl Query {
+    /// Returns the commands that decide the query, and then forget it.
+    fn commands(&self) -> String {
+        let claims = self.claims.iter().map(|claim| format!("(assert {claim})\n")).format("");
+        format!("(push)\n{}{claims}(check-sat)\n(pop)\n", self.declarations)
+    }
 }
 
 fn name(name: Name) -> String {
@@ -256,6 +268,45 @@ impl Writer<'_> {
         };
         apply("and", "true", cubes.iter().map(clause))
     }
+
+    /// Declares the sorts and the fields.
+    fn vocabulary(&self) -> String {
+        let mut script = String::new();
+        for sort in self.theory.sorts.indices().map(|sort| self.sort(Some(sort))).unique() {
+            script += &format!("(declare-sort {sort} 0)\n(declare-const none{sort} {sort})\n");
+        }
+        script += "(declare-fun type (Component) Int)\n";
+        for (id, _) in self.theory.fields.enumerate().filter(|(_, field)| field.witness().is_none()) {
+            script += &self.declare(id);
+        }
+        script
+    }
+
+    /// Defines `invariant` as the clauses of `proof`.
+    fn invariant(&self, proof: &Proof) -> String {
+        format!("(define-fun invariant () Bool {})\n", self.excluded(&proof.clauses))
+    }
+
+    /// Returns the queries that show that the clauses of `proof` are inductive.
+    fn clause_queries(&self, proof: &Proof) -> Vec<Query> {
+        if proof.clauses.is_empty() {
+            return Vec::new();
+        }
+        let mut queries = vec![Query {
+            title: "the initial states, given the claims that the direct engine has proved".to_owned(),
+            declarations: String::new(),
+            claims: vec![
+                self.formula(&self.theory.initial),
+                self.excluded(&proof.starts),
+                "(not invariant)".to_owned(),
+            ],
+        }];
+        for step in &self.theory.steps {
+            let next = Writer { after: Some(step), ..*self };
+            queries.push(self.step(step, vec!["invariant".to_owned()], next.excluded(&proof.clauses)));
+        }
+        queries
+    }
 }
 
 /// Returns a script with one query for the initial states, one for each step, and one for the goal.
@@ -263,44 +314,19 @@ pub fn obligations(theory: &Theory, goal: &ErrorStates, proof: &Proof) -> String
     let now = Writer { theory, after: None };
     let mut script =
         "; The proof obligations of a clause invariant. Each query must be unsatisfiable.\n".to_owned();
-    for sort in theory.sorts.indices().map(|sort| now.sort(Some(sort))).unique() {
-        script += &format!("(declare-sort {sort} 0)\n(declare-const none{sort} {sort})\n");
-    }
-    script += "(declare-fun type (Component) Int)\n";
-    script.extend(
-        theory
-            .fields
-            .enumerate()
-            .filter(|(_, field)| field.witness().is_none())
-            .map(|(id, _)| now.declare(id)),
-    );
-    script += &format!("(define-fun invariant () Bool {})\n", now.excluded(&proof.clauses));
+    script += &now.vocabulary();
+    script += &now.invariant(proof);
     for (at, lemma) in proof.lemmas().iter().enumerate() {
         script += &format!("(define-fun lemma{at} () Bool {})\n", now.formula(&lemma.formula));
     }
-    let mut queries = Vec::new();
-    if !proof.clauses.is_empty() {
-        queries.push(Query {
-            title: "the initial states, given the claims that the direct engine has proved".to_owned(),
-            declarations: String::new(),
-            claims: vec![
-                now.formula(&theory.initial),
-                now.excluded(&proof.starts),
-                "(not invariant)".to_owned(),
-            ],
-        });
-        for step in &theory.steps {
-            let next = Writer { theory, after: Some(step) };
-            queries.push(now.step(step, vec!["invariant".to_owned()], next.excluded(&proof.clauses)));
-        }
-    }
+
+    let mut queries = now.clause_queries(proof);
     match &proof.induction {
         Some(lemmas) => queries.extend(induction::queries(theory, goal, &proof.clauses, lemmas)),
         None => queries.push(now.error(goal, vec!["invariant".to_owned(), now.formula(&goal.condition)])),
     }
-    for Query { title, declarations, claims } in queries {
-        let claims = claims.iter().map(|claim| format!("(assert {claim})\n")).format("");
-        let _ = write!(script, "\n; {title}\n(push)\n{declarations}{claims}(check-sat)\n(pop)\n");
+    for query in queries {
+        let _ = write!(script, "\n; {}\n{}", query.title, query.commands());
     }
     script.extend(proof.induction.as_ref().and_then(induction::omissions));
     script

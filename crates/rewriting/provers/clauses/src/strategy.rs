@@ -317,6 +317,8 @@ impl<'a> Prover<'a> {
         }
 
         let theory = self.search.theory.clone();
-        Outcomes { theory, outcomes, enabled, size, samples: count, attempts: self.journal.records() }
+        let proved: Vec<_> = self.search.proved_clauses().map(|(id, _)| id).collect();
+        let known = self.search.proof_of(&proved);
+        Outcomes { theory, outcomes, known, enabled, size, samples: count, attempts: self.journal.records() }
     }
 }

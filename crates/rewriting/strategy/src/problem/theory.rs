@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, PropertyId};
+use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal;
@@ -133,7 +134,7 @@ impl<'s> Problem<'s> {
     }
 
     /// Searches for a clause invariant that implies a safety property, and returns its proof obligations in SMT-LIB.
-    /// The inner error means that none was found, perhaps because there is no theory.
+    /// If none is found, they are those of the invariants as written. The inner error means that there is no theory.
     ///
     /// # Errors
     /// The checker rejects the proof.
@@ -150,7 +151,18 @@ impl<'s> Problem<'s> {
             };
 
         let found = search(&view.translation, &view.claims, Depth::Full, budget)?.outcomes;
-        let Outcome::Proved(proof) = &found.outcomes[position] else { return Ok(Err(None)) };
-        Ok(Ok(smt::obligations(&found.theory, &view.claims[position].property.goal, proof)))
+        let Claim { name, property } = &view.claims[position];
+        if let Outcome::Proved(proof) = &found.outcomes[position] {
+            return Ok(Ok(smt::obligations(&found.theory, &property.goal, proof)));
+        }
+
+        let mut lemmas = Vec::new();
+        for (other, claim) in view.claims.iter().enumerate() {
+            if other != position && !matches!(found.outcomes[other], Outcome::Violated { .. }) {
+                lemmas.push((claim.name, &claim.property));
+            }
+        }
+        let printer = Printer { translation: &view.translation, theory: &found.theory };
+        Ok(Ok(smt::open_obligations(printer, (name, property), &lemmas, &found.known)))
     }
 }

@@ -589,3 +589,47 @@ fn z3_confirms_the_obligations_and_the_side_conditions() {
         }
     }
 }
+
+/// Returns the titles of the obligations of an unproved property that Z3 does not refute.
+fn open_for_z3(text: &str, property: &str) -> Vec<String> {
+    let model = load(&source(text));
+    let about = About { properties: &named(&*model, property), ..About::default() };
+    let script = String::from_utf8(model.emit("smt", &about, &Budget::unlimited()).unwrap()).unwrap();
+    assert!(script.contains("No proof was found"), "{script}");
+
+    let (titles, commands): (Vec<_>, Vec<_>) = script.lines().partition(|line| line.starts_with("(echo"));
+    let mut session = Session::new();
+    session.write("open.smt", &commands.join("\n"));
+
+    // With counts, Z3 may search for a model forever.
+    let output = session.output("z3", &["-t:5000", "-smt2", "open.smt"]);
+    let open = titles.into_iter().zip_eq(output.lines()).filter(|(_, result)| *result != "unsat");
+    open.map(|(title, _)| title.split('"').nth(1).unwrap().to_owned()).collect()
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_finds_the_obligations_that_fail_as_written() {
+    let text = "
+        component Node { var vote: Node? = none; var leads: bool = false; }
+        system many Node;
+        def elected(c: Node) = 2 * count(j in Node: j.vote == c) > #Node;
+        action cast(n, c: Node) when n.vote == none { n.vote := c; }
+        action win(c: Node) when elected(c) & !c.leads { c.leads := true; }
+        invariant backed = forall c in Node: c.leads => elected(c);
+        invariant unique = forall a, b in Node: a.leads & b.leads => a == b;";
+    assert_eq!(open_for_z3(text, "deadlock"), ["the error"]);
+
+    let modest = format!("{text} invariant modest = forall n in Node: n.vote != n;");
+    assert_eq!(open_for_z3(&modest, "modest"), ["cast preserves modest"]);
+
+    let numbers = "
+        component Node { var seen: nat = 0; }
+        system many Node;
+        var clock: nat = 0;
+        action tick() { clock += 1; }
+        action read(n: Node) { n.seen := clock; }
+        invariant past = forall n in Node: n.seen <= clock;
+        invariant recent = forall n in Node: clock <= n.seen + 1;";
+    assert_eq!(open_for_z3(numbers, "recent"), ["tick preserves recent"]);
+}

@@ -63,7 +63,7 @@ fn side_condition(theory: &Theory, split: &Pigeonhole) -> Query {
 
 impl Writer<'_> {
     /// Writes the claim of a split, for all values of its constants.
-    fn split(&self, split: &Pigeonhole) -> String {
+    pub(super) fn split(&self, split: &Pigeonhole) -> String {
         let mut constants = Vec::new();
         let mut premises = Vec::new();
         let mut weights = Vec::new();
