@@ -70,6 +70,14 @@ pub trait Finite: Model {
         commands::count(&*self.translate(Integers::Bounded, budget)?, options, budget)
     }
 
+    /// Counts the states by explicit search.
+    ///
+    /// # Errors
+    /// See [`Finite::translate`].
+    fn enumerate(&self, space: &dyn Space, limits: &Limits<'_>) -> Result<Size, Declined> {
+        space.count(limits)
+    }
+
     /// Applies [`reference::search`](crate::reference::search) to the reference semantics.
     ///
     /// # Errors

@@ -132,7 +132,7 @@ pub fn explore(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Re
 /// The model cannot be explored at all.
 pub fn count(model: &dyn Finite, options: &Options<'_>, budget: &Budget) -> Result<Size, Failure> {
     let limits = cluster::limits(model, options, budget).part("count");
-    match cluster::start(model, options, &limits).and_then(|space| space.count(&limits)) {
+    match cluster::start(model, options, &limits).and_then(|space| model.enumerate(&*space, &limits)) {
         Ok(size) => Ok(size),
         Err(Declined::Unknown(why)) => Ok(Size { incomplete: Some(why), ..Size::default() }),
         Err(Declined::Failed(failure)) => Err(failure),

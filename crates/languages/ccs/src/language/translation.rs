@@ -80,6 +80,11 @@ impl Finite for ProcessModel {
         counting::of_triples(&encode(&self.system, budget).map_err(export::not_encoded)?, options, budget)
     }
 
+    /// Under round-robin, a state is a turn and a term for each agent. The triples merge some of these terms.
+    fn enumerate(&self, space: &dyn Space, limits: &Limits<'_>) -> Result<Size, Declined> {
+        if self.schedule == Schedule::RoundRobin { self.count_terms(limits) } else { space.count(limits) }
+    }
+
     fn by_reference(
         &self,
         properties: &[PropertyId],
@@ -119,6 +124,11 @@ impl ProcessModel {
             Requirement::Satisfaction(_) => Err(Declined::unsupported("a modal formula is not about runs")),
             Requirement::Comparison(_) => Err(Declined::unsupported("a comparison has two systems")),
         }
+    }
+
+    /// Counts the states of the reference semantics.
+    fn count_terms(&self, limits: &Limits<'_>) -> Result<Size, Declined> {
+        Ok(self.with_rules(limits.budget, |mut rules| reference::count(&mut rules, limits))?)
     }
 
     fn with_rules<T: Send>(
@@ -264,7 +274,7 @@ impl Space for Untranslated<'_> {
     }
 
     fn count(&self, limits: &Limits<'_>) -> Result<Size, Declined> {
-        Ok(self.model.with_rules(limits.budget, |mut rules| reference::count(&mut rules, limits))?)
+        self.model.count_terms(limits)
     }
 
     fn sampler(&self, _: &[PropertyId], _: usize, _: u64) -> Result<Box<dyn Sampler + '_>, Declined> {
