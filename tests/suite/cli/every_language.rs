@@ -51,8 +51,13 @@ const COUNTERS: [Counter; 4] = [
 impl Counter {
     /// Returns the exit code and the results for the property at a position.
     fn check(&self, limit: &str, property: usize, options: &[&str]) -> (i32, Vec<Value>) {
+        self.check_text(self.text.replace("LIMIT", limit), property, options)
+    }
+
+    /// Like [`Counter::check`], for an edited model.
+    fn check_text(&self, text: String, property: usize, options: &[&str]) -> (i32, Vec<Value>) {
         let arguments = [&["-", "--json", "-p", self.properties[property]], self.options, options].concat();
-        let run = run_with(&arguments, self.text.replace("LIMIT", limit));
+        let run = run_with(&arguments, text);
         assert!(matches!(run.code, 0 | 1 | 3), "{run:?}");
         let document: Value = serde_json::from_str(&run.output).unwrap();
         (run.code, document["results"].as_array().unwrap().clone())
@@ -67,6 +72,35 @@ fn a_late_runtime_error_withdraws_a_proof_and_is_reported() {
         assert_eq!(code, 1, "{results:?}");
         assert_eq!(results[0]["unknown"]["reason"], "runtime-error");
         assert_eq!([&results[1]["property"], &results[1]["verdict"]], ["fault", "violated"]);
+    }
+}
+
+#[test]
+fn bounded_and_random_runs_report_a_runtime_error_in_their_last_state() {
+    // The counter starts two steps before its overflow.
+    let check = |counter: &Counter, options: &str| {
+        let mut text = counter.text.replace("LIMIT", "127").replace("< 9", "> 9");
+        for start in ["0..127 = ", "interface = x: ", "init: x = "] {
+            text = text.replace(&format!("{start}0"), &format!("{start}125"));
+        }
+        counter.check_text(text, 1, &Vec::from_iter(options.split(' ')))
+    };
+
+    let methods = ["--engine explicit", "--engine bdd", "--engine ic3", "--simulate 1"];
+    for counter in &COUNTERS[..3] {
+        for method in methods {
+            let (code, results) = check(counter, &format!("{method} --max-steps 1"));
+            assert_eq!(code, 3, "{method}: {results:?}");
+        }
+
+        let bounded = methods.map(|method| format!("{method} --max-steps 2"));
+        let random = cfg!(feature = "thorough").then(|| "--engine random".to_owned());
+        for options in bounded.into_iter().chain(random) {
+            let (code, results) = check(counter, &options);
+            assert_eq!(code, 1, "{options}: {results:?}");
+            assert_eq!(results[0]["unknown"]["reason"], "runtime-error", "{options}: {results:?}");
+            assert_eq!(results[1]["trace"]["steps"].as_array().map(Vec::len), Some(2), "{results:?}");
+        }
     }
 }
 

@@ -244,7 +244,7 @@ impl Comparison<'_> {
     /// Checks that bounded runs have exactly the counterexamples that are short enough. A bound changes the meaning of liveness.
     fn bounded(&mut self, engine: &str, options: Options<'_>) {
         for (id, result) in self.results(engine, &Options { max_steps: Some(BOUND), ..options }) {
-            if self.kind(id) == Kind::Liveness || Some(id) == self.fault || self.has_fault() {
+            if self.kind(id) == Kind::Liveness || self.has_fault() && Some(id) != self.fault {
                 continue;
             }
             self.agree("bounded", id, &result);

@@ -143,6 +143,7 @@ impl<S: Observable> Recheck<S> {
 fn incomplete(halt: Halt) -> Incomplete {
     match halt {
         Halt::Stopped(stop) => stop.into(),
-        Halt::Fault(_) | Halt::Rejected(_) | Halt::Bug(_) => Stop::Work.into(),
+        Halt::Fault(_) | Halt::Rejected(_) => Stop::Work.into(),
+        Halt::Bug(bug) => unreachable!("the reference semantics has failed: {bug}"),
     }
 }

@@ -175,9 +175,11 @@ impl<V> Finding<V> {
         self
     }
 
-    /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them.
+    /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them. A runtime
+    /// error also replaces the result that bounded or random runs have no counterexample.
     pub fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
         let doubt = match &faults.status {
+            Ok(Status::Violated(_)) if self.reason() == Some(Reason::Bounded) => Unknown::runtime_error(),
             _ if !self.is_proved() => return self,
             Ok(Status::Proved(_)) => {
                 return Finding { assumption: self.assumption.or(faults.assumption), ..self };

@@ -90,8 +90,7 @@ impl Task {
         }
         let is_better = match why {
             None => self.result.as_ref().is_none_or(|known| reason(known).is_some()),
-            Some(Reason::RuntimeError) => self.is_open(),
-            Some(Reason::Bounded) => self.is_open() && method != Method::Random,
+            Some(Reason::RuntimeError | Reason::Bounded) => self.is_open() && method != Method::Random,
             Some(_) => self.is_open() && method == Method::Explicit,
         };
         if is_better {

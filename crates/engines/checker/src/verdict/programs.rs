@@ -82,7 +82,7 @@ impl<'a> Programs<'a> {
             Ok(program) => run(self.verifier, self.model.name(), &program, self.budget),
             Err(declined) => declined.finding()?,
         };
-        Ok(if finding.is_proved() {
+        Ok(if finding.is_proved() || finding.reason() == Some(Reason::Bounded) {
             finding.unless_faulty(self.fault()?).unless_faulty(&in_formula)
         } else {
             finding

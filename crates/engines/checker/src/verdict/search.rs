@@ -6,7 +6,7 @@ use std::time::Duration;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::recheck;
-use paramcheck_interface::{Assumption, Failure, Options, PropertyId, Reason, Trace};
+use paramcheck_interface::{Assumption, Bug, Failure, Options, PropertyId, Reason, Trace};
 
 use super::{not_searched, open_overflow};
 use crate::{Declined, Finding, Finite, Limits, Proof, Rechecker, Risk, Searched, Space, Status, cluster};
@@ -86,7 +86,7 @@ pub(super) fn decide(
 
 /// Whether a finding is incomplete without the verdict on runtime errors.
 fn needs_fault(finding: &Finding<Trace>) -> bool {
-    finding.is_proved() || finding.reason() == Some(Reason::RuntimeError)
+    finding.is_proved() || matches!(finding.reason(), Some(Reason::RuntimeError | Reason::Bounded))
 }
 
 impl<'a> Searches<'a> {
@@ -131,6 +131,9 @@ impl<'a> Searches<'a> {
         let fault = match self.fault.take() {
             Some(fault) => fault,
             None => match self.space.risk() {
+                _ if self.limits.depth.is_some() && !finding.is_proved() => {
+                    self.search_for_faults(self.limits.max_states)?
+                }
                 Risk::Overflow => {
                     self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
                 }
@@ -149,13 +152,27 @@ impl<'a> Searches<'a> {
             && is_small
             && self.limits.depth.is_none()
         {
-            let is_rechecked = (self.rechecker)(id, self.limits.budget);
+            let is_rechecked = self.recheck(id, &finding);
             finding.status = is_rechecked.map(|is_rechecked| {
                 Status::Proved(if is_rechecked { Proof::Rechecked } else { Proof::Explored })
             });
         }
         finding.elapsed += begin.elapsed();
         Ok(finding.recorded(&self.model.properties()[id.index()].name, self.limits.budget))
+    }
+
+    /// Rechecks a proof, and returns whether that was possible.
+    fn recheck(&mut self, id: PropertyId, proof: &Finding<Trace>) -> Result<bool, Bug> {
+        let is_rechecked = (self.rechecker)(id, self.limits.budget)?;
+
+        // The obstacle may be a runtime error, which contradicts a proof without assumptions.
+        if !is_rechecked
+            && proof.assumption.is_none()
+            && let Some(fault) = self.model.fault()
+        {
+            (self.rechecker)(fault, self.limits.budget)?;
+        }
+        Ok(is_rechecked)
     }
 
     /// Searches a system whose variables grow. If that finds neither a runtime error nor the last state, it makes an assumption.

@@ -149,3 +149,8 @@ fn detail(key: &'static str, count: impl ToString) -> Detail {
         Err(_) => detail.with_value(digits),
     }
 }
+
+/// Returns the bound of a search for runtime errors. The engines take the failing step, but its trace does not count it.
+fn with_failing_step(max_steps: Option<usize>) -> Option<usize> {
+    max_steps.map(|steps| steps.saturating_add(1))
+}

@@ -23,7 +23,6 @@ use super::engine::{Engine, needs_all_runs};
 use super::evidence::{Evidence, Step, store_of};
 use super::machine::{MAX_CHEAP_FORMULA, Machine};
 use super::monitors::{Phase, Scope};
-use super::step::Scratch;
 use crate::semantics::step::Label;
 use crate::semantics::store::Store;
 use crate::syntax::model::{Modality, Property};
@@ -45,6 +44,8 @@ pub struct Judged {
     pub steps: u64,
     /// The reason why the run ends.
     pub end: End,
+    /// The step from the last state that has caused a runtime error, also if that state is at the bound.
+    pub failing_step: Option<Label>,
     /// Whether the run is stuck although some agent has not terminated.
     pub is_deadlock: bool,
     /// For each property, the number of steps after which it is known to be violated, if it is.
@@ -52,6 +53,15 @@ pub struct Judged {
     /// The first runtime error in a formula: the number of steps, the position of the property, and the
     /// error.
     pub without_value: Option<(u64, usize, Fault)>,
+}
+
+/// The end of a generated run.
+struct Walked {
+    end: End,
+    /// The fields of the last state.
+    last: Vec<i64>,
+    /// For a run that reaches the bound, the reason why it would have ended there anyway.
+    beyond: Option<End>,
 }
 
 /// A generator of random runs.
@@ -220,17 +230,20 @@ impl Simulator<'_, '_> {
                     });
             }
         };
-        let (end, last) = self.walk(number, self.steps, budget, &mut |step, _, fields| {
-            steps = step;
-            look(step, None, fields);
-        })?;
-        look(steps, Some(&end), &last.fields);
+        let Walked { end, last, beyond } =
+            self.walk(number, self.steps, budget, &mut |step, _, fields| {
+                steps = step;
+                look(step, None, fields);
+            })?;
+        look(steps, Some(&end), &last);
         let violated = standings.iter().map(|standing| match standing {
             Standing::Violated(step) => Some(*step),
             Standing::Open(_) | Standing::Settled => None,
         });
-        let is_deadlock = end == End::Stuck && !self.machine.is_terminated(last.fields.as_slice());
-        Ok(Judged { steps, end, is_deadlock, violated: violated.collect(), without_value })
+        let obstacle = beyond.unwrap_or_else(|| end.clone());
+        let is_deadlock = obstacle == End::Stuck && !self.machine.is_terminated(last.as_slice());
+        let failing_step = if let End::Fault(label, _) = obstacle { Some(label) } else { None };
+        Ok(Judged { steps, end, failing_step, is_deadlock, violated: violated.collect(), without_value })
     }
 
     /// Reproduces at most `steps` steps of the run with this `number`, and records them.
@@ -241,7 +254,7 @@ impl Simulator<'_, '_> {
         let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
         let budget = self.budget_for_evidence();
         let mut evidence = Evidence::default();
-        let (end, _) = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
+        let Walked { end, .. } = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
             evidence.steps.push(Step { label, store: store_of(self.machine, fields) });
         })?;
         if let End::Fault(label, _) = &end {
@@ -250,15 +263,14 @@ impl Simulator<'_, '_> {
         if end == End::Bound && steps > most { Err(Unsupported::TooLarge) } else { Ok((evidence, end)) }
     }
 
-    /// Generates a run, and calls `each` with the position, the last step and the fields of every state. Returns its
-    /// end and its last state.
+    /// Generates a run, and calls `each` with the position, the last step and the fields of every state.
     fn walk(
         &self,
         number: u64,
         steps: u64,
         budget: &Budget,
         each: &mut impl FnMut(u64, Option<Label>, &[i64]),
-    ) -> Result<(End, Scratch), Unsupported> {
+    ) -> Result<Walked, Unsupported> {
         // Scramble the seed and the number, so that consecutive seeds give unrelated runs.
         let mut rng = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
         let fields = self.sampler.choose(self.machine, &mut rng, budget)?;
@@ -270,9 +282,13 @@ impl Simulator<'_, '_> {
             }
             match walker.step(&mut rng)? {
                 ControlFlow::Continue(label) => each(step, Some(label), &walker.scratch.fields),
-                ControlFlow::Break(end) => return Ok((end, walker.scratch)),
+                ControlFlow::Break(end) => {
+                    return Ok(Walked { end, last: walker.scratch.fields, beyond: None });
+                }
             }
         }
-        Ok((End::Bound, walker.scratch))
+
+        let last = walker.scratch.fields.clone();
+        Ok(Walked { end: End::Bound, last, beyond: walker.step(&mut rng)?.break_value() })
     }
 }

@@ -5,6 +5,7 @@
 //! one, and [`Concluder`], which calls it, is the only [`Checker`] of rewriting systems.
 
 use paramcheck_base::limits::{Budget, Outcome};
+use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text;
 use paramcheck_interface::{
     Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, PropertyId,
@@ -352,9 +353,10 @@ impl Call<'_> {
 
     /// Concludes a result, after deciding `fault` if necessary.
     fn finish(&mut self, id: PropertyId, provisional: Provisional) -> Result<CheckResult, Failure> {
-        let Concluder { model, engine, options, .. } = self.checker;
-        // A runtime error also hides runs from a search of all bounded runs.
-        let is_bounded = options.max_steps.is_some()
+        let Concluder { model, engine, name, options } = self.checker;
+        // A runtime error also hides runs from a bounded or random search. A simulation meets it by itself.
+        let is_random = name == Method::Random.name() && options.max_work.is_none();
+        let is_bounded = (options.max_steps.is_some() || is_random)
             && options.simulate.is_none()
             && model.can_fault
             && !model.is_fault(&provisional.result.property)

@@ -7,7 +7,7 @@ use paramcheck_program::Structure;
 use paramcheck_program::replay::Replayed;
 use paramcheck_reference::Schedule;
 
-use super::{commands, fault};
+use super::{commands, fault, with_failing_step};
 use crate::language::load::NoStart;
 use crate::language::semantics::Culprit;
 use crate::language::{LabsModel, Meaning};
@@ -53,7 +53,8 @@ pub(super) fn of_property<'a>(
         Meaning::Written(written) => Goal::Property(written),
     };
 
-    let program = model.triples(goal, max_steps, budget)?;
+    let bound = if property == fault() { with_failing_step(max_steps) } else { max_steps };
+    let program = model.triples(goal, bound, budget)?;
     if property == fault() {
         model.check_assumptions(&program, budget)?;
     }

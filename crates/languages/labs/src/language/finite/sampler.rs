@@ -8,7 +8,7 @@ use super::fault;
 use crate::language::LabsModel;
 use crate::language::semantics::{Culprit, too_long};
 use crate::program::engine::{Engine, needs_all_runs};
-use crate::program::simulate::{End, Simulator};
+use crate::program::simulate::Simulator;
 
 /// The random runs of one call.
 pub(super) struct Walks<'a> {
@@ -64,17 +64,17 @@ impl Sampler for Walks<'_> {
             steps: run.steps,
             violated: violated.chain(self.deadlock.filter(|_| run.is_deadlock)).collect(),
             undecided: Vec::new(),
-            is_faulty: run.without_value.is_some() || matches!(run.end, End::Fault(..)),
+            is_faulty: run.without_value.is_some() || run.failing_step.is_some(),
         })
     }
 
     fn confirm(&self, number: u64, id: PropertyId) -> Result<Finding<Trace>, Declined> {
         let run = self.simulator.judge_again(number).map_err(|reason| self.model.declined(reason))?;
-        let (steps, culprit) = match (run.without_value, run.end) {
+        let (steps, culprit) = match (run.without_value, run.failing_step) {
             (Some((steps, position, _)), _) if id == fault() => {
                 (steps, Some(Culprit::Formula(self.judged[position])))
             }
-            (_, End::Fault(label, _)) if id == fault() => (run.steps, Some(Culprit::Step(label))),
+            (_, Some(label)) if id == fault() => (run.steps, Some(Culprit::Step(label))),
             _ => {
                 let position = self.judged.iter().position(|own| *own == id);
                 (position.and_then(|position| run.violated[position]).unwrap_or(run.steps), None)

@@ -9,7 +9,7 @@ use paramcheck_checker::{
 use paramcheck_interface::{Detail, Options, PropertyId, Unknown};
 
 use super::sampler::Walks;
-use super::{always_true, detail, fault};
+use super::{always_true, detail, fault, with_failing_step};
 use crate::language::semantics::Culprit;
 use crate::language::trace::fault_name;
 use crate::language::{LabsModel, Meaning};
@@ -83,7 +83,11 @@ impl Space for Searches<'_> {
     fn search(&self, id: PropertyId, limits: &Limits<'_>) -> Result<Searched, Declined> {
         let Searches { model, ref engine, reductions, .. } = *self;
         let outcome = match model.get(id)?.1 {
-            Meaning::Fault => engine.decide(&always_true(), reductions, limits),
+            Meaning::Fault => engine.decide(
+                &always_true(),
+                reductions,
+                &Limits { depth: with_failing_step(limits.depth), ..*limits },
+            ),
             Meaning::Deadlock => engine.deadlock(reductions, limits),
             Meaning::Written(written) => {
                 if written.modality == Modality::Always && self.is_implied(&written.formula) {
