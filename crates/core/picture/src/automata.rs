@@ -38,6 +38,8 @@ pub struct Automaton {
     pub name: String,
     /// The states. A state's index determines its color.
     pub states: Vec<State>,
+    /// Whether all states are white, because no other picture refers to their colors.
+    pub is_uncolored: bool,
     /// The indices of the initial states.
     pub initial: Vec<usize>,
     /// The transitions.
@@ -142,6 +144,10 @@ impl Arrow<'_> {
 }
 
 impl Automaton {
+    pub(crate) fn color(&self, state: usize) -> &'static str {
+        if self.is_uncolored { WHITE } else { palette::state(state) }
+    }
+
     fn arrows(&self) -> Vec<Arrow<'_>> {
         let mut arrows: Vec<Arrow<'_>> = Vec::new();
         for &Transition { from, to, ref label } in &self.transitions {
@@ -188,9 +194,9 @@ impl Automaton {
             canvas.begin_keyed("state", &key::state(number, index), &state.tooltip);
             if state.is_final {
                 canvas.rectangle(area, 14.0, WHITE, STROKE);
-                canvas.rectangle(area.grown(-3.5), 11.0, palette::state(index), 1.1);
+                canvas.rectangle(area.grown(-3.5), 11.0, self.color(index), 1.1);
             } else {
-                canvas.rectangle(area, 12.0, palette::state(index), STROKE);
+                canvas.rectangle(area, 12.0, self.color(index), STROKE);
             }
             canvas.name(&state.name, area.center + point(0.0, 4.3), Anchor::Middle, NAME);
             canvas.end();

@@ -3,7 +3,6 @@
 use paramcheck_text::dot::Graph;
 
 use crate::automata::{Automaton, Transition};
-use crate::palette;
 
 /// The font attribute of nodes and edges.
 pub const FONT: (&str, &str) = ("fontname", "Helvetica");
@@ -22,7 +21,7 @@ pub(crate) fn automata(title: &str, automata: &[Automaton]) -> String {
         let node = |state: usize| format!("t{number}_{state}");
         graph.begin_cluster(number, &[("label", &automaton.name)]);
         for (index, state) in automaton.states.iter().enumerate() {
-            let mut attributes = vec![("label", state.name.as_str()), ("fillcolor", palette::state(index))];
+            let mut attributes = vec![("label", state.name.as_str()), ("fillcolor", automaton.color(index))];
             attributes.extend((state.tooltip != state.name).then_some(("tooltip", state.tooltip.as_str())));
             attributes.extend(state.is_final.then_some(("peripheries", "2")));
             graph.node(node(index), &attributes);

@@ -230,8 +230,7 @@ impl Part {
             states: states.collect(),
             initial: vec![0],
             transitions: self.transitions.clone(),
-            legend: Vec::new(),
-            notes: Vec::new(),
+            ..Automaton::default()
         }
     }
 }

@@ -163,7 +163,7 @@ impl<'a> Part<'a> {
             initial: (0..self.initial_count).collect(),
             transitions: transitions.collect(),
             legend,
-            notes: Vec::new(),
+            ..Automaton::default()
         }
     }
 }

@@ -40,7 +40,8 @@ pub(super) fn draw(system: &System, scene: Option<Scene<'_>>, about: &About<'_>)
     }
 }
 
-/// Draws one automaton for each variable that a rule uses, but does not create.
+/// Draws one automaton for each variable that a rule uses, but does not create. Automata that differ only in the name
+/// of their initial state are drawn once.
 fn draw_automata(system: &System, as_dot: bool) -> Result<String, Failure> {
     let paths = PathAutomata::new(system);
     let mut initial = Vec::new();
@@ -54,7 +55,13 @@ fn draw_automata(system: &System, as_dot: bool) -> Result<String, Failure> {
         AUTOMATA.check(initial.len())?;
     }
 
-    let mut all = initial.into_iter().map(|state| automaton(system, &paths, state)).collect_vec();
+    let mut all = Vec::new();
+    while let Some(&first) = initial.first() {
+        let alike = initial.extract_if(.., |state| paths.transitions(*state) == paths.transitions(first));
+        let notes = alike.skip(1).map(|state| format!("Likewise for {}.", heading(system, state))).collect();
+        all.push(Automaton { notes, ..automaton(system, &paths, first) });
+    }
+
     let notes: &[&str] = if all.is_empty() {
         &[NO_PATHS]
     } else {
@@ -68,9 +75,13 @@ fn draw_automata(system: &System, as_dot: bool) -> Result<String, Failure> {
     Ok(automata::draw(&format!("{}: path automata", system.name()), &all, as_dot)?)
 }
 
+fn heading(system: &System, initial: State) -> String {
+    format!("{} in {}", variable_name(system, initial), system.rules[initial.rule].label)
+}
+
 fn automaton(system: &System, paths: &PathAutomata, initial: State) -> Automaton {
-    let name = format!("{} in {}", variable_name(system, initial), system.rules[initial.rule].label);
-    let mut automaton = Automaton { name, initial: vec![0], ..Automaton::default() };
+    let name = heading(system, initial);
+    let mut automaton = Automaton { name, initial: vec![0], is_uncolored: true, ..Automaton::default() };
 
     let states = paths.states(initial);
     for (from, &state) in states.iter().enumerate() {
