@@ -105,7 +105,7 @@ impl Arguments {
         if results.len() != found.comparisons.len() {
             return Err(Bug::new("crosscheck did not compare every result").into());
         }
-        let table = verdict_table(&found, &results);
+        let table = verdict_table(&found, &results, &self.engines.engine);
         if !self.presentation.quiet {
             session.print(&table)?;
         }
@@ -227,11 +227,15 @@ fn print_outcomes(
 }
 
 /// Formats the verdicts with one column per engine. Each property has a row for all sizes, and one for each size.
-fn verdict_table(found: &Crosscheck, results: &[CheckResult]) -> String {
+fn verdict_table(found: &Crosscheck, results: &[CheckResult], selected: &[String]) -> String {
     let Some(first) = found.comparisons.first() else { return String::new() };
     let provers = found.comparisons.iter().flat_map(|comparison| &comparison.provers);
     let provers = provers.map(|prover| prover.engine.as_str()).unique().collect_vec();
-    let mut header = [&["size", "instances", "states", "property"], &provers[..], &[EXPLICIT]].concat();
+
+    // The default engine has several methods, and shares its name with only one of them.
+    let is_default = matches!(provers[..], [only] if !selected.iter().any(|name| name == only));
+    let titles = if is_default { &["prover"] } else { &provers[..] };
+    let mut header = [&["size", "instances", "states", "property"], titles, &[EXPLICIT]].concat();
     header.extend(first.emulations.iter().map(|column| column.engine.as_str()));
     let mut rows = vec![header.into_iter().map(str::to_owned).collect_vec()];
 
