@@ -1,6 +1,6 @@
 //! Shows that `init` excludes no instance, by finding a *uniform* state that satisfies it for all sizes.
 //!
-//! Order the components of each type in any way. A uniform state gives each variable a [`Pattern`], such as "true for the
+//! Order the components of each type from left to right, or from right to left. A uniform state gives each variable a [`Pattern`], such as "true for the
 //! first component only" or "a different value for each component". A pattern depends only on how its arguments compare
 //! with each other and with the first component. So a quantifier has finitely many cases: the first component, those
 //! that are bound already, and one more in each gap of the order. A count is then linear in the sizes.
@@ -15,9 +15,11 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Place, Protocol, Quantifier, Type, VariableId,
+    Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Place, Protocol, Quantifier, Relation, Type,
+    VariableId,
 };
 use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
 use rustc_hash::FxBuildHasher;
 
@@ -37,7 +39,12 @@ const END: i64 = 1 << 32;
 /// Whether every instance has an initial state, for all values of the parameters that the assumptions allow. The test is
 /// sound but incomplete. It knows nothing about links.
 pub fn every_instance_starts(protocol: &Protocol) -> bool {
-    let mut search = Search { protocol, choices: IndexMap::default(), bound: Vec::new(), work: 0 };
+    has_uniform_start(protocol, Comparison::Less) || has_uniform_start(protocol, Comparison::Greater)
+}
+
+/// Searches for a uniform state in which `left of` compares positions in this way.
+fn has_uniform_start(protocol: &Protocol, left_of: Comparison) -> bool {
+    let mut search = Search { protocol, left_of, choices: IndexMap::default(), bound: Vec::new(), work: 0 };
     if !protocol.variables.indices().all(|variable| search.has_value(variable)) {
         return false;
     }
@@ -99,6 +106,8 @@ struct Cases {
 
 struct Search<'a> {
     protocol: &'a Protocol,
+    /// The comparison of positions that `left of` means. Natural numbers always ascend from the first.
+    left_of: Comparison,
     /// The patterns that remain for each cell that has been read. The last one is in use.
     choices: IndexMap<Cell, Vec<Pattern>, FxBuildHasher>,
     /// The bound names with their values, the innermost last.
@@ -179,7 +188,14 @@ impl<'a> Search<'a> {
             patterns.extend(pairs.map(|pair| Pattern::Leader { first: pair[0], others: pair[1] }));
         }
         if variable.ty == Type::BOOL && matches!(arguments[..], [.., left, right] if left == right) {
-            let comparisons = [Comparison::Equal, Comparison::NotEqual, Comparison::AtMost, Comparison::Less];
+            let comparisons = [
+                Comparison::Equal,
+                Comparison::NotEqual,
+                Comparison::AtMost,
+                Comparison::Less,
+                Comparison::AtLeast,
+                Comparison::Greater,
+            ];
             patterns.extend(comparisons.map(Pattern::Order));
         }
         if variable.ty == Type::BOOL
@@ -296,6 +312,9 @@ impl<'a> Search<'a> {
                 let operands = self.value(&both[0])?.zip(self.value(&both[1])?);
                 operands.and_then(|(left, right)| self.compare(*comparison, &left, &right)).map(i64::from)
             }
+            ExprKind::Related(Relation::Tree(TreeRelation::Left), both) => {
+                self.is_left(&both[0], &both[1])?.map(i64::from)
+            }
 
             ExprKind::Member(_)
             | ExprKind::Related(..)
@@ -309,6 +328,17 @@ impl<'a> Search<'a> {
             }
         };
         Ok(number.map(|number| self.constant(number)))
+    }
+
+    /// Evaluates `left of`, for two components of one type.
+    fn is_left(&mut self, left: &'a Expr, right: &'a Expr) -> Result<Option<bool>, Abandoned> {
+        let [Some(first), Some(second)] = [self.number(left)?, self.number(right)?] else { return Ok(None) };
+        if left.ty.domain != right.ty.domain || first == NONE || second == NONE {
+            return Ok(None);
+        }
+
+        let order = if self.protocol.natural(&left.ty).is_some() { Comparison::Less } else { self.left_of };
+        Ok(Some(order.holds(first as u64, second as u64)))
     }
 
     fn conditional(&mut self, [condition, then, otherwise]: &'a [Expr; 3]) -> Result<Value, Abandoned> {

@@ -38,6 +38,9 @@ fn the_usual_idioms_exclude_no_instance() {
         "init forall p, q, r in P: (p.le[q] | q.le[p]) & (p.le[q] & q.le[p] => p == q) & (p.le[q] & q.le[r] => p.le[r]);",
         "assume #P >= 2; init exists p, q in P: p.b & !q.b;",
         "init forall p in P: p.to != none & p.to.b;",
+        "var first: P = any; init forall p in P: !(p left of first);",
+        "var top: P = any; init forall p in P: !(top left of p);",
+        "var top: P = any; init forall p, q in P: p.le[top] & (p.le[q] | q.le[p]) & (p.le[q] & q.le[p] => p == q);",
     ] {
         assert!(starts(declarations), "{declarations}");
     }
@@ -48,6 +51,8 @@ fn bounds_on_the_size_are_never_missed() {
     for declarations in [
         "init n == #P;",
         "init #P != 500;",
+        "var only: P = any; init forall p in P: !(p left of only) & !(only left of p);",
+        "var x: nat = any; init x > 0;",
         "param T; assume T <= #P + 1; init count(p in P: p.b) == T;",
         "param T; assume T <= #P; init count(p in P: p.b) == T & exists p in P: p.b;",
         "param T; assume T <= #P; init forall q in P: count(p in P: q.b) == T;",
