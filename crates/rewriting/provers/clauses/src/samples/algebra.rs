@@ -1,13 +1,25 @@
 //! Expands a formula in one instance. The result is a column of samples, or a circuit for a SAT solver.
 
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, TRUE};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{SortId, Theory};
+use rustc_hash::FxHashMap;
 
 use super::Sampled;
 use crate::cube::{ElementSet, Elements, Literal, bits, target};
+use crate::defined::free_names;
 use crate::effort::Effort;
 use crate::preimage::Scope;
+
+/// The number of free names of a link of a chain: the previous element, and the one that the last is compared with.
+const MAX_SHARED_NAMES: usize = 2;
+
+/// The results for subformulas of one formula, by their address.
+pub(crate) struct Expansions<Set> {
+    free_names: FxHashMap<*const Formula, Vec<Name>>,
+    /// The states, for some values of the free names.
+    sets: FxHashMap<(*const Formula, Elements), Set>,
+}
 
 /// The instance in which formulas are expanded.
 #[derive(Clone, Copy)]
@@ -76,12 +88,54 @@ pub(crate) trait Algebra<'a> {
 
     /// Returns the states that satisfy `formula`. The result is arbitrary if the work runs out.
     fn formula(&mut self, formula: &Formula, scope: &mut Scope) -> Self::Set {
+        self.shared(
+            formula,
+            scope,
+            &mut Expansions { free_names: FxHashMap::default(), sets: FxHashMap::default() },
+        )
+    }
+
+    /// Like [`Algebra::formula`], but expands each link of a chain of binders, as for `x + 9`, once per element. Otherwise
+    /// the time would be exponential in the length of the chain.
+    fn shared(
+        &mut self,
+        formula: &Formula,
+        scope: &mut Scope,
+        known: &mut Expansions<Self::Set>,
+    ) -> Self::Set {
+        let is_binder = matches!(formula, Formula::Target(..) | Formula::Forall(..));
+        if !is_binder || scope.elements().count() < 2 * MAX_SHARED_NAMES {
+            return self.expanded(formula, scope, known);
+        }
+
+        let address = std::ptr::from_ref(formula);
+        let free = known.free_names.entry(address).or_insert_with(|| free_names(formula));
+        if free.len() > MAX_SHARED_NAMES {
+            return self.expanded(formula, scope, known);
+        }
+
+        let key = (address, free.iter().map(|name| scope.get(*name)).collect());
+        if let Some(set) = known.sets.get(&key) {
+            return set.clone();
+        }
+        let set = self.expanded(formula, scope, known);
+        known.sets.insert(key, set.clone());
+        set
+    }
+
+    /// Expands the outermost operator of a formula.
+    fn expanded(
+        &mut self,
+        formula: &Formula,
+        scope: &mut Scope,
+        known: &mut Expansions<Self::Set>,
+    ) -> Self::Set {
         let Setting { theory, effort, .. } = self.setting();
         match formula {
             _ if effort.spend(10).is_err() => self.constant(false),
             Formula::And(parts) | Formula::Or(parts) => {
                 let is_all = matches!(formula, Formula::And(_));
-                self.lazy_junction(is_all, parts.iter(), |algebra, part| algebra.formula(part, scope))
+                self.lazy_junction(is_all, parts.iter(), |algebra, part| algebra.shared(part, scope, known))
             }
             Formula::Same(left, right, is_equal) => {
                 self.constant((scope.get(*left) == scope.get(*right)) == *is_equal)
@@ -96,7 +150,7 @@ pub(crate) trait Algebra<'a> {
             | Formula::Forall(name, _, body) => {
                 let members = bits(self.members(theory.bound_sort(formula)).into());
                 self.lazy_junction(matches!(formula, Formula::Forall(..)), members, |algebra, member| {
-                    let holds = scope.within(*name, member, |scope| algebra.formula(body, scope));
+                    let holds = scope.within(*name, member, |scope| algebra.shared(body, scope, known));
                     let Formula::Target(_, atom, _) = formula else { return holds };
                     let is_target = algebra.test(atom, target(member), scope);
                     algebra.junction(true, vec![is_target, holds])
