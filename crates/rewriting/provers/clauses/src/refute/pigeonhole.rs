@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::obligation::{WEIGHED, constant};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, Theory};
-use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject};
+use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject, Time};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -80,6 +80,10 @@ impl Refuter<'_> {
         }
         let mut bounds = Vec::new();
         structure.needed_bounds(&self.obligation.formula, &mut Scope::default(), &mut bounds);
+        for bound in bounds.iter().unique().cloned().collect_vec() {
+            self.add_deciding_bounds(structure, &bound, &mut bounds);
+        }
+
         let mut lists = vec![bounds.iter().unique().cloned().collect_vec()];
         for premises in self.premises.chunk_by(|left, right| left.price == right.price) {
             for premise in premises.iter().filter(|premise| self.theory().has_threshold(&premise.formula)) {
@@ -89,6 +93,20 @@ impl Refuter<'_> {
         }
         lists.dedup();
         lists
+    }
+
+    /// Adds the bounds that decide the weights of `bound` after a step, as in `if x < N { x += 1; }`.
+    fn add_deciding_bounds(&self, structure: &Structure<'_>, bound: &Bound, bounds: &mut Vec<Bound>) {
+        let Subject::Threshold(atom, Time::After) = &bound.subject else { return };
+        let sort = self.theory().threshold(atom.field).sort;
+        for count in self.obligation.weight(bound).counts {
+            for element in &structure.members[sort] {
+                let scope = &mut Scope::default().with(WEIGHED, *element);
+                if structure.holds(&count.condition, scope) {
+                    structure.needed_bounds(&count.condition, scope, bounds);
+                }
+            }
+        }
     }
 
     /// Returns the generation of a component that a split on `bound` names.
