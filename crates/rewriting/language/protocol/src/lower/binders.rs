@@ -7,6 +7,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use super::expression::{Binding, Context, Lowering, Origin, Scope, ambiguous};
+use super::sequences::POSITION;
 use super::sequences::Sequence;
 use super::sets::Set;
 use super::types::{check_finite, resolve, unbounded_range};
@@ -108,7 +109,7 @@ impl Scope<'_> {
 
             let mut filters = Vec::new();
             let (own, locals) = if let Range::Elements(sequence) = &range {
-                let (local, position) = self.position(&format!("the position of {}", name.text), span)?;
+                let (local, position) = self.position(&format!("{POSITION} of {}", name.text), span)?;
                 filters.push(self.is_used(&sequence.form, &position, span)?);
                 let element = self.cell(&sequence.form, &ty, &position, span)?;
                 self.bind_value(name, element.clone(), Origin::Binder)?;

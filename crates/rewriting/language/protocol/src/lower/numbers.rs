@@ -16,7 +16,7 @@ use crate::codes;
 use crate::model::notation::{DataType, field_named};
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Type};
 
-/// The greatest constant that can be stored in a natural number, or be added to one that is stored or is an index.
+/// The greatest initial value of a natural number, and the greatest offset of one that is stored or is an index.
 pub(super) const MAX_STORED: i64 = 64;
 
 /// Returns `number + offset`.
@@ -44,6 +44,12 @@ pub(super) fn conditional(test: Expr, then: Expr, otherwise: Expr) -> Expr {
 /// Returns the diagnostic for an operation that natural numbers lack.
 pub(super) fn no_arithmetic(message: &str, span: Span) -> Diagnostic {
     let help = "natural numbers allow `x + 1`, `x - 1` and `x - y <= 2`; for other arithmetic, use a range such as `0..7`";
+    Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help)
+}
+
+/// Returns the diagnostic for `%` on a natural number.
+fn no_remainder(message: &str, span: Span) -> Diagnostic {
+    let help = "keep the remainder in a variable `var slot: 0..N - 1 = 0;`, and add `slot := (slot + 1) % N;` wherever the number is incremented";
     Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help)
 }
 
@@ -139,7 +145,11 @@ impl Scope<'_> {
         if matches!(operator, Arithmetic::Multiply | Arithmetic::Modulo) {
             let message =
                 format!("`{}` does not apply to `{}`", operator.symbol(), self.protocol.type_name(&ty));
-            return Err(no_arithmetic(&message, span));
+            return Err(if operator == Arithmetic::Modulo {
+                no_remainder(&message, span)
+            } else {
+                no_arithmetic(&message, span)
+            });
         }
 
         let operands = operands.map(|operand| self.adapted(operand, &ty));

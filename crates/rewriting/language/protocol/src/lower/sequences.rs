@@ -25,6 +25,9 @@ use crate::model::{
 /// The built-in functions. A definition or a link of the same name takes precedence.
 pub const FUNCTIONS: [&str; 7] = ["append", "head", "last", "max", "min", "tail", "take"];
 
+/// The beginning of the generated names that range over the positions of a sequence.
+pub(super) const POSITION: &str = "the position";
+
 /// A sequence-valued expression.
 #[derive(Clone, Debug)]
 pub(super) struct Sequence {
@@ -338,7 +341,7 @@ impl<'a> Scope<'a> {
         }
 
         // The length of a computed sequence may exceed the bound. Then the other one must confine the position.
-        let (local, position) = self.position("position", span)?;
+        let (local, position) = self.position(POSITION, span)?;
         let mut disjuncts = Vec::new();
         if !matches!(left.form, Form::Stored(_)) && matches!(right.form, Form::Stored(_)) {
             disjuncts.push(self.is_used(&right.form, &position, span)?.negated());
@@ -356,7 +359,7 @@ impl<'a> Scope<'a> {
     pub(super) fn occurs(&mut self, subject: &Expression, sequence: &Sequence, span: Span) -> Lowering<Expr> {
         let ty = sequence.element_type(span)?;
         let subject = self.typed(subject, ty)?;
-        let (local, position) = self.position("position", span)?;
+        let (local, position) = self.position(POSITION, span)?;
         let element = self.cell(&sequence.form, ty, &position, span)?;
         let conjuncts =
             vec![self.is_used(&sequence.form, &position, span)?, self.equal(&element, &subject, span)?];
@@ -404,7 +407,7 @@ impl<'a> Scope<'a> {
         }
 
         let span = target.span;
-        let (local, position) = self.position("position", span)?;
+        let (local, position) = self.position(POSITION, span)?;
         let mut clearing = Vec::new();
         for &variable in &self.elements(target).cells {
             let ty = &self.protocol.variables[variable].ty;
@@ -489,8 +492,14 @@ impl<'a> Scope<'a> {
             place.span,
             "changed again here",
         );
-        Err(error
-            .label(earlier.span, "first changed here")
-            .help("combine the changes, as in `s := append(tail(s), x);`"))
+        let is_replaced_twice = self.protocol.cells(place.variable).is_some()
+            && self.written_places().any(|other| other.variable == place.variable);
+        let help = if is_replaced_twice {
+            "combine the changes, as in `s := append(tail(s), x);`"
+        } else {
+            "a step assigns either elements or the whole sequence; to remove an inner element, mark it as in \
+             `s[i].lost := true;`, and let another step drop a marked head"
+        };
+        Err(error.label(earlier.span, "first changed here").help(help))
     }
 }

@@ -348,7 +348,8 @@ impl<'a> Evaluator<'a> {
                     self.witnesses(operand, truth, found)?;
                 }
             }
-            ExprKind::Sum(local, body) => {
+            // A count of numbers usually encodes a comparison, so its members would be meaningless.
+            ExprKind::Sum(local, body) if instance.protocol.natural(&local.ty).is_none() => {
                 for value in instance.values(&local.ty).filter(|_| local.ty.component().is_some()) {
                     self.bind(local, value);
                     if self.holds(body)? {

@@ -11,6 +11,7 @@ use paramcheck_text::source::Span;
 use super::beyond::{Beyond, neutral};
 use crate::codes;
 use crate::lower::expression::Lowering;
+use crate::lower::sequences::POSITION;
 use crate::lower::types::unbounded_range;
 use crate::model::{Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement};
 
@@ -37,7 +38,7 @@ pub(super) fn check(protocol: &Protocol, ideal: &Expr, violating: Option<bool>) 
             if protocol.is_passive(&local.ty)
                 && !Beyond::new(protocol, local.id, &[]).is_always(body, neutral(ideal))
             {
-                return Err(unbounded_range(protocol, &local.ty, "this expression", ideal.span));
+                return Err(unconfined(protocol, local, "this expression", ideal.span));
             }
             check(protocol, body, None)
         }
@@ -60,15 +61,20 @@ pub(super) fn check_block(protocol: &Protocol, block: &[Statement], span: Span) 
             && !Beyond::new(protocol, local.id, &[]).has_no_effect(body)
         {
             let first = body.iter().flat_map(Statement::expressions).next();
-            return Err(unbounded_range(
-                protocol,
-                &local.ty,
-                "this statement",
-                first.map_or(span, |own| own.span),
-            ));
+            return Err(unconfined(protocol, local, "this statement", first.map_or(span, |own| own.span)));
         }
     }
     Ok(())
+}
+
+/// Returns the error for a name that is not confined. `what` binds it.
+fn unconfined(protocol: &Protocol, local: &Local, what: &str, span: Span) -> Diagnostic {
+    if !local.name.starts_with(POSITION) {
+        return unbounded_range(protocol, &local.ty, what, span);
+    }
+    let message = format!("{what} goes through a computed sequence that may be longer than all stored ones");
+    let help = "treat the listed or appended elements separately, as in `x in s | x == a | x == b`, or store the sequence in an earlier step";
+    Diagnostic::new(&codes::INFINITE_TYPE, message, span, "").help(help)
 }
 
 /// Checks that `deadlock` occurs only positively in an error condition, because an instance over-approximates it.
