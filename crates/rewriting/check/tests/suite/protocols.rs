@@ -1,6 +1,7 @@
 //! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/rewriting/variables`.
 
 mod bounds;
+mod caps;
 mod clauses;
 mod counters;
 mod decidable;

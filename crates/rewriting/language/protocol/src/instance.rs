@@ -285,10 +285,10 @@ impl<'a> Instance<'a> {
         let initial = match (initial, owner) {
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
             (Initial::Number(number), _) => {
-                let value = self.values(&self.protocol.variables[variable].ty).nth(*number);
-                Initial::OneOf(vec![
-                    value.unwrap_or_else(|| unreachable!("every instance has the initial values")),
-                ])
+                let ty = &self.protocol.variables[variable].ty;
+                let value = self.values(ty).filter(|value| *value != NONE).nth(*number);
+                assert!(value.is_some() || ty.is_optional, "every instance has the initial values");
+                Initial::OneOf(vec![value.unwrap_or(NONE)])
             }
             (Initial::Neighbor(distance), Some(owner)) => {
                 let neighbor = self.ordinal(owner).checked_add_signed(*distance);

@@ -148,7 +148,7 @@ pub enum Initial {
     OneOf(Vec<i64>),
     /// The component that has the variable.
     Owner,
-    /// This natural number.
+    /// This natural number. For a [numeral](passive::Passive::numerals) beyond the bound, it is `none`.
     Number(usize),
     /// The natural number at this distance from the one that has the variable, or `none` if the instance lacks it.
     Neighbor(isize),

@@ -88,6 +88,7 @@ impl Protocol {
     pub fn place_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> String {
         match (self.natural(&self.variables[variable].ty), owner) {
             (Some(natural), None) if variable == natural.zero => return "0".to_owned(),
+            _ if let Some(value) = self.numeral_value(variable) => return value.to_string(),
             (Some(natural), Some(number)) if variable == natural.up => return format!("{number} + 1"),
             (Some(natural), Some(number)) if variable == natural.down => return format!("{number} - 1"),
             _ => {}

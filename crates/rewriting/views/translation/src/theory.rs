@@ -192,13 +192,18 @@ impl<'a> Translation<'a> {
         translation.declare_relations()?;
 
         // Parameters are not fields, and the theory already has the assumptions about them.
+        // The numerals come first, since they can be initial values.
         let mut initial = Vec::new();
-        for variable in protocol.variables.indices() {
+        for variable in protocol.variables.indices().sorted_by_key(|id| protocol.numeral_value(*id).is_none())
+        {
             if !protocol.parameters.variables.contains(&variable) && !numbers::is_unused(protocol, variable) {
                 translation.declare_variable(variable, &mut initial)?;
             }
         }
         initial.extend(translation.arithmetic_axioms());
+        if numbers::has_counts(protocol) {
+            initial.push(translation.counted_numerals()?);
+        }
         for condition in &protocol.initial[protocol.parameters.conditions..] {
             let condition = translation.condition(condition)?;
             // An instance with a fault here is an error of the model, which must not be hidden.
@@ -256,7 +261,13 @@ impl<'a> Translation<'a> {
             SafetyGoal::Fault => {
                 theory::ErrorStates { condition: Formula::any(self.faults.clone()), is_deadlock: false }
             }
-            SafetyGoal::Condition(error) => self.error(error)?,
+            SafetyGoal::Condition(error) => {
+                let mut goal = self.error(error)?;
+                if numbers::needs_counts(self.protocol, error) {
+                    goal.condition = Formula::all([goal.condition, self.counted_numerals()?]);
+                }
+                goal
+            }
         };
         Ok(theory::ErrorStates { condition: approximated(goal.condition, true), ..goal })
     }

@@ -18,7 +18,7 @@ use crate::suite::interpreter::with_lowering;
 use crate::suite::support::random;
 
 /// The searches that would find a counterexample before a wrong proof.
-const SEARCHES: &str = "search,probe";
+pub(super) const SEARCHES: &str = "search,probe";
 
 /// The maximum number of states that the interpreter evaluates in one instance.
 const MAX_STATES: usize = 150;
@@ -42,7 +42,7 @@ fn results(model: &mut dyn Model, skip: Option<&str>, budget: &Budget) -> Vec<Ch
 }
 
 /// Returns the properties that the interpreter finds violated with this size and bound.
-fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<String> {
+pub(super) fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<String> {
     let system = &lowering.protocol.architecture;
     let mut violated = BTreeSet::new();
     for tree in trees(&system.without_bounds(), size) {

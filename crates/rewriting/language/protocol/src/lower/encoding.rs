@@ -6,7 +6,7 @@
 //! unless its block has one of the `faults` of the ideal block.
 //!
 //! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
-//! the help of `facts`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
+//! the help of `facts` and `numerals`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
 //! `unobserved` encodes them again, without the variables that cannot affect a property.
 
 mod beyond;
@@ -14,6 +14,7 @@ mod confinement;
 mod facts;
 mod faults;
 mod numbers;
+mod numerals;
 mod steps;
 mod unobserved;
 
@@ -48,6 +49,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     }
 
     note_constants(protocol);
+    numerals::declare(protocol);
 
     // The steps come first, because `deadlock` depends on them.
     steps::encode(protocol, &[])?;

@@ -4,6 +4,7 @@
 //! many opaque values. They take no steps. So an instance fixes the bounds as well as the size, and its runs are those
 //! runs of the model whose values fit the bounds. `docs/internals/numbers.md` has the argument.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use paramcheck_rewriting_rules::component::TypeId;
@@ -15,6 +16,9 @@ pub const NAT: &str = "nat";
 
 /// The name of each of the [lemmas](Passive::lemmas). No property can have it.
 pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";
+
+/// The greatest stored offset for which each successor is tested. With a count, provers cannot exclude `none`.
+pub const MAX_TESTED: i64 = 12;
 
 /// The runtime error of a position outside a sequence.
 pub(crate) const NO_ELEMENT: &str = "the sequence has no such element";
@@ -41,6 +45,17 @@ pub struct Passive {
     /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded. A translation that changes what
     /// they read removes them.
     pub ideal: Option<Arc<[Body]>>,
+    /// A shared reference to each large constant of the model. It is `none` beyond the bound, and no step assigns it.
+    pub numerals: BTreeMap<Numeral, VariableId>,
+}
+
+/// A constant of a type of natural numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Numeral {
+    /// The type.
+    pub ty: TypeId,
+    /// The value, which is positive.
+    pub value: i64,
 }
 
 /// A component type whose components are values.
@@ -91,10 +106,22 @@ impl Protocol {
         self.passive_type(ty.component()?)?.natural
     }
 
-    /// Whether `variable` belongs to a [`Natural`], so that the user has not declared it.
+    /// Returns the variable that refers to a constant, if it is among the [numerals](Passive::numerals).
+    pub fn numeral(&self, ty: &Type, value: i64) -> Option<VariableId> {
+        self.passive.numerals.get(&Numeral { ty: ty.component()?, value }).copied()
+    }
+
+    /// The inverse of [`Protocol::numeral`].
+    pub fn numeral_value(&self, variable: VariableId) -> Option<i64> {
+        let own = &self.variables[variable];
+        own.initial.constant().filter(|value| self.numeral(&own.ty, *value) == Some(variable))
+    }
+
+    /// Whether `variable` is a numeral or belongs to a [`Natural`], so that the user has not declared it.
     pub fn is_arithmetic(&self, variable: VariableId) -> bool {
         let natural = self.natural(&self.variables[variable].ty);
         natural.is_some_and(|Natural { zero, up, down }| [zero, up, down].contains(&variable))
+            || self.numeral_value(variable).is_some()
     }
 
     /// Whether `condition` is the negation of [`Passive::cut`], up to the ids of its local names.

@@ -49,7 +49,7 @@ fn is_filler(values: &Values) -> bool {
 }
 
 impl Printer<'_> {
-    /// Returns the theory in which successors and used cells cannot be `none`.
+    /// Returns the theory in which successors, numerals and used cells cannot be `none`.
     pub(super) fn decoded_theory(&self) -> Theory {
         let mut theory = self.theory.clone();
         for field in self.theory.fields.indices().filter(|field| self.has_filler(*field)) {
@@ -63,7 +63,7 @@ impl Printer<'_> {
     /// Whether a field is `none` only beyond the bound, or beyond the end of a sequence.
     fn has_filler(&self, field: FieldId) -> bool {
         let mut lemmas = self.translation.protocol.passive.lemmas.iter();
-        self.arithmetic(field) == Some(Arithmetic::Successor)
+        matches!(self.arithmetic(field), Some(Arithmetic::Successor | Arithmetic::Constant(1..)))
             || self.length_of(field).is_some()
                 && lemmas
                     .any(|lemma| lemma.mentions(|read| read == self.translation.sources[&field].variable))

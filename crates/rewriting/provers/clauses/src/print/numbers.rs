@@ -9,7 +9,7 @@ use super::{Printer, Text};
 /// A field that counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Arithmetic {
-    Zero,
+    Constant(i64),
     Successor,
     Predecessor,
 }
@@ -36,7 +36,8 @@ impl Printer<'_> {
         let variable = self.translation.sources.get(&field)?.variable;
         let natural = protocol.natural(&protocol.variables[variable].ty)?;
         match variable {
-            _ if variable == natural.zero => Some(Arithmetic::Zero),
+            _ if variable == natural.zero => Some(Arithmetic::Constant(0)),
+            _ if let Some(value) = protocol.numeral_value(variable) => Some(Arithmetic::Constant(value)),
             _ if variable == natural.up => Some(Arithmetic::Successor),
             _ => (variable == natural.down).then_some(Arithmetic::Predecessor),
         }
@@ -65,13 +66,14 @@ impl Printer<'_> {
         )
     }
 
-    /// Writes a literal if it says that a number is 0, or that it lacks a predecessor.
+    /// Writes a literal if it says that a number is a constant, or that it lacks a predecessor.
     pub(super) fn end_of_numbers(&self, atom: &Atom, values: &Values, names: &[String]) -> Option<Text> {
         match self.arithmetic(atom.field)? {
-            Arithmetic::Zero => {
+            Arithmetic::Constant(value) => {
                 let [name] = values.names[..] else { return None };
                 return Some(
-                    Text::compare(&names[position(name)], ["==", "!="], "0").negated_if(values.is_complement),
+                    Text::compare(&names[position(name)], ["==", "!="], &value.to_string())
+                        .negated_if(values.is_complement),
                 );
             }
             Arithmetic::Predecessor if values.mask == NONE => {}

@@ -63,10 +63,14 @@ impl Printer<'_> {
                 states(Arithmetic::Successor, Some(other), own)
                     || states(Arithmetic::Predecessor, Some(own), other)
             });
+            let constant = cube.literals.iter().find_map(|(atom, _)| match self.arithmetic(atom.field)? {
+                role @ Arithmetic::Constant(value) if states(role, None, own) => Some(value as usize),
+                _ => None,
+            });
             numbers.push(match previous.and_then(|previous| numbers[previous].clone()) {
                 _ if !is_natural(self.theory, *sort) => None,
+                _ if let Some(offset) = constant => Some(Number { unknown: None, offset }),
                 Some(previous) => Some(Number { offset: previous.offset + 1, ..previous }),
-                None if states(Arithmetic::Zero, None, own) => Some(Number { unknown: None, offset: 0 }),
                 None => Some(Number { unknown: unknowns.next(), offset: 0 }),
             });
         }

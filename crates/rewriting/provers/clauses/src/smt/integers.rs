@@ -68,7 +68,10 @@ fn definition(printer: Printer<'_>, field: FieldId) -> Option<String> {
     }
     let ty = printer.theory.fields[field].range.sort().map(SortId::index)?;
     Some(match printer.arithmetic(field)? {
-        Arithmetic::Zero => format!("() Int first{ty}"),
+        Arithmetic::Constant(0) => format!("() Int first{ty}"),
+        Arithmetic::Constant(value) => {
+            format!("() Int (ite (< (+ first{ty} {value}) first{}) (+ first{ty} {value}) (- 1))", ty + 1)
+        }
         Arithmetic::Successor => format!("((x Int)) Int (ite (< (+ x 1) first{}) (+ x 1) (- 1))", ty + 1),
         Arithmetic::Predecessor => format!("((x Int)) Int (ite (> x first{ty}) (- x 1) (- 1))"),
     })

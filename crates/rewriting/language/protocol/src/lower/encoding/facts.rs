@@ -34,6 +34,15 @@ impl<'e> Difference<'e> {
         Ok(difference)
     }
 
+    /// Returns the value of the only atom for which the difference is 0, if all other terms are constants.
+    pub(super) fn root(&self) -> Option<i64> {
+        match (self.plus, self.minus, &self.parameters[..]) {
+            (Some(_), None, []) => Some(-self.offset),
+            (None, Some(_), []) => Some(self.offset),
+            _ => None,
+        }
+    }
+
     fn add(&mut self, term: &'e Expr, is_positive: bool) -> Lowering<()> {
         match &term.kind {
             _ if term.ty.is_optional => {

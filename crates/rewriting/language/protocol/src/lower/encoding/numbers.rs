@@ -1,5 +1,5 @@
 //! Encodes natural numbers as references. A small offset is a chain of successors, and a large one is compared with
-//! a count of the smaller numbers.
+//! a count of the smaller numbers. A large constant is a reference of its own.
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
@@ -10,19 +10,27 @@ use super::Encoder;
 use super::facts::{Atom, Difference, cases, holds};
 use crate::lower::expression::{Lowering, Scope, too_large};
 use crate::lower::numbers::{MAX_STORED, no_arithmetic};
-use crate::model::passive::Natural;
+use crate::model::passive::{MAX_TESTED, Natural};
 use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Relation, Type, VariableId, build};
 
 /// The greatest offset that a comparison encodes with successors.
-const MAX_CHAIN: i64 = 4;
-
-/// The greatest stored offset for which each successor is tested. With a count, provers cannot exclude `none`.
-const MAX_TESTED: i64 = 12;
+pub(super) const MAX_CHAIN: i64 = 4;
 
 /// Returns the condition `low < high` on encoded numbers. It is false if either is `none`.
 pub(super) fn precedes(low: Expr, high: Expr) -> Expr {
     let span = low.span;
     Expr::condition(ExprKind::Related(Relation::Tree(TreeRelation::Left), vec![low, high]), span)
+}
+
+/// Returns the condition that an encoded number has a `wanted` position: below, at or above a numeral. Every number of
+/// an instance lies below a numeral that is `none`.
+fn compared(number: Expr, numeral: Expr, wanted: [bool; 3]) -> Expr {
+    let is_at = Expr::compare(number.clone(), Comparison::Equal, numeral.clone(), number.span);
+    let is_above = precedes(numeral, number);
+
+    let [below, at, above] = wanted;
+    let exceptions = [(at != below).then_some(is_at), (above != below).then_some(is_above)];
+    build::having(!below, build::any(exceptions.into_iter().flatten()))
 }
 
 fn integer(value: i64) -> Expr {
@@ -37,7 +45,7 @@ fn stored(ideal: &Expr) -> Lowering<(Atom<'_>, i64)> {
     } else if !parameters.is_empty() {
         Err(no_arithmetic("a natural number that depends on a `param` can only be compared", ideal.span))
     } else if offset.abs() > MAX_STORED {
-        let message = format!("a natural number with a constant above {MAX_STORED} can only be compared");
+        let message = format!("a natural number with an offset above {MAX_STORED} can only be compared");
         Err(too_large(message, ideal.span).help("use a smaller constant, or a range"))
     } else {
         Ok((plus, offset))
@@ -63,6 +71,18 @@ impl Encoder<'_> {
         }
     }
 
+    /// Returns the reference to a constant, if the protocol has one.
+    fn numeral(&self, ty: &Type, value: i64, span: Span) -> Option<Expr> {
+        Some(self.follow(self.protocol.numeral(ty, value)?, None, span))
+    }
+
+    /// Like [`Encoder::numeral`], for a number without [`cases`], which need not be a constant.
+    fn stored_numeral(&self, ideal: &Expr) -> Lowering<Option<Expr>> {
+        let Difference { plus, minus, offset, parameters } = Difference::of(ideal)?;
+        let is_constant = plus.is_none() && minus.is_none() && parameters.is_empty();
+        Ok(self.numeral(&ideal.ty, offset, ideal.span).filter(|_| is_constant))
+    }
+
     /// Adds `offset` to an encoded number. One step outside the instance gives `none`, and further ones a fault.
     fn shifted(&self, number: &Expr, offset: i64) -> Expr {
         let Natural { up, down, .. } = self.natural(&number.ty);
@@ -77,6 +97,9 @@ impl Encoder<'_> {
     pub(super) fn number(&mut self, ideal: &Expr) -> Lowering<Expr> {
         if let Some(parts) = cases(ideal) {
             return self.branch(&parts, Self::number);
+        }
+        if let Some(numeral) = self.stored_numeral(ideal)? {
+            return Ok(numeral);
         }
         let (atom, offset) = stored(ideal)?;
         let atom = self.atom(atom, &ideal.ty, ideal.span)?;
@@ -93,6 +116,11 @@ impl Encoder<'_> {
             let exceeds = self.branch(&parts, Self::exceeds)?;
             let is_never = matches!(&exceeds.kind, ExprKind::If(parts) if parts[1..].iter().all(|part| build::is(part, false)));
             return Ok(if is_never { build::truth(false) } else { exceeds });
+        }
+
+        if let Some(numeral) = self.stored_numeral(ideal)? {
+            let fits = self.facts.fits(None, Difference::of(ideal)?.offset, &ideal.ty.domain);
+            return Ok(if fits { build::truth(false) } else { build::equal(numeral, build::none()) });
         }
 
         let (atom, offset) = stored(ideal)?;
@@ -136,6 +164,13 @@ impl Encoder<'_> {
                 self.facts.signs(&difference).map(|sign| holds(sign, *comparison, 0)).all_equal_value()
         {
             return Ok(build::truth(result));
+        }
+
+        if let Some(numeral) = difference.root().and_then(|root| self.numeral(ty, root, ideal.span)) {
+            let (number, sign) = if plus.is_some() { (left, 1) } else { (right, -1) };
+            let encoded = compared(number, numeral, [-sign, 0, sign].map(|sign| holds(sign, *comparison, 0)));
+            self.charge(&encoded)?;
+            return Ok(encoded);
         }
 
         // A number is the count of those below it.

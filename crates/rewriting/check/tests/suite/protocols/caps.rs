@@ -1,0 +1,119 @@
+//! A number that is capped stays within its cap, whatever the constant, and no lower cap is proved.
+
+use paramcheck_base::limits::Budget;
+use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_interface::{Bounds, Model, Options, Selection, Verdict};
+use paramcheck_test_support::scale::{assert_enough, seeds};
+
+use super::refutation::{SEARCHES, violations};
+use super::{load, source};
+use crate::suite::interpreter::with_lowering;
+use crate::suite::support::random::Random;
+
+/// The units of work for a random model. They suffice for an invariant that is inductive as written.
+const MAX_WORK: u64 = 60;
+
+/// Steps that keep `x` at most `CAP`.
+const CAPPED: [&str; 9] = [
+    "{ if x < CAP { x += 1; } }",
+    "when x != CAP { x += 1; }",
+    "{ x := min(x + STEP, CAP); }",
+    "when x + STEP <= CAP { x += STEP; }",
+    "when CAP - STEP >= x { x += STEP; }",
+    "{ x := if x == CAP then 0 else x + 1; }",
+    "{ x := CAP; }",
+    "{ x := STEP; }",
+    "when x >= STEP { x -= STEP; }",
+];
+
+/// Decides a property. For all sizes, no search can hide a wrong proof or supply a missing one.
+fn verdict(model: &mut dyn Model, property: &str, budget: &Budget) -> Verdict {
+    let selected = paramcheck_driver::select(model, &[Request { text: property.to_owned(), kind: None }]);
+    let options = Options { skip: model.family().map(|_| SEARCHES), ..Options::default() };
+    check_with_defaults(model, &selected.properties, &options, budget).unwrap()[0].verdict()
+}
+
+#[track_caller]
+fn assert_proved(declarations: &str, property: &str) {
+    let text = format!("component P {{ }} system many P; {declarations}");
+    assert_eq!(
+        verdict(&mut *load(&source(&text)), property, &Budget::unlimited()),
+        Verdict::Proved,
+        "{text}"
+    );
+}
+
+#[test]
+fn every_form_of_cap_is_proved() {
+    for (action, (cap, step)) in itertools::iproduct!(CAPPED, [(5, 1), (10, 3), (1_000_000, 2)]) {
+        let text = format!("const CAP = {cap}; const STEP = {step}; var x: nat = 0; action go() {action}");
+        assert_proved(&format!("{text} invariant it = x <= CAP;"), "it");
+    }
+}
+
+#[test]
+fn lengths_parameters_and_undeclared_properties_are_capped_too() {
+    assert_proved(
+        "var s: seq of bool = []; action go(b: bool) { if #s < 500 { s += b; } }",
+        "invariant it = #s <= 500",
+    );
+    assert_proved("param N; var x: nat = 0; action go() { if x < N { x += 1; } }", "invariant it = x <= N");
+    assert_proved("var x, y: nat = 0; action go() { if x < y + 9 { x += 1; } }", "invariant it = x <= y + 9");
+    assert_proved("var x: nat = 40; action go() { x := min(x + 1, 40); }", "invariant it = x < 77");
+    assert_proved(
+        "param N; assume N <= 9; var x: nat = 0; action go() when x < N { x += 1; } invariant it = x <= 9;",
+        "it",
+    );
+}
+
+/// Returns a model whose constants lie near each other.
+fn text(random: &mut Random) -> String {
+    let cap = 5 + random.below(12);
+    let initial = *random.pick(&[0, 0, 2, cap - 1, cap]);
+    let mut text = format!("component P {{ }} system many P; var x: nat = {initial};\n");
+    for number in 0..=random.below(2) {
+        let action = random.pick(&CAPPED).replace("CAP", &(cap - random.below(2)).to_string());
+        text +=
+            &format!("action a{number}() {}\n", action.replace("STEP", &(1 + random.below(4)).to_string()));
+    }
+
+    let claim = random.pick(&["x <= CAP", "x < CAP", "CAP >= x", "x != CAP", "x + 1 <= CAP", "x > CAP - 3"]);
+    text + &format!("invariant it = {};", claim.replace("CAP", &(cap - 1 + random.below(3)).to_string()))
+}
+
+#[test]
+fn no_verdict_about_large_constants_is_refuted() {
+    let mut models = 0;
+    let mut proofs = 0;
+    for seed in seeds(60, 1_000) {
+        let random = &mut Random::new(seed);
+        let text = &text(random);
+        let is_violated = |bound| {
+            with_lowering(text, text, |lowering| violations(lowering, 1, bound).contains("it")).expect(text)
+        };
+        let mut model = load(&source(text));
+
+        // The bound may lie on either side of each constant.
+        let bound = 4 + random.below(14);
+        let selection = Selection::Bounded {
+            instances: Some(Box::new(Selection::Sizes(1..=1))),
+            bounds: Bounds::All(bound),
+        };
+        if let Ok(mut instance) = model.family().unwrap().select(&selection, None, &Budget::unlimited()) {
+            let found = verdict(&mut *instance, "it", &Budget::unlimited());
+            assert_eq!(
+                found == Verdict::Violated,
+                is_violated(bound),
+                "a wrong verdict for the bound {bound}:\n{text}"
+            );
+        }
+
+        models += 1;
+        if verdict(&mut *model, "it", &Budget::unlimited().with_work(MAX_WORK)) == Verdict::Proved {
+            assert!(!is_violated(24), "a wrong proof:\n{text}");
+            proofs += 1;
+        }
+    }
+    println!("{proofs} proofs in {models} models");
+    assert_enough!(5 * proofs >= models, "{proofs} proofs in {models} models");
+}
