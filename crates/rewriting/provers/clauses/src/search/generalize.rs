@@ -141,12 +141,7 @@ impl<'s> Search<'s> {
         let Some(hit) =
             hits.into_iter().min_by_key(|hit| links.clone().filter(|place| holds(hit, **place)).count())
         else {
-            let leaf = Leaf { cube: shape, elements, duty, implied };
-            let shape = self.generalize(&leaf, Among::Shapes)?;
-            self.count_guess()?;
-            if let Some(start) = self.exclude(shape.clone())? {
-                self.add_shape(shape, start);
-            }
+            self.exclude_shape(&Leaf { cube: shape, elements, duty, implied })?;
             return Ok(None);
         };
         for &place in &places {
@@ -277,6 +272,23 @@ impl<'s> Search<'s> {
             guess.widen()?;
         }
         Ok(guess.cube.without(theory, guess.dropped))
+    }
+
+    /// Adds a clause against a leaf of relations that no sampled instance has, or else an instance.
+    fn exclude_shape(&mut self, leaf: &Leaf) -> Result<(), Interrupt> {
+        let mut shape = self.generalize(leaf, Among::Shapes)?;
+        self.count_guess()?;
+        let mut excluded = self.exclude(shape.clone());
+
+        // The instance that refutes the generalization may be too large to sample, as in `classic/abp-chain.rws`.
+        if matches!(excluded, Err(Interrupt::Ends(_))) && shape != leaf.cube {
+            shape = leaf.cube.clone();
+            excluded = self.exclude(shape.clone());
+        }
+        if let Some(start) = excluded? {
+            self.add_shape(shape, start);
+        }
+        Ok(())
     }
 
     /// Adds a clause that covers a part of `leaf`, which contains no sample, or else a larger instance.
