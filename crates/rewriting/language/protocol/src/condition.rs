@@ -18,7 +18,7 @@ use crate::model::{
 
 /// An expression has no translation.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
-#[error("a condition is too large, or mentions `deadlock`")]
+#[error("a condition is too large, or mentions `deadlock` or the states of numbers")]
 pub struct Inexpressible;
 
 impl Condition {

@@ -160,7 +160,11 @@ impl Monitor {
         goal: LiveGoal<'_>,
         Wait { subjects, from, to }: &Wait,
     ) -> Result<Monitor, Inexpressible> {
-        assert!(subjects.iter().all(|subject| !protocol.is_passive(&subject.ty)), "no value waits");
+        // Of infinitely many subjects, as in `nat.*`, none need be the rightmost that starves.
+        if subjects.iter().any(|subject| protocol.is_passive(&subject.ty)) {
+            return Err(Inexpressible);
+        }
+
         let mut steps: Vec<_> =
             protocol.actions.indices().map(|id| StepKind::of_action(protocol, id)).try_collect()?;
         steps.extend(StepKind::of_interactions(protocol));

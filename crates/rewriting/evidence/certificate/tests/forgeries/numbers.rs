@@ -97,3 +97,16 @@ fn there_is_no_induction_over_numbers() {
         assert_rejected(assumed.map_err(str::to_owned), "an induction needs");
     }
 }
+
+#[test]
+fn a_number_does_not_wait() {
+    for form in ["nat.* ~> some idle", "possible nat.*", "always eventually nat.*"] {
+        let text = format!(
+            "component P {{ states idle; init idle; }} system many P; var n: nat = 0; action tick() {{ n += 1; }} live it = {form};"
+        );
+        let protocol = &paramcheck_rewriting_protocol::lower::load(&text).protocol.unwrap();
+        let goal =
+            paramcheck_rewriting_protocol::goal::LiveGoal::States(&protocol.architecture.lives[0].form);
+        assert!(Monitor::all(protocol, goal).is_err(), "{form}");
+    }
+}

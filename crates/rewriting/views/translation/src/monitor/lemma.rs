@@ -52,7 +52,7 @@ impl Monitor {
 
         for Wait { subjects, from, to } in waits {
             let from = from.ok_or(NO_RESPONSE)?;
-            if subjects.iter().any(|subject| subject.ty.component().is_none()) {
+            if subjects.iter().any(|subject| !self.protocol.is_actor(&subject.ty)) {
                 return Err("it quantifies over values other than components");
             }
 
