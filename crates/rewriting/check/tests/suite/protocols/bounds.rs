@@ -78,6 +78,7 @@ fn default_bounds_prove_only_what_holds_without_them() {
     let stopping = "var x: nat = 0; action up() when x < 5 { x += 1; }";
     for (text, property, verdict) in [
         (stopping, "deadlock", Violated),
+        ("var x: nat = 0; action jump() { x := 70; }", "invariant it = x < 2", Violated),
         (stopping, "invariant it = x <= 5", Proved),
         (stopping, "invariant it = forall t < x: t < 5", Proved),
         (stopping, "invariant it = forall t in nat: t < x + 9", Unknown),

@@ -48,8 +48,8 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
         return Ok(());
     }
 
-    note_constants(protocol);
     numerals::declare(protocol);
+    note_constants(protocol);
 
     // The steps come first, because `deadlock` depends on them.
     steps::encode(protocol, &[])?;
@@ -98,7 +98,7 @@ pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering
     Ok(())
 }
 
-/// Records, for each type of natural numbers, the greatest constant in a comparison of the ideal `protocol`.
+/// Records, for each type of natural numbers, the greatest numeral or compared constant of the ideal `protocol`.
 fn note_constants(protocol: &mut Protocol) {
     let mut bounded = protocol.architecture.bounded.clone();
     let limits = bounded.iter().map(|numbers| constant_limit(protocol, numbers.ty)).collect_vec();
@@ -118,6 +118,12 @@ fn note_constants(protocol: &mut Protocol) {
     }
     for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
         side.visit(&mut note);
+    }
+
+    for (numbers, limit) in bounded.iter_mut().zip_eq(limits) {
+        let numerals = protocol.passive.numerals.keys().filter(|numeral| numeral.ty == numbers.ty);
+        let values = numerals.map(|numeral| numeral.value as usize).filter(|value| *value <= limit);
+        numbers.greatest_constant = values.fold(numbers.greatest_constant, usize::max);
     }
     Arc::make_mut(&mut protocol.architecture).bounded = bounded;
 }
