@@ -32,7 +32,7 @@ pub(super) struct Weakener<'a> {
     parent: Option<Parent>,
     /// The term of each name. A later entry hides an earlier one.
     scope: Vec<(Name, Term)>,
-    /// The number of subformulas so far.
+    /// The number of subformulas so far. A test counts once for each name that it lists.
     size: usize,
     /// The meaning of each set.
     pub(super) facts: Vec<Fact>,
@@ -70,7 +70,7 @@ impl<'a> Weakener<'a> {
 
     /// Claims `formula`.
     pub(super) fn formula(&mut self, formula: &Formula) -> Formula {
-        self.size += 1;
+        self.size += if let Formula::Test(_, values) = formula { values.names.len().max(1) } else { 1 };
         if self.size > MAX_SIZE || self.scope.len() > MAX_DEPTH {
             return Formula::constant(true);
         }
