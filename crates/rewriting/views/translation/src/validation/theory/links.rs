@@ -70,7 +70,7 @@ impl Abstractions {
         let errors = properties.iter().map(|own| Obligation::error(theory, &own.image, &own.image.condition));
         let guards =
             theory.steps.iter().map(|step| Obligation::step(theory, &Formula::constant(false), step));
-        let formulas = errors.chain(guards).take(MAX_FORMULAS).map(|obligation| obligation.given([]));
+        let formulas = errors.interleave(guards).take(MAX_FORMULAS).map(|obligation| obligation.given([]));
 
         // Few arbitrary states satisfy the axiom, so every third abstraction has it.
         let axioms = [theory.axiom(), Formula::constant(true), Formula::constant(true)];
