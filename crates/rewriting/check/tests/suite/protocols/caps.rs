@@ -82,6 +82,7 @@ fn text(random: &mut Random) -> String {
 }
 
 #[test]
+#[expect(clippy::print_stdout, reason = "a long run reports how often the rule was used")]
 fn no_verdict_about_large_constants_is_refuted() {
     let mut models = 0;
     let mut proofs = 0;
