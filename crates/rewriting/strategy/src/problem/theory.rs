@@ -150,9 +150,12 @@ impl<'s> Problem<'s> {
                 Err(_) => return Ok(Err(None)),
             };
 
-        let found = search(&view.translation, &view.claims, Depth::Full, budget)?.outcomes;
+        let searched = search(&view.translation, &view.claims, Depth::Full, budget)?;
+        let found = searched.outcomes;
         let Claim { name, property } = &view.claims[position];
-        if let Outcome::Proved(proof) = &found.outcomes[position] {
+        if let Outcome::Proved(proof) = &found.outcomes[position]
+            && matches!(searched.certificates[position], Some(Ok(_)))
+        {
             return Ok(Ok(smt::obligations(&found.theory, &property.goal, proof)));
         }
 

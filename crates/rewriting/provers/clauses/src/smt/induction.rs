@@ -104,7 +104,11 @@ impl Writer<'_> {
 /// Returns a comment on the obligations that have no query, if there are any.
 pub(super) fn omissions(proof: &Induction) -> Option<String> {
     let count = proof.inferences().filter(|inference| matches!(inference, Inference::Links(_))).count();
-    (count > 0).then(|| format!("\n; Obligations without a query, which the direct engine has proved by induction along links: {count}\n"))
+    (count > 0).then(|| {
+        format!(
+            "\n(echo \"not checked here: obligations that are proved by induction along links: {count}\")\n"
+        )
+    })
 }
 
 /// Returns the queries of a proof that may assume `clauses`. An induction along links is beyond first-order logic.

@@ -18,8 +18,8 @@ use crate::print::Printer;
 
 const HEADER: &str = "\
 ; The proof obligations of the invariants as they are written. No proof was found.
-; If each query is unsatisfiable, the property holds. A model of a query may belong to no instance, because the
-; script has only some facts about the topology and about counts.
+; If each query is unsatisfiable, the property holds up to the first runtime error. The script assumes some facts about
+; the topology and about counts that paramcheck has proved. It lacks others, so a model of a query may belong to no instance.
 ";
 
 /// Returns a script whose queries are all unsatisfiable only if the `wanted` property holds. The invariants among `lemmas`
