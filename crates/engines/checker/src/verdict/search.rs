@@ -19,6 +19,8 @@ const MAX_INCIDENTAL_STATES: usize = 20_000;
 const MAX_INCIDENTAL_WORK: u64 = 1 << 14;
 /// The maximum number of states that are searched for a runtime error if a variable grows. A counter of 16 bits overflows in fewer.
 const MAX_GROWTH_STATES: usize = 40_000;
+/// The length of the runs that must have no runtime error even then.
+const EARLY_STEPS: usize = 12;
 
 /// The searches of one call.
 struct Searches<'a> {
@@ -184,6 +186,18 @@ impl<'a> Searches<'a> {
         let finding = self.search_for_faults(max_states)?;
         if finding.reason() != Some(Reason::StateLimit) {
             return Ok(finding);
+        }
+
+        // In a wide state space, the limit can be reached within a few steps, before anything has grown.
+        if assumption == Assumption::NoLaterError && self.limits.depth.is_none() {
+            self.limits.depth = Some(EARLY_STEPS);
+            let early = self.search_for_faults(self.limits.max_states);
+            self.limits.depth = None;
+
+            let early = early?;
+            if early.reason() != Some(Reason::Bounded) {
+                return Ok(early);
+            }
         }
         Ok(Finding { status: Ok(Status::Proved(Proof::Explored)), assumption: Some(assumption), ..finding })
     }
