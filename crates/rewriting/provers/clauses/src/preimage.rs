@@ -267,11 +267,7 @@ impl Expander<'_> {
     }
 
     /// Returns each way to place `parameters` on the elements of `cube` or on new ones.
-    pub(crate) fn placings(
-        &self,
-        cube: &Cube,
-        parameters: &[(Name, SortId)],
-    ) -> Result<Vec<(Scope, Region)>, Stop> {
+    fn placings(&self, cube: &Cube, parameters: &[(Name, SortId)]) -> Result<Vec<(Scope, Region)>, Stop> {
         let mut all = vec![(Scope::of(cube), Region::from(cube.clone()))];
         for &(name, sort) in parameters {
             let mut longer = Vec::new();

@@ -74,15 +74,13 @@ pub(crate) mod long_attempts {
     pub(crate) const LONG_WALK_SIZE: usize = 6;
 }
 
-/// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
-/// `variables/ewd840.rws`; and at deadlocks, for `variables/raymond.rws`.
+/// Attempts with narrow clauses, for `invariants/vote-tree.rws`, and with further witness variables, for
+/// `variables/ewd840.rws`.
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
     /// The guesses of such an attempt.
     pub(crate) const VARIANT_GUESSES: usize = 150;
-    /// The guesses of an attempt at a deadlock.
-    pub(crate) const DEADLOCK_GUESSES: usize = 500;
     /// The work of all variants of one stage.
     pub(crate) const VARIANTS_WORK: u64 = 100_000_000;
     /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
@@ -190,16 +188,6 @@ pub(crate) mod ghosts {
     pub(crate) const MAX_HITS: usize = 12;
     /// The number of walks from a new ghost.
     pub(crate) const GHOST_WALKS: usize = 3;
-}
-
-/// Case distinctions that name a component that can move.
-///
-/// Without them, `examples/variables/chain-replication.rws` takes 2.3 times the work.
-pub(crate) mod deadlock_splits {
-    /// The maximum number of nested splits.
-    pub(crate) const MAX_SPLITS: usize = 7;
-    /// The maximum number of components of a cube that is split.
-    pub(crate) const MAX_WIDTH: usize = 6;
 }
 
 /// Case distinctions on the values in an error state.

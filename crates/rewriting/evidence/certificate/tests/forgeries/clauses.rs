@@ -85,18 +85,14 @@ fn a_witness_variable_follows_its_definition() {
 
 #[test]
 fn a_split_must_be_exhaustive() {
-    let disabled =
-        json!({ "splits": [{ "cube": cube(0, ""), "by": { "disabled": { "step": 0, "arguments": [] } } }] });
-    Problem::new("action go() { x := true; }", "deadlock").check(&disabled).unwrap();
-    assert_rejected(Problem::new("action go() { x := true; }", "x").check(&disabled), "not a deadlock");
-    assert_rejected(
-        Problem::new("action go() when x { x := false; }", "deadlock").check(&disabled),
-        "not covered",
-    );
+    let mut valid = with_witness("");
+    valid["clauses"] = json!([cube(1, "P.a(0) true")]);
+    valid["splits"] = json!([{ "cube": cube(0, "w() true"), "by": "w()" }]);
+    Problem::new("init forall p in P: !p.a;", "false").check(&valid).unwrap();
 
     for (literal, atom) in [("r() none", "r()"), ("w() false", "w()")] {
         let mut proof = with_witness("x() true");
-        proof["splits"] = json!([{ "cube": cube(0, literal), "by": { "values": atom } }]);
+        proof["splits"] = json!([{ "cube": cube(0, literal), "by": atom }]);
         assert_rejected(Problem::new("init !x;", "false").check(&proof), "not covered");
     }
 }

@@ -496,16 +496,6 @@ impl Sampled {
         id
     }
 
-    /// Returns the components of each command that is enabled in a sample.
-    pub(crate) fn movers(&mut self, id: SampleId, effort: &Effort) -> Vec<ElementSet> {
-        let commands = self.successors(id, effort).into_iter().map(|(command, _)| command).dedup();
-        let participants =
-            |command: Action| self.system.commands[command as usize].participants.iter().take(2);
-        commands
-            .map(|it| self.named(it) | set_of(participants(it).map(|it| it.component.index() as Element)))
-            .collect()
-    }
-
     /// Adds the successors of a reachable sample by one action, or by the interactions.
     pub(crate) fn fire(&mut self, id: SampleId, action: Option<ActionId>, effort: &Effort) -> Vec<SampleId> {
         let mut successors = self.successors(id, effort);

@@ -86,7 +86,7 @@ impl Sampled {
     }
 
     /// Calls `each` for every assignment of the pattern's elements that extends `prefix`, up to symmetry.
-    pub(crate) fn matches(
+    pub(super) fn matches(
         &self,
         theory: &Theory,
         pattern: &Pattern,

@@ -4,7 +4,6 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::links::Abstraction;
-use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::{Meaning, StepId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -15,7 +14,6 @@ use crate::cover::{ClauseId, Cover, Escape};
 use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
 use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
-use crate::tuning::deadlock_splits;
 use crate::tuning::ghosts::{GHOST_WALKS, MAX_HITS};
 use crate::tuning::links::MAX_CHECKS;
 use crate::tuning::named_values::MAX_NAMED;
@@ -36,13 +34,12 @@ pub(super) struct Context {
     duty: DutyId,
     pub(super) owner: ClauseId,
     pub(super) origin: Origin,
-    pub(super) is_deadlock: bool,
     /// Whether the splits become a part of the proof. They may then also name the targets of references.
     has_splits: bool,
     /// The number of elements that may be arguments of a witness variable.
     anchors: usize,
     /// The number of further nested splits.
-    pub(super) depth: usize,
+    depth: usize,
     /// Whether the search may add clauses and samples.
     may_guess: bool,
 }
@@ -52,15 +49,12 @@ impl Search<'_> {
     pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
         let owner = self.duties[id].owner;
         let origin = self.duties[id].origin;
-        let mut region = self.duties[id].region.clone();
-        let is_deadlock =
-            matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
-        let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
-        let mut context = Context {
+        let region = self.duties[id].region.clone();
+        let has_splits = matches!(origin, Origin::Error(_)) && region.universals.is_empty();
+        let context = Context {
             duty: id,
             owner,
             origin,
-            is_deadlock,
             has_splits,
             anchors: region.cube.sorts.len(),
             depth: MAX_SPLITS,
@@ -68,10 +62,6 @@ impl Search<'_> {
         };
         if origin == Origin::Start {
             return self.start(owner, &region);
-        } else if is_deadlock {
-            self.add_enabled_cubes()?;
-            region.universals.clear();
-            (context.anchors, context.depth) = (usize::MAX, deadlock_splits::MAX_SPLITS);
         }
         let used = self
             .close(context, region)?
@@ -177,13 +167,13 @@ impl Search<'_> {
                 self.fire(context, &region.cube.without(&self.theory, 0))?;
             }
             let (escape, forced) = self.without_witnesses(context.anchors, &region.cube, &cover, escape)?;
-            // Only the last split may take a guess.
-            let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
             let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
-            for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
+            for literal in
+                witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| context.depth > 0)
+            {
                 covered = self
-                    .split(Context { may_guess: false, depth, ..context }, &region, literal)?
+                    .split(Context { may_guess: false, ..context }, &region, literal)?
                     .map(|used| (literal, used));
                 if covered.is_some() {
                     break;
@@ -212,7 +202,7 @@ impl Search<'_> {
         let holds_value = |field: &_| {
             self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort))
         };
-        let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
+        let lemmas = self.proved().filter(|_| context.has_splits);
         let fields = lemmas
             .flat_map(|lemma| &lemma.literals)
             .map(|literal| literal.place.field())
@@ -305,7 +295,7 @@ impl Search<'_> {
             used.extend(own);
         }
         if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
-            let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
+            let id = self.add(Role::Split(literal.place.atom(), used), cube);
             self.splits.push(id);
             return Ok(Some(vec![id]));
         }
@@ -326,9 +316,6 @@ impl Search<'_> {
             return self.guess(context, &leaf).map(|()| None);
         };
         self.fire(context, &leaf.cube)?;
-        if context.is_deadlock {
-            return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
-        }
         // Some other component blocks the step, or the sample is a ghost. A split may name a component that
         // contradicts the duty.
         let mut best = None;
