@@ -103,6 +103,16 @@ fn a_parameter_of_any_type_can_be_stored_or_quantified() {
     }
 }
 
+/// A cheap proof must neither wait for a long attempt, nor depend on the instances that are small enough to sample.
+#[test]
+fn no_proof_depends_on_a_lucky_order_of_attempts() {
+    let lock = read("examples/variables/mcs.rws");
+    let chain = Edit::Reorder.apply(&read("tests/cases/rewriting/classic/abp-chain.rws")).unwrap();
+    for (text, property) in [(lock, "critical"), (chain, "forbidden")] {
+        assert_eq!(verdicts(&text, &[property])[property], Verdict::Proved);
+    }
+}
+
 /// Each of these invariants implies `safe`, but like `safe`, it follows only by a least element.
 #[test]
 fn invariants_that_imply_each_other_are_all_derived() {

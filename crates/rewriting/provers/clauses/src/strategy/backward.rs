@@ -33,6 +33,8 @@ enum Stage {
     Long { factor: usize, restarts: usize },
     /// Only clauses of at most this width.
     Narrow(usize),
+    /// The same for width 2 and with little work, so that `examples/variables/mcs.rws` need not wait for a long attempt.
+    EarlyNarrow,
     /// One further witness variable at a time.
     Witness,
 }
@@ -40,6 +42,7 @@ enum Stage {
 const SHORT_AGENDA: &[Stage] = &[Stage::Joint, Stage::Narrow(2)];
 const FULL_AGENDA: &[Stage] = &[
     Stage::Joint,
+    Stage::EarlyNarrow,
     Stage::Walk(0),
     Stage::Long { factor: GROWTH, restarts: RESTARTS },
     Stage::Narrow(2),
@@ -52,7 +55,7 @@ impl Stage {
         match self {
             Stage::Joint => journal::BACKWARD,
             Stage::Walk(_) | Stage::Long { .. } => journal::BACKWARD_LONG,
-            Stage::Narrow(_) => journal::BACKWARD_NARROW,
+            Stage::Narrow(_) | Stage::EarlyNarrow => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
         }
     }
@@ -171,7 +174,8 @@ impl Backward {
         endings: &[Option<Ending>],
     ) -> Result<(), Stop> {
         let positions = open(search, endings);
-        let is_useless = matches!(stage, Stage::Walk(_) | Stage::Long { .. }) && !self.needs_work;
+        let is_useless =
+            matches!(stage, Stage::EarlyNarrow | Stage::Walk(_) | Stage::Long { .. }) && !self.needs_work;
         if positions.is_empty() || is_useless {
             return Ok(());
         }
@@ -187,7 +191,7 @@ impl Backward {
         self.standing = match stage {
             Stage::Narrow(_) | Stage::Witness => Standing::Failed,
             Stage::Walk(_) | Stage::Long { .. } => self.standing.max(Standing::Promising),
-            Stage::Joint => self.standing,
+            Stage::Joint | Stage::EarlyNarrow => self.standing,
         };
 
         let attempts = match stage {
@@ -219,6 +223,9 @@ impl Backward {
             Stage::Narrow(max_width) => {
                 let max_work = SHORT_WORK.max(usual.max_work / 4);
                 vec![Attempt { max_width, is_bounded: true, max_work, ..usual }]
+            }
+            Stage::EarlyNarrow => {
+                vec![Attempt { max_width: 2, is_bounded: true, max_work: 2 * SHORT_WORK, ..usual }]
             }
             Stage::Witness => self.witness_attempts(search, &usual)?,
         };
