@@ -68,7 +68,8 @@ pub(super) fn certify(
         start: Some(claim.start),
         may_exclude_instances: claim.may_exclude_instances,
         excludes_faults: true,
-        has_all_runs: false,
+        // With infinite types, the checker accepts liveness only by rankings.
+        has_all_runs: true,
     };
     Ok(Certified::Accepted(Box::new(conclude(model, Provisional::new(result, support), None)?)))
 }

@@ -56,8 +56,9 @@ fn no_ranking_with_unbounded_numbers_is_refuted() {
 
         let family = model.family().unwrap();
         let certificate = family.certificate(&result).unwrap();
-        if let Certified::Rejected(reason) = family.certify(&source(&certificate), unlimited).unwrap() {
-            panic!("{reason}");
+        match family.certify(&source(&certificate), unlimited).unwrap() {
+            Certified::Accepted(claim) => assert_eq!(claim.verdict(), Verdict::Proved),
+            Certified::Rejected(reason) => panic!("{reason}"),
         }
         *tally.entry("by a set of numbers").or_default() += usize::from(certificate.contains(" in nat\""));
     }
