@@ -60,6 +60,15 @@ pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
     first..=(first + SEARCHED_SIZES).min(MAX_SIZE)
 }
 
+/// Returns the smallest instance with the default bounds, if the model has a large constant that raises them.
+pub fn beyond_constants(protocol: &Protocol) -> Option<RewritingTree> {
+    let system = &protocol.architecture;
+    if protocol.passive.numerals.is_empty() || smallest_size(system) >= MAX_SIZE as u64 {
+        return None;
+    }
+    Some(system.with_bounds(smallest_tree(&system.without_bounds())?, &system.default_bounds()))
+}
+
 /// Returns the size of the largest instance, if no rule is recursive and that size is at most [`MAX_SIZE`].
 pub fn largest_size(system: &System) -> Option<usize> {
     if system.rules.len() > MAX_RULES {
