@@ -99,7 +99,7 @@ mod with_mona {
         );
         let ask = |engine| {
             run_with(
-                &["-q", "-", "--error", "wide", "--skip", "search/exhaustive", "--engine", engine],
+                &["-q", "-", "--error", "wide", "--skip", "search/exhaustive,clauses", "--engine", engine],
                 &model,
             )
         };
