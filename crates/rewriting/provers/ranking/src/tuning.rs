@@ -81,3 +81,15 @@ pub mod arguments {
     /// The number of arguments whose helpful actions may block, after which the search ends.
     pub const MAX_BLOCKED: usize = 2;
 }
+
+/// Restarts of the clause engine with other samples.
+///
+/// Without them, a Boolean that one step flips costs `progress/stack.rws` its proof.
+pub mod restarts {
+    /// The work after which a failed search counts as long, in budget checks.
+    pub const LONG_WORK: u64 = 4_000;
+    /// The work for one restart.
+    pub const RESTART_WORK: u64 = 900;
+    /// The number of restarts for all arguments together.
+    pub const MAX_RESTARTS: u64 = 6;
+}

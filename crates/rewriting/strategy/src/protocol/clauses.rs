@@ -276,7 +276,16 @@ pub fn search(
     depth: Depth,
     budget: &Budget,
 ) -> Result<Searched, Bug> {
-    let options = Options { depth, ..Options::default() };
+    search_with(translation, claims, Options { depth, ..Options::default() }, budget)
+}
+
+/// Like [`search`], with any options.
+pub(super) fn search_with(
+    translation: &Translation<'_>,
+    claims: &[Claim<'_>],
+    options: Options,
+    budget: &Budget,
+) -> Result<Searched, Bug> {
     let skeleton = Skeleton::new(&translation.theory);
     let mut prover = ClauseProver::new(translation, &skeleton, claims, options);
     budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))

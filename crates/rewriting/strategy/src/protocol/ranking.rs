@@ -4,6 +4,7 @@
 
 mod diagnosis;
 mod discharge;
+mod restarts;
 
 pub use diagnosis::examples;
 use paramcheck_base::limits::{Budget, Stop};
@@ -24,6 +25,7 @@ use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
 use self::discharge::Discharge;
+use self::restarts::Restarts;
 use super::clauses::{Claim, Searched};
 use crate::work::{SAMPLES, metered};
 
@@ -47,6 +49,7 @@ pub struct RankingProver<'a> {
     monitor: &'a Monitor,
     samples: Samples<'a>,
     hints: Hints,
+    restarts: Restarts,
     /// The arguments that have failed, each with the reason.
     failed: Vec<(Argument, Gap)>,
     /// The first open obligation of the last argument, if a limit has interrupted its proof.
@@ -76,6 +79,7 @@ impl<'a> RankingProver<'a> {
             monitor,
             samples,
             hints: Hints::default(),
+            restarts: Restarts::default(),
             failed: Vec::new(),
             interrupted: None,
             blocked: 0,
@@ -179,7 +183,8 @@ impl<'a> RankingProver<'a> {
         discharge: &mut Discharge,
         budget: &Budget,
     ) -> Result<Ranking, NoRanking> {
-        let Searched { outcomes, certificates } = discharge.resume(budget).map_err(NoRanking::Bug)?;
+        let Searched { outcomes, certificates } =
+            discharge.resume(&mut self.restarts, budget).map_err(NoRanking::Bug)?;
         let obligations = discharge.obligations();
 
         let mut open = Vec::new();

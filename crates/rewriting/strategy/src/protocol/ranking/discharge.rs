@@ -9,10 +9,12 @@ use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::all;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_ranking::tuning::restarts::LONG_WORK;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use self_cell::self_cell;
 
 use super::lemmas;
+use super::restarts::{Restarts, is_decided};
 use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK, Searched};
 use crate::work::translating;
 
@@ -52,6 +54,9 @@ self_cell!(
 /// The search for the proofs of some obligations.
 pub(super) struct Discharge {
     running: Running,
+    depth: Depth,
+    /// The work so far, without that of the restarts.
+    spent: u64,
 }
 
 impl Sources {
@@ -91,17 +96,34 @@ impl Discharge {
             let Input { translation, skeleton, claims } = translated.borrow_dependent();
             ClauseProver::new(translation, skeleton, claims, Options { depth, ..Options::default() })
         });
-        Ok(Discharge { running })
+        Ok(Discharge { running, depth, spent: 0 })
     }
 
     pub(super) fn obligations(&self) -> &Obligations {
         &self.running.borrow_owner().borrow_owner().obligations
     }
 
-    /// Goes on until the search or the budget is exhausted.
-    pub(super) fn resume(&mut self, budget: &Budget) -> Result<Searched, Bug> {
-        self.running.with_dependent_mut(|_, prover| {
-            budget.bounded(SEARCH_WORK, |budget| prover.advance_jointly(budget))
+    /// Goes on until the search or the budget is exhausted. A long search is interrupted for the `restarts`.
+    pub(super) fn resume(&mut self, restarts: &mut Restarts, budget: &Budget) -> Result<Searched, Bug> {
+        let searched = self.advance_to(LONG_WORK, budget)?;
+        let Input { translation, claims, .. } = self.running.borrow_owner().borrow_dependent();
+        if self.spent < LONG_WORK || is_decided(claims, &searched) {
+            return Ok(searched);
+        }
+
+        match restarts.run(translation, claims, self.depth, budget)? {
+            Some(decided) => Ok(decided),
+            None => self.advance_to(SEARCH_WORK, budget),
+        }
+    }
+
+    /// Goes on until the search has had this much work in all.
+    fn advance_to(&mut self, total: u64, budget: &Budget) -> Result<Searched, Bug> {
+        budget.bounded(total.saturating_sub(self.spent), |budget| {
+            let granted = budget.work.left();
+            let searched = self.running.with_dependent_mut(|_, prover| prover.advance_jointly(budget));
+            self.spent += granted - budget.work.left();
+            searched
         })
     }
 }
