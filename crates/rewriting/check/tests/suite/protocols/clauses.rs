@@ -248,7 +248,6 @@ fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
     for (name, bug, property) in [
         ("german", "german-hasty", "coherent"),
         ("bakery", "bakery-no-choosing", "critical"),
-        ("futex", "futex-lost-wakeup", "deadlock"),
         ("semaphore", "semaphore-twice", "crowd"),
         ("tree-msi", "tree-msi-no-recall", "inclusive"),
         ("abp", "abp-overtaking", "intact"),
@@ -257,6 +256,11 @@ fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
         assert_eq!(rejection(&case(name), &certificate), None, "{name}");
         assert!(rejection(&case(bug), &certificate).is_some(), "{bug}");
     }
+
+    let ring = corpus::read("examples/variables/dijkstra-ring.rws").text;
+    let certificate = certificate(&ring, "deadlock");
+    assert_eq!(rejection(&ring, &certificate), None);
+    assert!(rejection(&ring.replace("BUG = 0", "BUG = 1"), &certificate).is_some());
 }
 
 #[test]
