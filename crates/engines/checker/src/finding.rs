@@ -178,8 +178,10 @@ impl<V> Finding<V> {
     /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them. A runtime
     /// error also replaces the result that bounded or random runs have no counterexample.
     pub fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
+        let is_bounded = self.reason() == Some(Reason::Bounded);
         let doubt = match &faults.status {
-            Ok(Status::Violated(_)) if self.reason() == Some(Reason::Bounded) => Unknown::runtime_error(),
+            Ok(Status::Violated(_)) if is_bounded => Unknown::runtime_error(),
+            Ok(Status::Unknown(why)) if is_bounded && why.reason == Reason::LostProcess => why.clone(),
             _ if !self.is_proved() => return self,
             Ok(Status::Proved(_)) => {
                 return Finding { assumption: self.assumption.or(faults.assumption), ..self };
