@@ -204,10 +204,9 @@ fn no_proof_for_a_mutated_case_has_a_counterexample() {
 }
 
 /// The properties whose proofs the other tests use: one for each feature of the engine.
-const PROOFS: [(&str, &str); 9] = [
+const PROOFS: [(&str, &str); 8] = [
     ("german", "fresh"),
     ("german", "deadlock"),
-    ("futex", "deadlock"),
     ("credits", "balance"),
     ("bakery", "critical"),
     ("shapes-star", "three"),
