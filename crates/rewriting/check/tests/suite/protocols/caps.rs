@@ -66,6 +66,19 @@ fn lengths_parameters_and_undeclared_properties_are_capped_too() {
     );
 }
 
+/// No sample has such numbers, so only the axioms about the constants prevent the second proof.
+#[test]
+fn a_cap_that_is_too_low_by_one_is_not_proved() {
+    for (cap, expected) in [(1_000, Verdict::Proved), (999, Verdict::Unknown)] {
+        let text =
+            format!("var x: nat = 0; action go() when x <= 998 {{ x += 2; }} invariant it = x <= {cap};");
+        assert_eq!(
+            verdict(&mut *load(&source(&text)), "it", &Budget::unlimited().with_work(MAX_WORK)),
+            expected
+        );
+    }
+}
+
 /// Returns a model whose constants lie near each other.
 fn text(random: &mut Random) -> String {
     let cap = 5 + random.below(12);
