@@ -1,10 +1,15 @@
 //! The tests of the whole program: the command line, the editor, the web API and the documents.
+//!
+//! The corpus and the transcripts are run by `data.rs`.
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 #![cfg_attr(
     not(feature = "thorough"),
     allow(dead_code, unused_imports, reason = "the tiers share their helpers")
 )]
+
+#[cfg(test)]
+mod common;
 
 // `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
 #[cfg(test)]
@@ -17,6 +22,7 @@ mod suite {
     #[cfg(feature = "thorough")]
     mod differential;
     mod examples;
+    mod excerpts;
     mod lsp;
     mod page;
     #[cfg(feature = "thorough")]

@@ -1,6 +1,6 @@
 //! A toy language of guarded counters, and the whole program for it.
 //!
-//! The conformance suite runs it to show that a language gets every command, engine and export from a parser, a semantics
+//! `data/commands.rs` runs it to show that a language gets every command, engine and export from a parser, a semantics
 //! and one translation. A model has one declaration per line. All counters start at 0, and count modulo 16:
 //!
 //! ```text
@@ -34,7 +34,7 @@ use paramcheck_rewriting_syntax::codes::UNEXPECTED;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::{SourceFile, Span};
 
-fn main() -> ExitCode {
+pub(crate) fn main() -> ExitCode {
     paramcheck::cli::run(&[&Toy], std::env::args_os().collect()).into()
 }
 

@@ -49,7 +49,6 @@ mod precedence;
 mod premises;
 #[cfg(feature = "thorough")]
 mod processes;
-mod program;
 #[cfg(feature = "thorough")]
 mod protocol_limits;
 #[cfg(feature = "thorough")]
@@ -72,15 +71,14 @@ mod symbolic;
 mod terminal;
 #[cfg(feature = "thorough")]
 mod text;
-#[cfg(unix)]
-mod transcripts;
 #[cfg(all(feature = "thorough", target_os = "linux"))]
 mod watch;
 #[cfg(feature = "thorough")]
 mod why;
 mod wording;
 
-pub(super) use program::{
-    HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with, schema,
+pub(super) use crate::common::program::{
+    HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with,
     with_enough_time,
 };
+pub(super) use crate::common::schema;

@@ -1,6 +1,5 @@
 //! Tests of the language server, with a client that talks to the built program over pipes.
 
-pub(super) mod client;
 #[cfg(feature = "thorough")]
 mod data;
 #[cfg(feature = "thorough")]
@@ -21,7 +20,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use client::Editor;
+use crate::common::client::{self, Editor};
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale;
 use serde_json::Value;

@@ -19,19 +19,7 @@ pub(super) mod random_labs;
 #[path = "../../crates/languages/rcheck/tests/suite/support/random.rs"]
 pub(super) mod random_rcheck;
 
-use paramcheck_test_support::scale::{Tier, is_long};
 #[cfg(any(feature = "distributed", feature = "thorough"))]
 pub(super) use rewriting::random;
 pub(super) use rewriting::systems::*;
 pub(super) use rewriting::{nets, plain};
-
-/// The tier of this run.
-pub(super) fn tier() -> Tier {
-    if is_long() {
-        Tier::Nightly
-    } else if cfg!(feature = "thorough") {
-        Tier::Thorough
-    } else {
-        Tier::Quick
-    }
-}

@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 use paramcheck_test_support::root;
 use toml_edit::DocumentMut;
 
+use crate::common::files::project_files;
+
 fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -240,27 +242,6 @@ fn the_root_has_no_engine_as_a_dev_dependency() {
 fn anchor(heading: &str) -> String {
     let kept = heading.trim().chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
     kept.map(|c| if c == ' ' { '-' } else { c }).collect::<String>().to_lowercase()
-}
-
-/// The files of the project by their path below the root, without build products and fetched sources.
-pub(super) fn project_files() -> Vec<String> {
-    const IGNORED: [&str; 4] = ["target", "node_modules", "dist", "out"];
-    let mut files = Vec::new();
-    let mut folders = vec![root().to_owned()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
-            let path = entry.path();
-            let name = entry.file_name().into_string().unwrap();
-            if !path.is_dir() {
-                files.push(path.strip_prefix(root()).unwrap().display().to_string());
-            } else if !name.starts_with('.') && !name.starts_with("vendor-src") && !IGNORED.contains(&&*name)
-            {
-                folders.push(path);
-            }
-        }
-    }
-    files.sort();
-    files
 }
 
 /// The Markdown pages for readers.

@@ -16,8 +16,8 @@ use std::sync::atomic::{AtomicU16, Ordering};
 
 use paramcheck_test_support::process::{Process, Watched};
 
-use super::program::checked;
 use super::{Run, command, output};
+use crate::common::program::checked;
 
 /// A hosts file whose addresses no other test has.
 struct Hosts {

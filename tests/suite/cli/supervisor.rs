@@ -229,7 +229,7 @@ fn a_document_with_very_many_open_properties_is_well_formed() {
 fn json_results_are_printed_as_they_are_found() {
     use std::io::{BufRead, BufReader};
     // The second model never arrives.
-    let mut command = super::program::command(&[MUX, "-", "--json", "--time-limit", "100"]);
+    let mut command = super::command(&[MUX, "-", "--json", "--time-limit", "100"]);
     let piped = std::process::Stdio::piped;
     let mut child = command.stdin(piped()).stdout(piped()).spawn_watched().unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
@@ -285,7 +285,7 @@ fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
 fn a_signal_names_the_files_that_it_leaves_unchecked() {
     use std::io::{BufRead, BufReader};
     // The second model never arrives.
-    let mut command = super::program::command(&[MUX, "-", "examples/ring.rs"]);
+    let mut command = super::command(&[MUX, "-", "examples/ring.rs"]);
     let piped = std::process::Stdio::piped;
     let mut child = command.stdin(piped()).stdout(piped()).stderr(piped()).spawn_watched().unwrap();
     let _input = child.stdin.take();

@@ -148,7 +148,6 @@ fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
     }
 }
 
-/// `PARAMCHECK_ONLY` selects the models whose path contains it.
 #[test]
 #[ignore = "it checks the corpus ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
@@ -158,11 +157,7 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
         let is_editable = entry.source.name.ends_with(".rws") || entry.source.name.ends_with(".cub");
         is_editable && entry.case.position == 0 && !entry.is_rejected()
     });
-    if let Ok(part) = std::env::var("PARAMCHECK_ONLY") {
-        entries.retain(|entry| entry.source.name.contains(&part));
-    } else {
-        entries = every(1, 20, entries).collect();
-    }
+    let entries = every(1, 20, entries).collect_vec();
     assert!(!entries.is_empty());
 
     let mut lost = Vec::new();

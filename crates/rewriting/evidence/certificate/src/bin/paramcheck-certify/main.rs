@@ -65,7 +65,8 @@ struct Model {
     slice: Option<Slice>,
 }
 
-fn main() -> ExitCode {
+/// Runs the program. The tests of the main program compile this file as a module.
+pub(crate) fn main() -> ExitCode {
     let words = std::env::args_os().skip(1).collect_vec();
     let result = match words.as_slice() {
         [flag] if flag == "--help" => Ok((ACCEPTED, HELP.to_owned())),

@@ -1,8 +1,5 @@
 //! Helpers that run the program.
 
-#[path = "schema.rs"]
-pub(crate) mod schema;
-
 use std::ffi::OsStr;
 use std::fs;
 use std::io::Write;
@@ -10,6 +7,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use paramcheck_test_support::process::Watched;
+
+use super::schema;
 
 /// Traps prove `deadlock`; `lost` needs both traps and mutexes. The model has a warning about a state that is
 /// never entered.

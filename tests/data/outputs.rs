@@ -7,11 +7,19 @@ use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Failure, Request, Selection};
 use paramcheck_interface::{About, Info, Needs};
 use paramcheck_test_support::corpus::Entry;
+use paramcheck_test_support::scale::Tier;
 
-use super::{entries_in, load, run};
+use super::corpus::{entries_in, load, run};
+use super::harness::Test;
 
 /// The time after which [`try_all`] gives up on one output. Some list all states.
 const MAX_TIME: Duration = Duration::from_secs(2);
+
+pub(crate) fn tests() -> Vec<Test> {
+    // The outputs of Cubicle are those of rewriting systems.
+    let languages = ALL.iter().map(|language| language.info().name).filter(|&name| name != "cubicle");
+    languages.map(|name| Test::new(name, Tier::Thorough, || each_is_produced(name))).collect()
+}
 
 /// A format or a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,7 +79,7 @@ pub(super) fn try_all(entry: &Entry, result: &CheckResult) {
 }
 
 /// Checks that each output of a language is produced for some example.
-pub(super) fn each_is_produced(language: &str) {
+fn each_is_produced(language: &str) {
     let examples = entries_in("examples", language);
     let mut missing = declared(examples[0].language(ALL).info());
     // This picture shows an unknown liveness property, which no example has; `tests/transcripts` draws one.

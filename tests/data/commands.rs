@@ -9,8 +9,15 @@ use std::process::{Command, Stdio};
 use paramcheck_test_support::process::Watched;
 use serde_json::{Value, json};
 
-use crate::suite::cli::{folder, schema};
-use crate::suite::lsp::client::Editor;
+use super::harness::{Test, functions};
+use super::programs::TOY;
+use crate::common::client::Editor;
+use crate::common::program::folder;
+use crate::common::schema;
+
+pub(crate) fn tests() -> Vec<Test> {
+    functions![rewriting, ccs, chor, labs, rcheck, cubicle, toy]
+}
 
 /// A program, and a scratch folder with one model.
 struct Desk {
@@ -114,40 +121,31 @@ fn program() -> &'static Path {
     Path::new(env!("CARGO_BIN_EXE_paramcheck"))
 }
 
-#[test]
 fn rewriting() {
     every_command_works(program(), "examples/philosophers/alt-philo-sym.rws", &["--size", "6"]);
 }
 
-#[test]
 fn ccs() {
     every_command_works(program(), "examples/ccs/2pc-unrestricted.ccs", &[]);
 }
 
-#[test]
 fn chor() {
     every_command_works(program(), "examples/chor/stock.chor", &[]);
 }
 
-#[test]
 fn labs() {
     every_command_works(program(), "examples/labs/auction.labs", &[]);
 }
 
-#[test]
 fn rcheck() {
     every_command_works(program(), "examples/rcheck/alarm.rcp", &[]);
 }
 
-#[test]
 fn cubicle() {
     every_command_works(program(), "tests/cases/rewriting/commands/lock-race.cub", &["--size", "2"]);
 }
 
-#[test]
 fn toy() {
-    let toy = program().with_file_name("examples").join(format!("toy{}", std::env::consts::EXE_SUFFIX));
-    assert!(toy.exists(), "plain `cargo test` builds the toy; otherwise run `cargo build --example toy`");
-    every_command_works(&toy, "tests/cases/toy/lock.toy", &[]);
-    assert!(include_str!("../../toy.rs").lines().count() <= 300);
+    every_command_works(&TOY, "tests/cases/toy/lock.toy", &[]);
+    assert!(include_str!("../toy.rs").lines().count() <= 300);
 }

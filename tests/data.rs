@@ -1,0 +1,43 @@
+//! The tests that are data: one test for each case of the corpus, and for each page with console blocks.
+//!
+//! The files are found at run time, so adding one compiles nothing. The tests that need the toy language or
+//! `paramcheck-certify` are here too, because this program can act as both.
+
+#![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
+
+#[path = "../crates/rewriting/evidence/certificate/src/bin/paramcheck-certify/main.rs"]
+mod certify;
+#[cfg(test)]
+mod common;
+mod toy;
+
+// `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
+#[cfg(test)]
+mod data {
+    pub(crate) mod certificates;
+    pub(crate) mod commands;
+    pub(crate) mod corpus;
+    pub(crate) mod harness;
+    pub(crate) mod outputs;
+    pub(crate) mod programs;
+    #[cfg(unix)]
+    pub(crate) mod transcripts;
+}
+
+use std::process::ExitCode;
+
+fn main() -> ExitCode {
+    if let Some(program) = data::programs::requested() {
+        return program();
+    }
+
+    // The pages take longest, so they start first.
+    data::harness::run([
+        #[cfg(unix)]
+        ("transcripts", data::transcripts::tests()),
+        ("certificates", data::certificates::tests()),
+        ("commands", data::commands::tests()),
+        ("outputs", data::outputs::tests()),
+        ("corpus", data::corpus::tests()),
+    ])
+}

@@ -1,0 +1,169 @@
+//! `paramcheck certify` and `paramcheck-certify` accept the same certificates, and both require the premises of a proof.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use paramcheck_test_support::corpus;
+use serde_json::{Value, json};
+
+use super::harness::{Test, functions};
+use super::programs::CERTIFY;
+use crate::common::program::{Run, file, finish, folder, run};
+
+const CASES: &str = "tests/cases/rewriting/premises";
+
+/// A counter that its guard keeps in range, and an `init` with too many combinations to enumerate.
+const GUARDED: &str = "var n: 0..3 = 0; var a, b: 0..999999 = any; init a + b == 1234567 & a - b == 1;
+    component P { } system many P; action up() when n < 2 { n += 1; } invariant low = n <= 2;";
+
+pub(crate) fn tests() -> Vec<Test> {
+    let mut tests = functions![
+        a_certificate_includes_both_premises,
+        both_checkers_state_the_assumptions,
+        a_certificate_cannot_define_a_built_in_property,
+        both_checkers_accept_every_kind_of_certificate,
+        a_liveness_proof_on_the_control_product_is_checked_against_that_product
+    ];
+    tests.push(Test::ignored("slow_examples", both_checkers_accept_the_certificates_of_the_examples));
+    tests
+}
+
+/// Runs both checkers, which must agree. Returns the run of `paramcheck certify`, and then that of the other.
+fn certify(model: &str, certificate: &str) -> [Run; 2] {
+    let mut standalone = Command::new(&*CERTIFY);
+    standalone.args([model, certificate]).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let runs = [run(&["certify", model, certificate]), finish(standalone)];
+    assert_eq!(runs[0].code, runs[1].code, "{runs:?}");
+    runs
+}
+
+fn read_json(path: &str) -> Value {
+    serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap()
+}
+
+fn a_certificate_includes_both_premises() {
+    let folder = folder("premises");
+    let model = file(&folder, "model.rws", GUARDED);
+    let path = file(&folder, "proof.json", "");
+    assert_eq!(run(&[&model, "-p", "low", "--certificate", &path]).code, 0);
+    assert_eq!(certify(&model, &path)[0].code, 0);
+    let genuine = read_json(&path);
+    assert_eq!(genuine["initial"]["values"], json!(["a = 617284", "b = 617283"]));
+
+    for (pointer, value) in [
+        ("/format", json!("other")),
+        ("/version", json!(2)),
+        ("/property", json!("undefined")),
+        ("/property", json!("deadlock")),
+        ("/proof", Value::Null),
+        ("/proof", json!({"kind": "types"})),
+        ("/fault", json!({"kind": "types"})),
+        ("/fault", genuine["proof"].clone()),
+        ("/initial", Value::Null),
+        ("/initial/instance", json!("Other.1")),
+        ("/initial/values", json!(["a = 617284"])),
+        ("/initial/values/0", json!("a = 0")),
+    ] {
+        let mut forged = genuine.clone();
+        *forged.pointer_mut(pointer).unwrap() = value;
+        assert_eq!(
+            certify(&model, &file(&folder, "forged.json", forged.to_string()))[0].code,
+            1,
+            "{pointer}"
+        );
+    }
+
+    // The proof of the property itself is still valid for these models.
+    for edited in [GUARDED.replace("{ n +=", "{ assert n == 0; n +="), GUARDED.replace("b == 1;", "b == 2;")]
+    {
+        assert_eq!(certify(&file(&folder, "edited.rws", edited), &path)[0].code, 1);
+    }
+}
+
+fn both_checkers_state_the_assumptions() {
+    let path = file(&folder("stated-assumptions"), "proof.json", "");
+    for (name, property, assumption) in
+        [("assumption", "few", "with #Proc <= 3"), ("bounded-size", "small", "without an initial state")]
+    {
+        let model = format!("{CASES}/{name}.rws");
+        assert_eq!(run(&[&model, "-p", property, "--certificate", &path]).code, 0);
+        for run in certify(&model, &path) {
+            assert!(run.code == 0 && run.output.contains(assumption), "{run:?}");
+        }
+    }
+}
+
+fn a_certificate_cannot_define_a_built_in_property() {
+    let forged = json!({
+        "format": "paramcheck-certificate", "version": 6, "property": "deadlock", "fault": {"kind": "types"},
+        "proof": {"kind": "clauses", "error": "deadlock", "witnesses": [], "clauses": [], "start": []},
+    });
+    let path = file(&folder("built-in"), "forged.json", forged.to_string());
+    assert_eq!(certify(&format!("{CASES}/hidden-deadlock.rws"), &path)[0].code, 2);
+    let output = run(&["certify", &format!("{CASES}/clock.cub"), &path]).output_of(1);
+    assert!(output.contains("which the model does not define"), "{output}");
+}
+
+/// Has both checkers accept the certificate of each property that is proved. Returns the kind of each proof.
+fn accepted_kinds(model: &str, folder: &Path) -> Vec<String> {
+    let listed: Value = serde_json::from_str(&run(&[model, "--list", "--json"]).output).unwrap();
+    let path = file(folder, "proof.json", "");
+    let mut kinds = Vec::new();
+    for property in listed["files"][0]["properties"].as_array().into_iter().flatten() {
+        let name = property["property"].as_str().unwrap();
+        if run(&[model, "-p", name, "--max-states", "3000", "--certificate", &path]).code == 0 {
+            let [accepted, _] = certify(model, &path);
+            assert_eq!(accepted.code, 0, "{model} {name}: {accepted:?}");
+            let certificate = read_json(&path);
+            kinds.push(
+                certificate.get("proof").unwrap_or(&certificate["fault"])["kind"]
+                    .as_str()
+                    .unwrap()
+                    .to_owned(),
+            );
+        }
+    }
+    kinds
+}
+
+fn both_checkers_accept_every_kind_of_certificate() {
+    let folder = folder("kinds-of-certificates");
+    let ranked = "component P { var to: P? = none; } system many P; action go(p: P) { p.to := p; }
+        fair weak go; live served = forall p, q in P: true ~> p.to == p & q.to == q;";
+    let models = ["examples/ring.rs", "examples/variables/fencing.rws", &file(&folder, "ranked.rws", ranked)];
+    let kinds: BTreeSet<_> = models.iter().flat_map(|model| accepted_kinds(model, &folder)).collect();
+    itertools::assert_equal(kinds, ["clauses", "liveness", "ranking", "sets", "types"]);
+}
+
+fn both_checkers_accept_the_certificates_of_the_examples() {
+    let folder = folder("certificates-of-examples");
+    let mut count = 0;
+    for parent in corpus::folders("examples") {
+        for model in corpus::models(&parent).iter().filter(|name| name.ends_with(".rws")) {
+            count += accepted_kinds(&format!("{parent}/{model}"), &folder).len();
+        }
+    }
+    assert!(count > 100, "{count}");
+}
+
+fn a_liveness_proof_on_the_control_product_is_checked_against_that_product() {
+    let text =
+        "component P { states a, b; init a; var n: 0..3 = any; a -> b when n < 2; a -> b when n >= 2; }
+        system many P; fair weak *; live stops = terminates;";
+    let folder = folder("premises-control");
+    let model = file(&folder, "model.rws", text);
+    let path = file(&folder, "proof.json", "");
+    assert_eq!(
+        run(&[&model, "-p", "stops", "--skip", "limits/cone,ranking", "--certificate", &path]).code,
+        0
+    );
+    assert_eq!(certify(&model, &path)[0].code, 0);
+
+    let endless = file(&folder, "endless.rws", text.replace("b when n >= 2", "a when n >= 2"));
+    assert_eq!(certify(&endless, &path)[0].code, 1);
+
+    let mut forged = read_json(&path);
+    assert_eq!(std::mem::replace(&mut forged["proof"]["coarse"], json!(false)), true);
+    assert_eq!(certify(&model, &file(&folder, "forged.json", forged.to_string()))[0].code, 1);
+}

@@ -1,0 +1,155 @@
+//! Compares each case of the corpus with its entry in `expected.toml`, and replays its counterexamples.
+//!
+//! A test is named after the model's path, followed by `#2`, `#3` and so on for its further cases. The long mode also
+//! tries every format and picture on every model.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck::cli::test;
+use paramcheck::cli::test::Findings;
+use paramcheck::languages::ALL;
+use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
+use paramcheck_expected::{Expectation, Outcome};
+use paramcheck_test_support::corpus::Entry;
+use paramcheck_test_support::scale::Tier;
+use paramcheck_test_support::{corpus, scale, traces};
+use serde_json::Value;
+
+use super::harness::{Test, functions};
+use super::outputs;
+
+pub(crate) fn tests() -> Vec<Test> {
+    let mut tests = functions![
+        every_model_is_listed,
+        every_folder_has_a_quick_case,
+        formatting_is_idempotent_and_keeps_the_properties,
+    ];
+    for entry in folders().iter().flat_map(|folder| corpus::entries(folder)) {
+        let name = match entry.case.position {
+            0 => entry.source.name.clone(),
+            position => format!("{}#{}", entry.source.name, position + 1),
+        };
+        tests.push(Test::new(name, entry.tier(), move || conforms(&entry)));
+    }
+    assert!(tests.len() > 1000, "only {} cases were found", tests.len());
+    tests
+}
+
+fn folders() -> Vec<String> {
+    [corpus::folders("examples"), corpus::folders("tests/cases")].concat()
+}
+
+/// The valid entries at or below the folder `top` that are in one language.
+pub(super) fn entries_in(top: &str, language: &str) -> Vec<Entry> {
+    let all = corpus::folders(top).into_iter().flat_map(|folder| corpus::entries(&folder));
+    all.filter(|entry| entry.language(ALL).info().name == language && !entry.is_rejected()).collect()
+}
+
+pub(super) fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings) -> Box<dyn Model> {
+    let loaded =
+        paramcheck::load(ALL, entry.language(ALL), Arc::clone(source), settings, &Budget::unlimited());
+    loaded.model.unwrap_or_else(|| panic!("{}: {:?}", entry.name(), loaded.diagnostics))
+}
+
+pub(super) fn run(entry: &Entry) -> Findings {
+    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), &Budget::unlimited());
+    findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
+}
+
+/// Checks the positions and hints of diagnostics against the notes `lines`, `line` and `hint`.
+fn compare_diagnostics(entry: &Entry, diagnostics: &[Diagnostic]) {
+    let name = entry.name();
+    let notes = &entry.case.configuration.notes;
+    let labels = diagnostics.iter().flat_map(|diagnostic| &diagnostic.labels);
+    let lines = labels.map(|label| Value::from(entry.source.line_column(label.span.start).0)).collect_vec();
+    for line in notes["lines"].as_array().into_iter().flatten() {
+        assert!(lines.contains(line), "{name}: line {line} is not among {lines:?}");
+    }
+    if !notes["line"].is_null() {
+        let Diagnostic { message, help, labels, .. } = diagnostics.iter().find(|it| it.is_error()).unwrap();
+        assert_eq!(notes["line"], entry.source.line_column(labels[0].span.start).0, "{name}");
+        // A message that names the correct spelling needs no help.
+        assert!(help.is_some() || message.contains("is written"), "{name}: {message}");
+        let text = format!("{message} {}", help.as_deref().unwrap_or_default());
+        assert!(notes["hint"].as_str().is_none_or(|hint| text.contains(hint)), "{name}: {text}");
+    }
+}
+
+/// Compares a result with its expectation, and with the notes `shortest`, `granted` and `violated-at`.
+fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes, .. }: &Expectation) {
+    let found = Outcome::of(result);
+    assert!(outcome.admits(&found), "{name}: expected {outcome}, found {found}");
+    if let Some(shortest) = notes["shortest"].as_u64() {
+        let steps = found.steps.unwrap() as u64;
+        let may_be_longer = result.remarks.iter().any(|remark| remark.contains("shorter counterexample"));
+        assert!(steps == shortest || steps > shortest && may_be_longer, "{name}: {steps} steps");
+    }
+    let is_liveness = !notes["truth-up-to"].is_null();
+    if is_liveness && outcome.or.is_none() {
+        let fairness = outcome.fairness.map(Fairness::name).or(notes["granted"].as_str());
+        assert_eq!(result.scope.settings.fairness.map(Fairness::name), fairness, "{name}");
+        let sizes = result.details.iter().find(|detail| detail.key == "needs-fairness");
+        assert_eq!(sizes.map_or(&Value::Null, |detail| &detail.value), &notes["violated-at"], "{name}");
+    }
+}
+
+fn conforms(entry: &Entry) {
+    let name = entry.name();
+    let case = &entry.case;
+    let Findings { diagnostics, results, facts } = run(entry);
+    for (key, expected) in &case.configuration.facts {
+        assert_eq!(facts.get(key), Some(expected), "{name}: {key}");
+    }
+    assert_eq!(diagnostics.iter().any(Diagnostic::is_error), entry.is_rejected(), "{name}: {diagnostics:?}");
+    compare_diagnostics(entry, &diagnostics);
+    let listed = case.results.iter().sorted_by_key(|result| &result.property).collect_vec();
+    let found = results.iter().sorted_by_key(|result| &result.property.name).collect_vec();
+    let names = found.iter().map(|result| &result.property.name).collect_vec();
+    assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
+    for (result, expectation) in found.into_iter().zip(listed) {
+        compare_result(&format!("{name}: {}", expectation.property), result, expectation);
+        result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
+    }
+    if scale::is_long() && case.position == 0 && entry.tier() < Tier::Nightly {
+        let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
+        one_per_verdict.for_each(|result| outputs::try_all(entry, result));
+    }
+}
+
+fn every_folder_has_a_quick_case() {
+    for folder in folders() {
+        let lowest = corpus::entries(&folder).iter().map(Entry::tier).min();
+        assert!(lowest.is_none_or(|tier| tier == Tier::Quick), "{folder}");
+    }
+}
+
+fn every_model_is_listed() {
+    itertools::assert_equal(ALL.iter().flat_map(|language| language.info().extensions), &corpus::EXTENSIONS);
+    for folder in folders() {
+        let expectations = corpus::expectations(&folder);
+        let listed: BTreeSet<_> = expectations.cases.into_iter().map(|case| case.file).collect();
+        let unlisted =
+            corpus::models(&folder).into_iter().filter(|model| !listed.contains(model)).collect_vec();
+        assert!(expectations.defaults.is_partial || unlisted.is_empty(), "{folder}: {unlisted:?}");
+    }
+}
+
+fn formatting_is_idempotent_and_keeps_the_properties() {
+    let mut entries =
+        ["examples", "tests/cases"].into_iter().flat_map(|top| entries_in(top, "rewriting")).collect_vec();
+    entries.retain(|entry| entry.case.position == 0);
+    assert!(entries.len() >= 10);
+    for entry in &entries {
+        let settings = &entry.case.configuration.settings;
+        let format = |source: &SourceFile| {
+            Arc::new(SourceFile::new(&source.name, entry.language(ALL).format(source).unwrap()))
+        };
+        let once = format(&entry.source);
+        pretty_assertions::assert_eq!(format(&once), once);
+        let normal = |property: &Property| property.formula.replace(' ', "").replace("==", "=");
+        let formulas = |source| load(entry, source, settings).properties().iter().map(normal).collect_vec();
+        assert_eq!(formulas(&once), formulas(&entry.source), "{}", entry.name());
+    }
+}

@@ -1,0 +1,30 @@
+//! The toy language's program and `paramcheck-certify`, always built from the current sources.
+//!
+//! Before a test, cargo rebuilds only the binaries of the test's own package. So both programs are compiled into this
+//! one, which acts as either if its file has that name.
+
+use std::env::consts::EXE_SUFFIX;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::LazyLock;
+use std::{env, fs};
+
+use crate::common::program::folder;
+
+pub(super) static CERTIFY: LazyLock<PathBuf> = LazyLock::new(|| link_as("paramcheck-certify"));
+pub(super) static TOY: LazyLock<PathBuf> = LazyLock::new(|| link_as("toy"));
+
+/// Returns the `main` of the program under whose name this one was started, if any.
+pub(crate) fn requested() -> Option<fn() -> ExitCode> {
+    match env::current_exe().unwrap().file_stem()?.to_str()? {
+        "paramcheck-certify" => Some(crate::certify::main),
+        "toy" => Some(crate::toy::main),
+        _ => None,
+    }
+}
+
+fn link_as(name: &str) -> PathBuf {
+    let link = folder(&format!("program-{name}")).join(format!("{name}{EXE_SUFFIX}"));
+    fs::hard_link(env::current_exe().unwrap(), &link).unwrap();
+    link
+}

@@ -1,0 +1,104 @@
+//! The models that the documents show agree with their files.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use paramcheck_test_support::root;
+
+/// A fenced block: the word after the fence, its lines, and the last model that is named above it.
+struct Block {
+    word: String,
+    lines: Vec<String>,
+    model: Option<String>,
+}
+
+fn blocks(page: &str) -> Vec<Block> {
+    let text = fs::read_to_string(root().join(page)).unwrap();
+    let mut blocks = Vec::new();
+    let mut model = None;
+    let mut lines = text.lines();
+    while let Some(line) = lines.next() {
+        if let Some((_, rest)) = line.rsplit_once("../examples/") {
+            model = rest.split(')').next().map(|path| format!("examples/{path}"));
+        } else if let Some((_, rest)) = line.rsplit_once("`examples/") {
+            model = rest.split('`').next().map(|path| format!("examples/{path}"));
+        }
+        if let Some(word) = line.strip_prefix("```") {
+            let inside = lines.by_ref().take_while(|line| !line.starts_with("```")).map(str::to_owned);
+            blocks.push(Block { word: word.to_owned(), lines: inside.collect(), model: model.clone() });
+        }
+    }
+    blocks
+}
+
+/// The text of a model without the comment at its top.
+fn body(text: &str) -> Vec<String> {
+    let lines = text.lines().skip_while(|line| line.starts_with("//") || line.is_empty());
+    lines.map(str::to_owned).collect()
+}
+
+/// Checks that each `text` block of the page is an excerpt of its model. Returns the paths of the models.
+fn models_shown(page: &str) -> BTreeSet<String> {
+    let mut shown = BTreeSet::new();
+    for block in blocks(page).iter().filter(|block| block.word == "text") {
+        let model = block.model.as_deref().unwrap_or_else(|| panic!("{page}: no model is named"));
+        let body = body(&fs::read_to_string(root().join(model)).unwrap());
+        let is_part = body.windows(block.lines.len()).any(|part| part == block.lines);
+        assert!(is_part, "{page}: not in {model}:\n{}", block.lines.join("\n"));
+        shown.insert(model.to_owned());
+    }
+    shown
+}
+
+#[test]
+fn the_readme_shows_the_ring_without_its_comments() {
+    let text = fs::read_to_string(root().join("examples/ring.rs")).unwrap();
+    let code = |line: &str| line.split("//").next().unwrap().trim_end().to_owned();
+    let code: Vec<_> = text.lines().map(code).filter(|line| !line.is_empty()).collect();
+    let blocks = blocks("README.md");
+    let shown = &blocks.iter().find(|block| block.word == "text").unwrap().lines;
+    let shown: Vec<_> = shown.iter().filter(|line| !line.is_empty()).cloned().collect();
+    pretty_assertions::assert_eq!(shown, code);
+}
+
+/// The models in a folder of `examples/`.
+fn models(folder: &str) -> BTreeSet<String> {
+    let names = fs::read_dir(root().join("examples").join(folder)).unwrap();
+    names
+        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+        .filter(|name| name.ends_with(".rws"))
+        .map(|name| format!("examples/{folder}/{name}"))
+        .collect()
+}
+
+#[test]
+fn the_guide_to_modeling_shows_all_its_models() {
+    let mut expected = models("modeling");
+    assert!(expected.len() >= 15);
+    expected.extend(
+        [
+            "examples/ccs/observer.ccs",
+            "examples/variables/alternating-bit.rws",
+            "examples/variables/network.rws",
+        ]
+        .map(str::to_owned),
+    );
+    pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md"), expected);
+}
+
+#[test]
+fn the_page_about_unknown_shows_its_models() {
+    let shown = models_shown("docs/guides/unknown.md");
+    let missing: Vec<_> = models("unknown").difference(&shown).cloned().collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn the_usual_queries_about_structure_are_those_of_the_examples() {
+    pretty_assertions::assert_eq!(models_shown("docs/reference/properties.md"), models("structure"));
+}
+
+#[test]
+fn the_page_about_liveness_shows_its_models() {
+    assert_eq!(models_shown("docs/guides/liveness.md").len(), 6);
+}
