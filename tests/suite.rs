@@ -29,6 +29,5 @@ mod suite {
     mod record;
     #[cfg(feature = "thorough")]
     mod replication;
-    mod support;
     mod tidy;
 }

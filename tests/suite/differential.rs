@@ -4,16 +4,15 @@ use itertools::Itertools;
 use paramcheck::languages::ALL;
 use paramcheck_base::random::Random;
 use paramcheck_interface::{Fairness, Schedule, Settings};
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::random::{protocol, structure};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::differential::{Symbolic, Tally};
+use paramcheck_test_support::models::ccs::Generator;
+use paramcheck_test_support::models::labs;
+use paramcheck_test_support::models::rcheck::Systems;
 use paramcheck_test_support::scale::{assert_enough, every, is_fresh, seeds};
 use paramcheck_text::source::SourceFile;
-
-use super::support::random::protocol::{self, Fragment};
-use super::support::random::structure;
-use super::support::random_ccs::Generator;
-use super::support::random_labs;
-use super::support::random_rcheck::Systems;
 
 /// The number of fixed seeds on which the symbolic engines run too.
 const SYMBOLIC_SEEDS: u64 = 25;
@@ -126,7 +125,7 @@ fn labs() {
             }
         }
 
-        let text = random_labs::system(seed);
+        let text = labs::system(seed);
         let checks = text.split_once("check {").unwrap().1.lines();
         let (p, q, r) = checks.filter_map(|line| line.trim().splitn(4, ' ').nth(3)).next_tuple().unwrap();
         let formulas = [

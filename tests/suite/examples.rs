@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use paramcheck::page::{Example, ModelText};
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning};
 use paramcheck_rewriting_syntax::print::format;
+use paramcheck_rewriting_test_support::NetModel;
+use paramcheck_rewriting_test_verdicts::decide;
 use paramcheck_test_support::corpus;
-
-use crate::suite::support::nets::{NetModel, decide};
 
 /// The maximum length of a line, in characters.
 const MAX_COLUMNS: usize = 80;

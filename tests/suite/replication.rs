@@ -12,12 +12,11 @@ use paramcheck_driver::{check_one, check_with_defaults, language_of};
 use paramcheck_interface::{
     Certified, CheckResult, Crosscheck, Extent, Model, Options, PropertyId, Settings, Unknown, Verdict,
 };
+use paramcheck_test_support::models::rcheck::Systems;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::{load, root, traces};
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
-
-use super::support::random_rcheck::Systems;
 
 const ALLOCATION: &str = "tests/cases/rcheck/models/allocation.rcp";
 

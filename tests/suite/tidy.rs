@@ -200,6 +200,18 @@ fn an_edit_to_the_logic_recompiles_neither_the_front_end_nor_the_engine() {
 }
 
 #[test]
+fn an_edit_to_a_prover_does_not_recompile_the_test_support() {
+    let all = dependencies("dependencies");
+    let mut pending = vec!["rewriting/tests/support"];
+    while let Some(user) = pending.pop() {
+        for used in &all[user] {
+            assert!(!used.contains("/provers/"), "{user} depends on {used}");
+            pending.push(used);
+        }
+    }
+}
+
+#[test]
 fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
     let mut files = files();
     files.retain(|(name, _)| name.starts_with("crates/rewriting/language/protocol/src/model"));
@@ -231,7 +243,7 @@ fn building_or_testing_one_language_compiles_no_other() {
 fn the_root_has_no_engine_as_a_dev_dependency() {
     for used in &dependencies("dev-dependencies")["."] {
         let is_allowed = is_trusted(used)
-            || group(used) == "tests"
+            || used.contains("tests/")
             || used == "rewriting/strategy"
             || used == "engines/program";
         assert!(is_allowed, "move the tests that need {used} to a crate");

@@ -1,11 +1,11 @@
 //! The table of classic systems, which lists the invariants that prove each property.
 
 use itertools::Itertools;
+use paramcheck_rewriting_test_support as support;
 use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support;
 
 /// Builds the table row of a model from its results.
 fn row(model: &str) -> String {

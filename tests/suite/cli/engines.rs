@@ -8,7 +8,7 @@ mod without_mona {
     use super::super::backends::{fake, left_in, run_with_tools};
     use super::super::json::document;
     use super::super::{MUX, command, run_with};
-    use crate::suite::support::large_ring;
+    use paramcheck_rewriting_test_support::large_ring;
 
     const CALL: [&str; 6] = ["examples/ring.rs", "--error", "deadlock", "--engine", "mona", "--json"];
 
@@ -70,7 +70,7 @@ mod with_mona {
 
     use super::super::json::document;
     use super::super::{HERMAN, THIEF, command, file, folder, run, run_with};
-    use crate::suite::support::large_ring as large;
+    use paramcheck_rewriting_test_support::large_ring as large;
 
     const ASK: [&str; 7] = ["-", "--engine", "mona", "--error", "two", "--invariants", "trap,mutex"];
 

@@ -10,6 +10,8 @@ use paramcheck_ccs::semantics::explore::{after, with_interpreter};
 use paramcheck_ccs::semantics::network::Interpreter;
 use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_test_support::plain::numbers;
+use paramcheck_rewriting_test_support::{errors, plain, system};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::net::Net;
@@ -18,10 +20,6 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use serde_json::{Value, json};
 
 use super::run;
-use crate::suite::support::plain::{
-    numbers, {self},
-};
-use crate::suite::support::{errors, system};
 
 /// Models with several instances of a size, with final states, and with sizes that have no instance.
 const MODELS: [&str; 6] = [

@@ -3,12 +3,12 @@
 use paramcheck::Verdict;
 use paramcheck::interface::Options;
 use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, Status, Tuning};
+use paramcheck_rewriting_test_support::{case, expected};
+use paramcheck_rewriting_test_verdicts::decide;
 use paramcheck_test_support::scale::every;
 use paramcheck_test_support::tools::{output, program};
 
 use super::{file, folder, run};
-use crate::suite::support::nets::decide;
-use crate::suite::support::{case, expected};
 
 #[test]
 #[ignore = "runs the program mona"]

@@ -1,13 +1,13 @@
 //! The calls `explain` and `certify`: invariants hold in every size, and forged certificates are rejected.
 
 use paramcheck::page::ModelText;
+use paramcheck_rewriting_test_support::{plain, system};
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use serde_json::{Value, json};
 
 use super::calls::{call, each, evidence, example, list};
-use crate::suite::support::{plain, system};
 
 #[test]
 fn invariants_keep_their_order_and_hold_in_every_size() {

@@ -5,6 +5,7 @@
 pub mod corpus;
 pub mod dialogue;
 pub mod differential;
+pub mod models;
 pub mod picture;
 pub mod process;
 pub mod program;

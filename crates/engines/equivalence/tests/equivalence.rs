@@ -6,5 +6,4 @@
 #[cfg(test)]
 mod suite {
     mod definitions;
-    mod graphs;
 }

@@ -4,13 +4,13 @@
 use std::path::Path;
 
 use itertools::{Itertools, iproduct};
+use paramcheck_rewriting_test_support::random;
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use super::super::{Run, file, folder, run};
 use super::{decided_alone, together};
-use crate::suite::support::random;
-use crate::suite::support::random_ccs::Generator;
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 

@@ -10,9 +10,8 @@ use paramcheck_reference::bisimulation::{Bisimulation, quotient};
 use paramcheck_reference::lts::{LabelId, Lts, TAU, Transition};
 use paramcheck_reference::relation::{Equivalence, Relation};
 use paramcheck_reference::traces::Simulation;
+use paramcheck_test_support::models::graphs::{are_related, lts, pair, relations};
 use paramcheck_test_support::scale::{assert_enough, seeds};
-
-use super::graphs::{are_related, lts, pair, relations};
 
 type States = BTreeSet<u32>;
 

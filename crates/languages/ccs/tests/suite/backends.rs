@@ -13,16 +13,15 @@ use paramcheck_ccs::syntax::model::Goal;
 use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_checker::{Integers, Request, Sequential};
 use paramcheck_interface::Verdict;
-use paramcheck_test_support::verdicts::{id, reference};
-
 use paramcheck_program::program::Program;
 use paramcheck_program::replay::{Replayed, replay};
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, every, is_sampled, seeds};
+use paramcheck_test_support::verdicts::{id, reference};
 
-use crate::suite::processes::random::Generator;
 use crate::suite::support::{BARREN, barren, scheduled};
 
 const SCHEDULES: [Schedule; 4] =

@@ -1,12 +1,11 @@
 //! Behavioral equivalences: textbook results, and agreement between the engines.
 
-pub(super) mod models;
-
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_interface::{CheckResult, Options, Settings, Status, Verdict};
+use paramcheck_test_support::models::scalable;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::symbolic::{method, model};
 use paramcheck_text::source::SourceFile;
@@ -69,9 +68,9 @@ fn textbook_pairs_are_related_as_in_the_textbooks() {
 #[test]
 fn a_chain_of_buffers_is_weakly_and_not_strongly_bisimilar_to_one() {
     for count in 2..6 {
-        assert_eq!(related(&models::buffers(count), "Chain", "Buffer0"), "-+++-+");
+        assert_eq!(related(&scalable::buffers(count), "Chain", "Buffer0"), "-+++-+");
     }
-    let text = models::buffers(100) + "check same = Chain ~~ Buffer0; check fuller = Chain ~~ Buffer1;";
+    let text = scalable::buffers(100) + "check same = Chain ~~ Buffer0; check fuller = Chain ~~ Buffer1;";
     let found = results("buffers.ccs", &text, &[], &Options::default());
     assert_eq!(
         (method(&found[0]), &*found[0].engines[0].engine),
@@ -103,7 +102,7 @@ fn a_graph_that_is_too_large_is_reported_with_its_size() {
     for engine in ["explicit", "compositional"] {
         let found = results(
             "large.ccs",
-            &(models::buffers(8) + "check same = Chain ~ Buffer0;"),
+            &(scalable::buffers(8) + "check same = Chain ~ Buffer0;"),
             &[engine],
             &options,
         );

@@ -5,7 +5,6 @@ mod examples;
 mod laws;
 mod ltl;
 mod messages;
-pub(super) mod random;
 mod runs;
 mod traces;
 pub(super) mod triples;

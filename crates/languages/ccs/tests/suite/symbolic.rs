@@ -11,7 +11,7 @@ use crate::suite::support::ALL;
 #[test]
 fn diagrams_take_over_when_explicit_search_does_not_finish() {
     let scheduler = |count: usize| {
-        let text = super::equivalence::models::scheduler(count);
+        let text = paramcheck_test_support::models::scalable::scheduler(count);
         deadlock(ALL, &Arc::new(SourceFile::new("scheduler.ccs", text)), 0, &[])
     };
     assert_eq!(method(&scheduler(3)), "36 states");

@@ -12,10 +12,11 @@ use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics, Sta
 use paramcheck_labs::syntax::model::{Modality, Property, System};
 use paramcheck_labs::syntax::number::Width;
 use paramcheck_labs::syntax::{Parameters, load};
+use paramcheck_test_support::models::labs as random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::diagnostic::Diagnostic;
 
-use crate::suite::support::{Space, random};
+use crate::suite::support::Space;
 
 /// The state limit of the reference semantics. Larger systems are skipped.
 const MAX_STATES: usize = 1_500;

@@ -5,11 +5,12 @@ use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::syntax::model::{Modality, Property, System};
 use paramcheck_labs::syntax::number::Width;
 use paramcheck_test_support::corpus;
+use paramcheck_test_support::models::labs as random;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_test_support::symbolic::method;
 use paramcheck_test_support::verdicts::is_rechecked;
 
-use crate::suite::support::{Specimen, closed_set, decide, random};
+use crate::suite::support::{Specimen, closed_set, decide};
 
 fn rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0xaaaa);

@@ -1,7 +1,5 @@
 //! The language under test, its random systems, and the states of its reference semantics.
 
-pub(super) mod random;
-
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

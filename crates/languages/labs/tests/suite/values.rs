@@ -7,9 +7,10 @@ use paramcheck_labs::semantics::inductive::{Rejection, implies};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::syntax::model::{Expr, System};
 use paramcheck_labs::syntax::{Parameters, load};
+use paramcheck_test_support::models::labs as random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use crate::suite::support::{Space, random};
+use crate::suite::support::Space;
 
 /// The state limit of the reference semantics.
 const MAX_STATES: usize = 300;

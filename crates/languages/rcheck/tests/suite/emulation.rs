@@ -4,14 +4,14 @@ use paramcheck_backends::backend;
 use paramcheck_backends::backend::Counterexample;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
-use paramcheck_interface::Fairness;
-use paramcheck_interface::Options;
+use paramcheck_interface::{Fairness, Options};
 use paramcheck_rcheck::syntax::model::System;
 use paramcheck_test_support::dialogue::{Function, decide_with, search};
+use paramcheck_test_support::models::rcheck as random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use crate::suite::support::{Outcome, count, decide, model, random};
+use crate::suite::support::{Outcome, count, decide, model};
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 

@@ -6,18 +6,18 @@ use std::path::PathBuf;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
-use paramcheck_interface::Options as Settings;
-use paramcheck_interface::{Fairness, Verdict};
+use paramcheck_interface::{Fairness, Options as Settings, Verdict};
 use paramcheck_rcheck::program::smv::{NotWritten, smv};
 use paramcheck_rcheck::semantics::step::Halt;
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::model::System;
 use paramcheck_rcheck::syntax::parser::Options;
+use paramcheck_test_support::models::rcheck as random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 
-use crate::suite::support::{decide, explore, random, reference};
+use crate::suite::support::{decide, explore, reference};
 
 fn folder() -> PathBuf {
     root().join("tests/cases/rcheck")

@@ -2,15 +2,15 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{Proof, Status};
-use paramcheck_interface::Fairness;
-use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
+use paramcheck_interface::{End, Failure, Fairness, Options, Reason, Unknown};
 use paramcheck_rcheck::replayed;
 use paramcheck_rcheck::runs::{Run, starved, truth};
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::model::System;
 use paramcheck_rcheck::syntax::parser::Options as Reading;
+use paramcheck_test_support::models::rcheck as random;
 
-use crate::suite::support::{Outcome, decide, random};
+use crate::suite::support::{Outcome, decide};
 
 fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system

@@ -11,10 +11,10 @@ use paramcheck_rcheck::syntax::model::{Spec, System};
 use paramcheck_rcheck::syntax::parser::Options;
 use paramcheck_reference::graph::Graph;
 use paramcheck_temporal::system::{End, Run};
+use paramcheck_test_support::models::rcheck::Systems;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::verdicts::reason;
 
-use crate::suite::support::random::Systems;
 use crate::suite::support::{count, counts, explore, reference, verdicts};
 
 type Space = Graph<State, Message>;

@@ -1,7 +1,5 @@
 //! The language under test, and its random systems.
 
-pub(super) mod random;
-
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;

@@ -7,7 +7,7 @@ use paramcheck_driver::{Plan, check_all, select};
 use paramcheck_interface::{Options, Settings};
 use paramcheck_test_support::{corpus, load};
 
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 #[test]
 fn an_unknown_result_does_not_describe_a_huge_instance() {

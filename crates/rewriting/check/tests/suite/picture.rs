@@ -4,6 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Selection, Settings};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_test_support::{NetModel, system};
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_unfolding::enumerate::{smallest_tree, trees};
 use paramcheck_rewriting_unfolding::net::Net;
@@ -15,9 +16,7 @@ use paramcheck_test_support::picture::{
 use paramcheck_test_support::{load, scale};
 use roxmltree::Document;
 
-use super::support::nets::NetModel;
-use super::support::system;
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 mod charts;
 mod evidence;

@@ -8,7 +8,6 @@ mod decidable;
 mod diagnostics;
 mod differential;
 mod export;
-mod generator;
 mod idioms;
 mod induction;
 mod inference;
@@ -16,7 +15,6 @@ mod known;
 mod links;
 mod meaning;
 mod metamorphic;
-mod notation;
 mod petri;
 mod product;
 mod progress;
@@ -28,7 +26,6 @@ mod slices;
 mod stability;
 mod symmetry;
 mod temporal;
-mod validation;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -36,13 +33,9 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
-use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_unfolding::enumerate::trees;
-use paramcheck_rewriting_unfolding::net::Net;
-use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::source::SourceFile;
 
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 fn source(text: &str) -> Arc<SourceFile> {
     Arc::new(SourceFile::new("model.rws", text))
@@ -86,9 +79,4 @@ fn count_states(model: &dyn Model, size: usize) -> u64 {
     };
     sized(model, size..=size).unwrap().explore(&options, &Budget::unlimited(), add).unwrap();
     count
-}
-
-/// The instances of one size.
-fn nets(system: &System, size: usize) -> impl Iterator<Item = Net> {
-    trees(system, size).map(|tree| unfold(system, &tree))
 }

@@ -8,6 +8,7 @@ use paramcheck_interface::{
     CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
 };
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_test_support::{expected, system};
 use paramcheck_rewriting_unfolding::marking::{Marking, evaluate};
 use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_rewriting_unfolding::unfold::unfold;
@@ -16,8 +17,6 @@ use paramcheck_test_support::scale::{assert_enough, every};
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 
-use super::support::{expected, system};
-
 /// The text of a file in `tests/cases`.
 pub(super) fn case_text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/cases/rewriting/{name}", root().display())).unwrap()
@@ -25,7 +24,7 @@ pub(super) fn case_text(name: &str) -> String {
 
 /// The model of all sizes.
 pub(super) fn model(text: &str, settings: &Settings) -> Box<dyn Model> {
-    let language = paramcheck_driver::language_of(crate::suite::support::ALL, "model.rs", None).unwrap();
+    let language = paramcheck_driver::language_of(crate::suite::ALL, "model.rs", None).unwrap();
     let source = Arc::new(SourceFile::new("model.rs", text));
     language.load(source, settings, &Budget::unlimited()).model.unwrap()
 }

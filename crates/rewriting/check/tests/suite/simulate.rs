@@ -4,12 +4,12 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::interpreter::{Effect, Interpreter};
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{End, Settings, Trace};
+use paramcheck_rewriting_test_support::random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::replay::{case_text, instances, is_counterexample, model, replayed};
-use super::support::random;
 
 /// Runs a session on an instance of this size, if there is one.
 fn session<T: Send>(

@@ -6,7 +6,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::symbolic::{deadlock, method};
 use paramcheck_test_support::traces::replay;
 
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 const ENGINES: [&str; 4] = ["bdd", "ic3", "random", "compositional"];
 

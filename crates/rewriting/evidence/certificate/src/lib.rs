@@ -22,7 +22,7 @@
 //! let system = loaded.system.expect("the model is valid");
 //! let error = system.error_named("exclusion").expect("defined above");
 //! // Written by `paramcheck --certificate`.
-//! let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/exclusion.json"));
+//! let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/forgeries/exclusion.json"));
 //! let document: Document = serde_json::from_str(text)?;
 //! let Some(AnyProof::Sets(mut certificate)) = document.proof else { panic!("a proof by a mutex") };
 //! assert_eq!(check(&system, &error, &certificate, &Budget::unlimited()), Ok(()));

@@ -42,5 +42,7 @@ pub mod kind;
 pub mod outcome;
 pub mod record;
 pub mod strategy;
+#[cfg(feature = "thorough")]
+pub mod subsets;
 pub mod summary;
 pub mod tuning;

@@ -36,6 +36,8 @@
 pub mod emit;
 pub mod encoding;
 pub mod engine;
+#[cfg(any(test, feature = "thorough"))]
+pub mod evaluate;
 pub mod flow;
 pub mod formula;
 pub mod mona;
@@ -46,10 +48,3 @@ pub mod query;
 pub mod simplify;
 pub mod tracks;
 mod tuning;
-
-// The evaluator belongs to the test suite; the unit tests of `simplify` need it as well.
-#[cfg(test)]
-extern crate self as paramcheck_rewriting_wsks;
-#[cfg(test)]
-#[path = "../../../check/tests/suite/support/evaluate.rs"]
-mod evaluate;

@@ -124,7 +124,7 @@ fn a_violation_takes_precedence_over_an_equally_near_fault() {
 
 /// A random system with additional LTL safety properties.
 fn with_ltl(seed: u64) -> String {
-    let text = crate::suite::support::random_labs::system(seed);
+    let text = paramcheck_test_support::models::labs::system(seed);
     let own = text.split_once("check {").unwrap().1.trim_end().trim_end_matches('}');
     let atoms: Vec<&str> = own.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).collect();
     let [p, q, r, ..] = atoms[..] else { panic!("{own}") };

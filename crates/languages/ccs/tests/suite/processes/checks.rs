@@ -11,9 +11,9 @@ use paramcheck_ccs::syntax::{Language, load, show};
 use paramcheck_interface::Verdict;
 use paramcheck_reference::Schedule;
 use paramcheck_reference::lts::Lts;
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::verdicts::all_by_reference;
 
-use super::random::Generator;
 use crate::suite::support::scheduled;
 
 /// A random system with properties. Returns `None` if a property names an action that does not occur.

@@ -10,8 +10,7 @@ use paramcheck_ccs::syntax::print::print;
 use paramcheck_ccs::syntax::{Language, load, parser};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_reference::lts::Lts;
-
-use super::random::Generator;
+use paramcheck_test_support::models::ccs::Generator;
 
 /// The transition system of a valid text.
 #[track_caller]

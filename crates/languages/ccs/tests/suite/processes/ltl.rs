@@ -8,9 +8,9 @@ use paramcheck_ccs::syntax::model::System;
 use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_interface::Verdict;
 use paramcheck_reference::Schedule;
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::verdicts::{all_by_reference, reference};
 
-use super::random::Generator;
 use crate::suite::support::scheduled;
 
 const SCHEDULES: [Schedule; 4] =

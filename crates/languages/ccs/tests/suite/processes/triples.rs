@@ -22,12 +22,12 @@ use paramcheck_program::triple::{Action, NotEncoded, Triple};
 use paramcheck_reference::Schedule;
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::Lts;
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::verdicts::{id, steps};
 
 use super::class_transitions;
-use super::random::Generator;
 use crate::suite::support::scheduled;
 
 /// Random systems with more states are skipped.

@@ -17,11 +17,12 @@ use paramcheck_labs::syntax::model::{Property, System};
 use paramcheck_labs::syntax::number::Width;
 use paramcheck_program::evolution::{Evolution, State};
 use paramcheck_program::query::{Condition, Demand, Moment};
+use paramcheck_test_support::models::labs as random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::verdicts::reference;
 
 use super::known;
-use crate::suite::support::{Space, Specimen, random};
+use crate::suite::support::{Space, Specimen};
 
 /// The state limit of the reference semantics. Larger systems are skipped.
 const MOST_STATES: usize = 1_000;

@@ -9,7 +9,7 @@ use paramcheck_test_support::picture::{
 };
 use roxmltree::Document;
 
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 const CASES: [&str; 8] =
     ["mcs", "german", "chang-roberts", "tree-msi", "abp", "shapes-star", "flash", "fifo-ports"];

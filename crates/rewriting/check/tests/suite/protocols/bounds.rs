@@ -11,7 +11,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::{examine, replay};
 
 use super::{count_states, emit, load, sized, source};
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 /// The instances of a model that has only one size.
 fn bounded(text: &str, bound: usize) -> Box<dyn Model> {

@@ -3,12 +3,12 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Bounds, Model, Options, Selection, Verdict};
+use paramcheck_rewriting_test_support::lowering::with_lowering;
+use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::refutation::{SEARCHES, violations};
 use super::{load, source};
-use crate::suite::interpreter::with_lowering;
-use crate::suite::support::random::Random;
 
 /// The units of work for a random model. They suffice for an invariant that is inductive as written.
 const MAX_WORK: u64 = 60;

@@ -7,20 +7,21 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
-use paramcheck_rewriting_protocol::property::{self, Definitions};
+use paramcheck_rewriting_protocol::property;
+use paramcheck_rewriting_protocol::property::Definitions;
 use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::counted::cases;
+use paramcheck_rewriting_test_support::random::protocol as random;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 use paramcheck_test_support::traces::replay;
 
-use super::differential::Context;
-use super::known::cases;
 use super::{load, sized, source, try_load};
-use crate::suite::support::ALL;
-use crate::suite::support::random::protocol as random;
-use crate::suite::support::random::protocol::Fragment;
+use crate::suite::ALL;
 
 /// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
 /// the properties that are violated. Returns nothing for an invalid model.

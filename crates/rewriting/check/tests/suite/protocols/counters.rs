@@ -6,13 +6,13 @@ use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Certified, Options};
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_translation::counters::{Claim, Reduction};
 use paramcheck_rewriting_translation::validation::{NotValidated, Validator};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use serde_json::{Value, json};
 
 use super::{count_states, load, source};
-use crate::suite::support::random::protocol::{Fragment, protocol};
 
 const MODEL: &str = "var n: 0..#T = 0; var closed: bool = false;
     component T { var holds: bool = false; } system many T;

@@ -5,10 +5,10 @@
 
 use itertools::Itertools;
 use paramcheck_base::random::Random;
+use paramcheck_rewriting_test_support::Context;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::tools::{Scratch, output, program};
 
-use super::differential::Context;
 use super::induction::prove_without_samples;
 
 const TYPES: [&str; 3] = ["A", "B", "C"];

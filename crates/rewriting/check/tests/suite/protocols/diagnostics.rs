@@ -5,13 +5,13 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::codes::explanation;
 use paramcheck_interface::Failure;
+use paramcheck_rewriting_test_support::example;
 use paramcheck_test_support::corpus;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
 use super::{check, try_load};
-use crate::suite::lower::example;
 
 /// The diagnostics of loading a model, followed by those of checking it.
 fn diagnostics(source: &Arc<SourceFile>) -> Vec<Diagnostic> {

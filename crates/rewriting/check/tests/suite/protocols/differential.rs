@@ -19,15 +19,16 @@ use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_rewriting_successors::ground::error_condition;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::random::{mixed, protocol as random, structure};
+use paramcheck_rewriting_test_support::{Context, nets};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 
-use super::{check, load, nets, sized, source};
-use crate::suite::support::ALL;
-use crate::suite::support::random::protocol::Fragment;
-use crate::suite::support::random::{mixed, protocol as random, structure};
+use super::{check, load, sized, source};
+use crate::suite::ALL;
 
 /// The number of states of one instance after which the reference interpreter stops.
 const MAX_STATES: usize = 120;
@@ -211,18 +212,6 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
     let found: HashSet<State> = pair.system.initial().iter().map(|state| pair.canonical(state)).collect();
     assert_eq!(found, initial.iter().cloned().collect());
     pair.compare_space(initial, counts);
-}
-
-/// Prints a model if a test fails while it exists.
-pub(super) struct Context<'a>(pub(super) u64, pub(super) &'a str);
-
-impl Drop for Context<'_> {
-    #[expect(clippy::print_stderr, reason = "the test harness shows the output of a failed test")]
-    fn drop(&mut self) {
-        if std::thread::panicking() {
-            eprintln!("seed {}:\n{}", self.0, self.1);
-        }
-    }
 }
 
 /// Compares one instance with at most two components, and one with three or four, of each random protocol.

@@ -21,17 +21,17 @@ use paramcheck_rewriting_successors::ground::error_condition;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_successors::triples::Triples;
+use paramcheck_rewriting_test_support::counted::{Case, cases};
+use paramcheck_rewriting_test_support::random::protocol as random;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::{formats, nets};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_test_support::dialogue::{Function, ask};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
 use paramcheck_text::source::Span;
 
-use super::known::{Case, cases};
-use super::{check, count_states, emit, load, nets, sized, source};
-use crate::suite::formats;
-use crate::suite::support::random::protocol as random;
-use crate::suite::support::random::protocol::Fragment;
+use super::{check, count_states, emit, load, sized, source};
 
 /// The maximum number of initial states of an instance that is compared.
 const MAX_INITIAL: usize = 500;

@@ -2,11 +2,12 @@
 
 use paramcheck_interface::Verdict;
 use paramcheck_rewriting_protocol::lower;
+use paramcheck_rewriting_test_support::random;
+use paramcheck_rewriting_test_support::random::Random;
+use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::validation::validate;
 use super::{check, load, source, try_load};
-use crate::suite::support::random::{self, Random};
 
 #[test]
 fn the_theory_includes_every_choice_of_a_set() {

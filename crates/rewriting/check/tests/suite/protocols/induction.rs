@@ -10,6 +10,8 @@ use paramcheck_rewriting_clauses::{Depth, Property};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, search};
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
+use paramcheck_rewriting_test_support::{Context, nets};
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
@@ -17,10 +19,8 @@ use paramcheck_test_support::tools::Session;
 use serde_json::{Value, json};
 
 use super::clauses::{certificate, mutations, named, rejection, result};
-use super::differential::Context;
 use super::product::certify;
-use super::{load, nets, sized, source, try_load};
-use crate::suite::support::random::protocol::{Fragment, protocol};
+use super::{load, sized, source, try_load};
 
 pub(super) fn read(name: &str) -> String {
     corpus::read(&format!("tests/cases/rewriting/{name}.rws")).text

@@ -1,64 +1,18 @@
 //! Small instances of the models with variables agree with `expected.toml`. The conformance suite checks all sizes.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_expected::Outcome;
-use paramcheck_interface::{CheckResult, Options, PropertyId, Verdict};
+use paramcheck_interface::{Options, PropertyId, Verdict};
+use paramcheck_rewriting_test_support::counted::{Case, cases};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{count, is_long, is_sampled};
-use paramcheck_text::source::SourceFile;
 
 use super::{check, count_states, load, sized};
 
-const FOLDER: &str = "tests/cases/rewriting/variables";
-
 /// The maximum number of states of a size that the short run counts.
 const MAX_SHORT_STATES: u64 = 60_000;
-
-/// A model with its entries in `expected.toml`.
-pub(super) struct Case {
-    pub(super) source: Arc<SourceFile>,
-    /// The number of states of each size.
-    pub(super) states: BTreeMap<usize, u64>,
-    /// Whether the model has no product.
-    pub(super) is_relational: bool,
-    pub(super) properties: BTreeMap<String, Outcome>,
-}
-
-/// The models whose states have been counted independently.
-pub(super) fn cases() -> Vec<Case> {
-    let mut cases = Vec::new();
-    for entries in corpus::entries(FOLDER).chunk_by(|first, second| first.case.file == second.case.file) {
-        let notes = &entries[0].case.configuration.notes;
-        let Some(states) = notes.get("states") else { continue };
-        let results = entries.iter().flat_map(|entry| &entry.case.results);
-        cases.push(Case {
-            source: Arc::clone(&entries[0].source),
-            states: serde_json::from_value(states.clone()).unwrap(),
-            is_relational: notes["fragment"] == "relational",
-            properties: results.map(|result| (result.property.clone(), result.outcome.clone())).collect(),
-        });
-    }
-    assert!(cases.len() >= 46);
-    cases
-}
-
-impl Case {
-    /// Each listed property with its result.
-    fn paired<'a>(
-        &'a self,
-        results: &'a [CheckResult],
-    ) -> impl Iterator<Item = (&'a Outcome, &'a CheckResult)> {
-        self.properties.iter().map(move |(name, expected)| {
-            let result = results.iter().find(|result| result.property.name == *name);
-            (expected, result.unwrap_or_else(|| panic!("{}: no result for {name}", self.source.name)))
-        })
-    }
-}
 
 #[test]
 fn state_counts_are_as_expected() {

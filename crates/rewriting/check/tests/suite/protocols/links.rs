@@ -9,14 +9,14 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, search};
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::random::links as random;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_translation::validation::{Properties, Safety, Validator};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::clauses::named;
-use super::differential::Context;
 use super::{load, sized, source};
-use crate::suite::support::random::links as random;
 
 fn protocol(text: &str) -> Protocol {
     let loaded = lower::load(text);

@@ -7,7 +7,7 @@ use paramcheck_interface::{Failure, Verdict};
 use paramcheck_test_support::traces::replay;
 
 use super::{check, load, sized, source};
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 /// Checks the instances with up to four components. `built_in` lists which of `deadlock` and `fault` are violated.
 #[track_caller]

@@ -5,11 +5,11 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Failure, Options, Verdict};
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, Spelling, protocol, valid_template};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::differential::Context;
 use super::{sized, source, try_load};
-use crate::suite::support::random::protocol::{Fragment, Spelling, protocol, valid_template};
 
 /// Returns the verdicts for `properties`, or for the default ones, at one size. There are none for an invalid model.
 fn verdicts(text: &str, size: usize, properties: &[&str]) -> Option<Vec<Verdict>> {

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure, Model, Options, Selection, StateSpace};
+use paramcheck_rewriting_test_support::formats::petri::{reachable, read};
 
 use super::{load, source};
-use crate::suite::formats::petri::{reachable, read};
 
 /// The maximum number of states of an instance that is compared.
 const MAX_STATES: usize = 300;

@@ -18,6 +18,9 @@ use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::protocol::{Violation, projected};
 use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
+use paramcheck_rewriting_test_support::random::protocol as random;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::{Context, counted, nets};
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
 use paramcheck_rewriting_unfolding::net::{Marking, Net};
@@ -26,10 +29,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::differential::Context;
-use super::{known, load, nets, source};
-use crate::suite::support::random::protocol as random;
-use crate::suite::support::random::protocol::Fragment;
+use super::{load, source};
 
 /// The maximum number of states of a random instance that is compared.
 const MAX_STATES: usize = 150;
@@ -291,9 +291,9 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
 }
 
 /// The protocols of `tests/cases/rewriting/variables`, each with its name and its expected results.
-fn cases() -> Vec<(String, Protocol, known::Case)> {
+fn cases() -> Vec<(String, Protocol, counted::Case)> {
     let mut cases = Vec::new();
-    for case in known::cases() {
+    for case in counted::cases() {
         let name = case.source.name.rsplit('/').next().unwrap().to_owned();
         cases.push((
             name,

@@ -6,10 +6,10 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Certified, CheckResult, Model, Options, Verdict};
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::{load, sized, source};
-use crate::suite::support::random::protocol::{Fragment, protocol};
 
 /// The searches that would find a counterexample before a wrong proof, and the provers that use none of these rules.
 const SKIPPED: &str = "search,probe,sets,limits";

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Certified, Options, Verdict};
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::random::queues::with_abstraction;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::differential::Context;
 use super::progress::results;
 use super::{load, sized, source};
-use crate::suite::support::random::queues::with_abstraction;
 
 /// The work for the proof of one model, in budget checks.
 const MAX_WORK: u64 = 5_000;

@@ -13,13 +13,13 @@ use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::differential::Context;
 use super::{load, sized, source};
-use crate::suite::support::random::protocol::{Fragment, protocol};
 
 /// A model with the name of one liveness property.
 struct Subject<'a> {

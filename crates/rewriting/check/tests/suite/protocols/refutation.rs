@@ -8,14 +8,14 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
 use paramcheck_rewriting_interpreter::comparison::Lowering;
 use paramcheck_rewriting_rules::bounds::DEFAULT_BOUND;
+use paramcheck_rewriting_test_support::lowering::with_lowering;
+use paramcheck_rewriting_test_support::random;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
 
 use super::{load, sized, source};
-use crate::suite::interpreter::with_lowering;
-use crate::suite::support::random;
 
 /// The searches that would find a counterexample before a wrong proof.
 pub(super) const SEARCHES: &str = "search,probe";

@@ -10,7 +10,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::replay;
 
 use super::{check, load, sized, source};
-use crate::suite::support::ALL;
+use crate::suite::ALL;
 
 /// Every kind of declaration that can be unused. `TYPE` is a component type of the model, and `STATE` one of its states.
 const DECLARATIONS: [&str; 16] = [

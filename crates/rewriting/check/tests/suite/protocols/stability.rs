@@ -8,11 +8,11 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
+use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::every;
 
 use super::{emit, load, source};
-use crate::suite::support::edits::Edit;
 
 /// Returns the verdicts for `properties`, or for the default ones.
 fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {

@@ -19,17 +19,17 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::nets::system::symmetry::Family;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_successors::system::symmetry::Quotient;
+use paramcheck_rewriting_test_support::random::protocol as random;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::{Context, nets};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::source::Span;
 
-use super::differential::Context;
-use super::{load, nets, sized, source};
-use crate::suite::support::ALL;
-use crate::suite::support::random::protocol as random;
-use crate::suite::support::random::protocol::Fragment;
+use super::{load, sized, source};
+use crate::suite::ALL;
 
 type Permutation = IndexVec<ComponentId, ComponentId>;
 

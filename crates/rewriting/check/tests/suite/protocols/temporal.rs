@@ -12,17 +12,17 @@ use paramcheck_rewriting_protocol::model::{Protocol, Type};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_rewriting_strategy::live::prove_claim;
+use paramcheck_rewriting_test_support::Context;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::random::{Random, live, protocol as generate};
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_test_support::traces::replay;
 use pretty_assertions::assert_eq;
 
-use super::differential::Context;
 use super::{load, sized, source};
-use crate::suite::support::ALL;
-use crate::suite::support::random::protocol::Fragment;
-use crate::suite::support::random::{Random, live, protocol as generate};
+use crate::suite::ALL;
 
 /// Checks `properties` on the instances with up to `size` components. Returns `None` if there are none.
 fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResult>> {

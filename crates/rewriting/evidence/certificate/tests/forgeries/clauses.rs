@@ -34,7 +34,7 @@ fn a_clause_holds_initially_and_after_each_kind_of_update() {
 
 #[test]
 fn a_start_cube_needs_its_own_certificate() {
-    let mut document: Value = serde_json::from_str(include_str!("../exclusion.json")).unwrap();
+    let mut document: Value = serde_json::from_str(include_str!("exclusion.json")).unwrap();
     let other = document["proof"].as_object_mut().unwrap();
     other.remove("kind");
     let proof = json!({ "clauses": [cube(1, "")], "start": [{ "cube": cube(1, ""), "certificate": other }] });

@@ -1,9 +1,11 @@
 //! Forged proofs by clauses, induction and rankings. Each would be accepted if one inference of a checker were too
 //! generous, and `tests/faults` seeds those faults. No prover takes part, except for the direct engine in `links`.
+//! `certify` gives valid and damaged certificates to the executable.
 
 #![cfg(test)]
 
 mod arithmetic;
+mod certify;
 mod clauses;
 mod extensions;
 mod induction;

@@ -1,4 +1,4 @@
-//! Tests of unfolding on a system built by hand; more, on texts, in `crates/rewriting/check/tests/suite/instance.rs`.
+//! Tests of unfolding on a system built by hand; more, on texts, in `tests/thorough/instance.rs`.
 
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::tree::TreeNode;

@@ -1,4 +1,4 @@
-//! Unit tests of the engine's parts; the engine as a whole is tested in `crates/rewriting/check/tests/suite/agree.rs`.
+//! Unit tests of the engine's parts; the engine as a whole is tested in `tests/thorough/agree.rs`.
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;

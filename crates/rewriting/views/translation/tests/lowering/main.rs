@@ -1,4 +1,4 @@
-//! Tests of the way from a text to its trivial product, grouped by topic.
+//! Tests of the way from a text to its translations, grouped by topic.
 #![cfg(test)]
 
 use paramcheck_text::source::SourceFile;
@@ -14,6 +14,7 @@ mod ownership;
 mod robust;
 mod rules;
 mod types;
+mod validation;
 
 /// A component type that suffices for most tests.
 const NODE: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }\n";

@@ -9,7 +9,7 @@
 //! Concurrent Systems*, 1996); in breadth-first search it suffices to know the last transition. Neither a
 //! quantified interaction nor any transition after one is ever skipped.
 //!
-//! `crates/rewriting/check/tests/suite/explore.rs` checks that exploration finds the same markings at the same distances as the
+//! `tests/thorough/explore.rs` checks that exploration finds the same markings at the same distances as the
 //! reference implementation.
 
 use paramcheck_base::index::Idx;

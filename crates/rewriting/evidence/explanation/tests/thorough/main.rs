@@ -1,0 +1,5 @@
+//! The thorough tests of the explanations of proofs.
+
+#![cfg(test)]
+
+mod explanation;

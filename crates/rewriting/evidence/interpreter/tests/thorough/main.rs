@@ -1,0 +1,5 @@
+//! The thorough tests of lowering, against the interpreter.
+
+#![cfg(test)]
+
+mod interpreter;

@@ -1,0 +1,5 @@
+//! The thorough tests of the parser and the printer.
+
+#![cfg(test)]
+
+mod syntax;

@@ -1,0 +1,5 @@
+//! Independent readers of exported instances.
+
+pub mod nusmv;
+pub mod petri;
+pub mod spin;

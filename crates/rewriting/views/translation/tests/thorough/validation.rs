@@ -1,0 +1,136 @@
+//! Translation validation accepts the translations of random models and of the cases.
+
+use itertools::Itertools;
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_test_support as support;
+use paramcheck_rewriting_test_support::counted::cases;
+use paramcheck_rewriting_test_support::random::Random;
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
+use paramcheck_rewriting_test_support::validation::{validate, validator};
+use paramcheck_rewriting_test_support::{Context, random};
+use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_test_support::scale::{assert_enough, every, seeds};
+
+/// The work limit for building one product, in budget checks.
+const PRODUCT_WORK: u64 = 8;
+
+#[test]
+fn the_translations_of_random_protocols_are_valid() {
+    let mut translations = Vec::new();
+    for seed in seeds(60, 60) {
+        let (text, protocol) = protocol(seed, Fragment::Whole);
+        let _context = Context(seed, &text);
+        translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
+    }
+    let counts = translations.into_iter().counts();
+    for name in [
+        "the theory",
+        "the product for `deadlock`",
+        "the control product for `deadlock`",
+        "the product for `l0`",
+        "the monitor for `l0`",
+    ] {
+        assert_enough!(counts.get(name) >= Some(&10), "{counts:?}");
+    }
+}
+
+#[test]
+fn the_theories_of_random_protocols_with_counts_are_valid() {
+    for fragment in [Fragment::Notation, Fragment::Thresholds] {
+        let mut theories = 0;
+        for seed in seeds(20, 50) {
+            let (text, protocol) = protocol(seed, fragment);
+            let _context = Context(seed, &text);
+            let coverage = validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK);
+            theories += usize::from(coverage.translations.contains("the theory"));
+        }
+        assert_enough!(theories >= 5, "{theories}");
+    }
+}
+
+#[test]
+fn the_abstraction_of_variables_with_many_values_is_valid() {
+    let terms = [
+        "n",
+        "p.m",
+        "n + 1",
+        "p.m - 2",
+        "n + p.m",
+        "2 * n",
+        "n % 3",
+        "70 - n",
+        "0",
+        "5",
+        "69",
+        "(if seen[n % 2] then n else 1)",
+    ];
+    for seed in seeds(30, 50) {
+        let random = &mut Random::new(seed);
+        let [a, b, c, d, e, f, g] = [(); 7].map(|()| *random.pick(&terms));
+        let [first, second] = [(); 2].map(|()| *random.pick(&["<", "<=", "==", "!=", ">"]));
+        let text = format!("var n: 0..70 = 0; var seen[0..1]: bool = false; component P {{ var m: 0..70 = 5; }} system many P;
+            action go(p: P) when {a} {first} {b} {{ if {d} {second} {e} {{ n := {c}; }} else {{ p.m := {f}; }} }}
+            action see(p: P) when !({d} {first} {g}) {{ seen[p.m % 2] := {a} {second} {g}; }}
+            invariant it = forall p in P: {b} {second} {f};");
+        let _context = Context(seed, &text);
+        assert!(
+            validate(&load(&text).protocol.unwrap(), random, PRODUCT_WORK)
+                .translations
+                .contains("the theory")
+        );
+    }
+}
+
+#[test]
+fn the_translations_of_the_cases_are_valid() {
+    for case in every(6, 1, cases()) {
+        let _context = Context(0, &case.source.text);
+        let coverage =
+            validate(&load(&case.source.text).protocol.unwrap(), &mut Random::new(0), PRODUCT_WORK);
+        assert!(coverage.translations.contains("the theory"), "{coverage:?}");
+    }
+}
+
+#[test]
+fn the_theories_of_random_systems_are_valid() {
+    let mut translations = 0;
+    for seed in seeds(15, 15) {
+        let texts = [random::structure::system(seed).0, random::quantified_interaction::system(seed).0];
+        for text in texts {
+            let _context = Context(seed, &text);
+            let system = support::system(&text);
+            translations +=
+                validate(&system.protocol, &mut Random::new(seed), PRODUCT_WORK).translations.len();
+        }
+    }
+    assert_enough!(translations >= 50, "{translations}");
+}
+
+#[test]
+fn the_trivial_products_of_random_systems_are_valid() {
+    let budget = &Budget::unlimited();
+    let mut instances = 0;
+    for seed in seeds(25, 100) {
+        for generate in [random::live::system, random::live::net, random::quantified_interaction::system] {
+            let (text, system) = generate(seed);
+            let _context = Context(seed, &text);
+            let mut protocol = system.protocol.clone();
+            protocol.fairness = support::written_fairness(&system, &random::live::queries(&system, seed).0);
+            let deadlock = protocol.deadlock();
+            let declared = protocol
+                .properties
+                .iter()
+                .map(|property| (&*property.name, SafetyGoal::Condition(&property.error)));
+            let goals = declared.chain([("deadlock", SafetyGoal::Condition(&deadlock))]).collect::<Vec<_>>();
+
+            let mut validator = validator(budget);
+            validator
+                .trivial(&protocol, &TrivialProduct::new(&protocol).unwrap(), &goals)
+                .unwrap_or_else(|mismatch| panic!("{mismatch}"));
+            instances += validator.coverage.instances.len();
+        }
+    }
+    assert_enough!(instances >= 100, "{instances}");
+}
