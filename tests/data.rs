@@ -1,4 +1,4 @@
-//! The tests that are data: one test for each case of the corpus, and for each page with console blocks.
+//! The tests that are data: one test for each case of the corpus, page with console blocks, and annotated file.
 //!
 //! The files are found at run time, so adding one compiles nothing. The tests that need the toy language or
 //! `paramcheck-certify` are here too, because this program can act as both.
@@ -17,11 +17,13 @@ mod data {
     pub(crate) mod certificates;
     pub(crate) mod commands;
     pub(crate) mod corpus;
+    pub(crate) mod diagnostics;
     pub(crate) mod harness;
     pub(crate) mod outputs;
     pub(crate) mod programs;
     #[cfg(unix)]
     pub(crate) mod transcripts;
+    pub(crate) mod variants;
 }
 
 use std::process::ExitCode;
@@ -38,6 +40,7 @@ fn main() -> ExitCode {
         ("certificates", data::certificates::tests()),
         ("commands", data::commands::tests()),
         ("outputs", data::outputs::tests()),
+        ("diagnostics", data::diagnostics::tests()),
         ("corpus", data::corpus::tests()),
     ])
 }

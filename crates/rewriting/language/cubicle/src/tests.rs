@@ -217,54 +217,6 @@ fn comments_stay_with_their_declarations() {
 }
 
 #[test]
-fn errors_have_positions() {
-    let invalid = [
-        ("unsafe (z) { A[z] = @}", "expected a variable or a value"),
-        ("unsafe (z) { F[z] @}", "expected a comparison"),
-        ("unsafe (z) { A[z] @== P }", "invalid text"),
-        ("unsafe (z) { (A[z] = P@ }", "missing `)`"),
-        ("unsafe (z) { A[z] = P@ X = P }", "missing `}`"),
-        ("unsafe (@Z) { X = P }", "lowercase"),
-        ("unsafe (z @z) { X = P }", "declared twice"),
-        ("unsafe (z) { A[@y] = P }", "unknown name `y`"),
-        ("unsafe (z) { A[z] = @True }", "type `t`, found one of type `bool`"),
-        ("unsafe (z) { A[@X] = P }", "type `proc`"),
-        ("unsafe (z) { @M[z] = True }", "expected 2, found 1"),
-        ("unsafe { @X < Y }", "no order"),
-        ("predicate p () { @p() }  unsafe { p() }  unsafe { p() }", "unknown predicate"),
-        ("predicate p (a) { a = P }  unsafe { @p() }", "expected 1, found 0"),
-        ("transition t (i) { X := P @Y := P }", "expected `;`"),
-        ("transition t (i k) { A[i] := P; @A[k] := P }", "updated twice"),
-        ("transition t (i) { A[@i] := case | _ : P }", "new lowercase name"),
-        ("transition t (i) { A[@Turn] := P }", "not a parameter"),
-        ("const C : t  transition t () { @C := P }", "not a variable"),
-        ("var Z : @color", "unknown type"),
-        ("var @P : t", "declared twice"),
-        ("array Z[@t] : t", "expected `proc`"),
-        ("@init { Y = P }", "exactly one `init`"),
-        ("@(* (* *)", "unterminated comment"),
-    ];
-    let unsupported = [
-        ("@number_procs 2", "number_procs"),
-        ("unsafe { A[@#1] = P }", "process number"),
-        ("var N : int  transition t () { N := N + 1 @+ 1 }", "arithmetic"),
-        ("var N : int  transition t () { N := N + N @* N }", "arithmetic"),
-        ("var N : int  unsafe { @N + 1 = 2 }", "outside a transition"),
-        ("var N : int  transition t () { let n = N in N := @n + 1 }", "depends on `n`"),
-        ("array N[proc] : int  transition t () { N[j] := case | _ : N[@j] + 1 }", "depends on `j`"),
-        ("array N[proc] : int  transition t (j) requires { forall j. N[@j] + 1 = 2 } { }", "depends on `j`"),
-        ("var R : real  unsafe { R = @0.0000000005 }", "this number"),
-    ];
-    for (code, cases) in [("E1201", &invalid[..]), ("E1202", &unsupported)] {
-        for (text, message) in cases {
-            check_error(&format!("{DECLARATIONS} init {{ X = P }} {text}"), code, message);
-        }
-    }
-    check_error("var H : proc  var K : proc  init (z) { H <> z && @K <> z }", "E1202", "a second variable");
-    check_error("var H : proc  init (z) { H <> z }  unsafe (z) { @z < H }", "E1202", "an order");
-}
-
-#[test]
 fn a_value_that_is_no_process_is_never_an_index() {
     for text in [
         "transition t () requires { F[@Turn] = False } { X := Q }",

@@ -122,19 +122,6 @@ fn parsing_resumes_after_an_error() {
 }
 
 #[test]
-fn constructs_of_the_other_language_are_named() {
-    for text in ["a@x.0", "*(a.0)", "a@[x,y]"] {
-        assert_eq!(codes(&format!("system {text};"), Ccs), ["E0317"], "{text}");
-    }
-    for text in ["a.b@x", "a@x \\ {b}", "a@x ^ 2", "0", "a@x; b", "'a@x", "a@x[b/a]"] {
-        assert_eq!(codes(&format!("system {text};"), Chor), ["E0317"], "{text}");
-    }
-    assert_eq!(codes("system a@x | b@x;", Chor), ["E0316"]);
-    assert_eq!(codes("system a.0 || b.0;", Ccs), ["E0316"]);
-    assert_eq!(codes("system a.0 ||| b.0;", Ccs), ["E0316"]);
-}
-
-#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn depth_is_limited_and_length_is_not() {
     let nested = |depth: usize| format!("system {}a.0{};", "(".repeat(depth), ")".repeat(depth));
@@ -167,19 +154,9 @@ fn the_number_of_messages_is_limited() {
     assert_eq!(codes(&"system a;".repeat(1000), Ccs).last(), Some(&"E0307"));
 }
 
+/// Loading a file never gives this hint, because it recognizes the syntax of the Concurrency Workbench.
 #[test]
-fn foreign_spellings_get_a_hint() {
-    for (text, language, help) in [
-        ("system P | ~a.0;", Ccs, "the co-action of `a` is written `'a`"),
-        ("agent P = a.P;", Ccs, "`P = a.P;`"),
-        ("-- a comment", Ccs, "comments begin with `//`"),
-        ("# a comment", Ccs, "comments begin with `//`"),
-        ("system p -> q : a;", Chor, "`a@[p, q]`"),
-    ] {
-        let found = parse(text, language).diagnostics;
-        let texts =
-            || found.iter().flat_map(|diagnostic| diagnostic.help.iter().chain([&diagnostic.message]));
-        let has = |help: &str| texts().any(|diagnostic| diagnostic.contains(help));
-        assert!(has(help), "{text}: {found:?}");
-    }
+fn the_keyword_agent_gets_a_hint() {
+    let found = format!("{:?}", parse("agent P = a.P;", Ccs).diagnostics);
+    assert!(found.contains("`P = a.P;`"), "{found}");
 }

@@ -31,22 +31,6 @@ fn codes_of(text: &str, language: Language) -> Vec<&'static str> {
 }
 
 #[test]
-fn an_action_that_cannot_occur_is_reported_wherever_it_is_named() {
-    for (text, code) in [
-        ("system a.0; check p = system |= [b]ff;", "W0407"),
-        ("system a.0; check p = a.0 |= <<a, 'a>>tt;", "W0407"),
-        (r"system (a.0) \ {a}; check p = system |= [a]ff;", "W0403"),
-        (r"system (a.0) \ {a}; check p = system |= tt; check q = always !did a;", "W0403"),
-        (r"set L = {a, b}; system ((a.0) \ L) \ L;", "W0402"),
-        (r"system a.0; check p = system ~ (a.0) \ {b};", "W0402"),
-        ("P = (a.0)[c/b]; system a.0; check p = P ~ P;", "W0402"),
-    ] {
-        let diagnostics = load(text, Language::Ccs).diagnostics;
-        assert_eq!(Vec::from_iter(diagnostics.iter().map(|diagnostic| diagnostic.code.id)), [code], "{text}");
-    }
-}
-
-#[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     for code in
         paramcheck_ccs::syntax::codes::syntax::ALL.iter().chain(paramcheck_ccs::syntax::codes::meaning::ALL)
@@ -107,143 +91,10 @@ fn bad_files_are_told_what_is_bad() {
     insta::assert_snapshot!(shown);
 }
 
-/// The diagnostics reported on each text.
-fn messages(texts: &[&str], language: Language) -> String {
-    let mut shown = String::new();
-    for text in texts {
-        let file = SourceFile::new(std::format!("model.{}", language.extension()), *text);
-        let diagnostics = load(text, language).diagnostics;
-        assert!(!diagnostics.is_empty(), "nothing is said about {text}");
-        for diagnostic in diagnostics {
-            shown.push_str(&(render(&file, &diagnostic) + "\n\n"));
-        }
-    }
-    shown
-}
-
 #[test]
-fn slips_in_processes() {
-    insta::assert_snapshot!(messages(
-        &[
-            "system a.b;",
-            "system a.(b + c.0);",
-            "WORKER = 'vote.0\nsystem WORKER;",
-            "system Vote.0;",
-            "vote = a.0; system vote;",
-            "system a.0 \\ a;",
-            "system a.0[b];",
-            "system a.0 \\ {a,b;",
-            "system (a.0 | b.0;",
-            "system a.0 ^ 1000000;",
-            "system a.0 ^ b;",
-            "system 'tau.0 |[tau]| a.0;",
-            "system a.0 | b.0 |[]| c.0;",
-            "system a.0 |[a]| a.0 |[b]| b.0;",
-            "sytem a.0;",
-            "P = a.0; P = b.0; system P;",
-            "WORKER = a.0; system WORKERS;",
-            "P = a.Q; Q = (b.P)[c/b]; system P;",
-            "P = a.Q; Q = R + b.0; R = S; S = Q; system P;",
-            "P = a.(P ^ 2); system P;",
-            "P = (0 + 0); P; system P;",
-            "system a.0 \\ {b};\nQ = c.0;",
-            "system `a.0;",
-            "system a.0; system b.0;",
-            "check deadlock;",
-            "",
-            "system a.nil;",
-            "P = a.STOP; system P;",
-            "Stop = a.0; system a.STOP;",
-            "system a!.0;",
-            "system a?.0;",
-            "system a.0 [] (b.0 [] Q); Q = 0;",
-        ],
-        Language::Ccs
-    ));
-}
-
-#[test]
-fn slips_in_checks() {
-    insta::assert_snapshot!(messages(
-        &[
-            "system a.0; check always did a;",
-            "system a.0; check safe = did a;",
-            "system a.0; check safe = always a;",
-            "system a.0; check safe = always did a and did a;",
-            "system a.0; check safe = always (did a;",
-            "system a.0; check safe = always not did a;",
-            "system a.0; check safe = always eventually did a;",
-            "system a.0; check safe always did a;",
-            "system a.0; check deadlock = always did a;",
-            "system a.0; always did a;",
-            "system a.0; check safe = always did 'a;",
-            "system vote.0; check safe = always did vot;",
-            "system a.0; check x = always did a; check x = deadlock;",
-            "system a.0; check deadlock; check deadlock;",
-            "system a.0; check 'deadlock = deadlock;",
-            "system a.0; check 'safe' = always did a;",
-            "system a.0; check system = deadlock;",
-            "system a.0;\0",
-            "system a.0; check safe = never did a;",
-            "system a.0; check safe = always never did a;",
-            "system a.0; check safe = always did a -> did a;",
-            "system a.0; check safe = always did a => did a;",
-            "system a.0 + b.0; check safe = always did zebra;",
-            "system 0; check safe = always did zebra;",
-        ],
-        Language::Ccs
-    ));
-}
-
-#[test]
-fn slips_in_temporal_formulas() {
-    insta::assert_snapshot!(messages(
-        &[
-            "system a.0; check ltl G did a;",
-            "system a.0; check p = ltl G (did a;",
-            "system a.0; check p = ltl did a U;",
-            "system a.0; check p = ltl G a;",
-            "system a.0; check p = ltl did a && did a;",
-            "system a.0; check p = ltl <<a> did a;",
-            "system a.0; check p = ltl [[a] did a;",
-            "system a.0; check p = ltl <<did a>> true;",
-            "system a.0; check p = ltl G [[b]] false;",
-            "system a.0; check p = ltl always did a;",
-            "system a.0; check p = ltl GF did a;",
-            "system (a.0 | 'a.0) \\ {a}; check p = ltl G !did a;",
-            "system a -> b.0;",
-        ],
-        Language::Ccs
-    ));
+fn a_deep_formula_is_rejected() {
     let deep = format!("system a.0; check p = ltl {}did a;", "X ".repeat(300));
-    assert!(messages(&[&deep], Language::Ccs).contains("the formula is nested too deeply"));
-}
-
-#[test]
-fn slips_in_choreographies() {
-    insta::assert_snapshot!(messages(
-        &[
-            "system a;",
-            "system a.b@x;",
-            "system a@[x];",
-            "system a@X;",
-            "system Pay@x;",
-            "system *a@x;",
-            "system a@x | b@y;",
-            "TALK = a@x; TALK; system TALK;",
-            "A = a@x; B; B = b@x; A; system A;",
-            "system tau;",
-            "system 0;",
-            "system a@[x,y,z];",
-            "system a@x; check c = always did check;",
-            "system a@x; check c = always did a@y;",
-            "system a@[x,y]; check c = always did a@x;",
-            "system a@x; check c = always did tau@x;",
-            "system a@x; b@y; c@[x,y]; check c = always did zebra;",
-            "system a@x [] b@y;",
-        ],
-        Language::Chor
-    ));
+    assert!(load(&deep, Language::Ccs).diagnostics[0].message.contains("the formula is nested too deeply"));
 }
 
 #[test]

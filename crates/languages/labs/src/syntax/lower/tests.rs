@@ -70,26 +70,6 @@ fn shared_definitions_are_copied_for_each_calling_agent_type() {
 }
 
 #[test]
-fn recursion_must_be_guarded_and_in_tail_position() {
-    let behavior = |body: &str| {
-        codes(&format!(
-            "system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {body}  P = x <- 1 }}"
-        ))
-    };
-    for fine in
-        ["P; Behavior", "(P ++ Skip); Behavior", "x = 0 -> P; (x = 1 -> Behavior)", "(P || P); Behavior"]
-    {
-        assert_eq!(behavior(fine), [] as [&str; 0], "{fine}");
-    }
-    for unguarded in ["Behavior", "(x = 0 -> Behavior)", "Behavior || P", "Behavior; P"] {
-        assert_eq!(behavior(unguarded), ["E0712"], "{unguarded}");
-    }
-    for unbounded in ["P; Behavior; P", "P; (Behavior || P)", "P; (P ++ (Behavior; Skip))"] {
-        assert_eq!(behavior(unbounded), ["E0713"], "{unbounded}");
-    }
-}
-
-#[test]
 fn parameters_take_the_given_values() {
     let text = "system { extern = _n, _m  spawn = A: _n } agent A { interface = x: 0.._m  Behavior = Skip }";
     let given = |all: &[(&str, i64)]| -> Parameters {
@@ -101,51 +81,4 @@ fn parameters_take_the_given_values() {
     let loaded = load(text, &given(&[("n", 2), ("k", 4)]));
     let found: Vec<&str> = loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();
     assert_eq!(found, ["E0715", "E0714"]);
-}
-
-/// Returns the codes for a model in which `v` is a number in `A` and an array in `B`.
-fn codes_with(link: &str, behavior: &str, checks: &str) -> Vec<&'static str> {
-    codes(&format!(
-        "system {{ environment = e: 0; f[2]: 0  spawn = A: 2, B: 1 }}
-        stigmergy S {{ link = {link}  s: 0 }}
-        agent A {{ interface = x: 0; v: 0  stigmergies = S  Behavior = {behavior} }}
-        agent B {{ interface = v[2]: 0  stigmergies = S  Behavior = Skip }}
-        check {{ {checks} }}"
-    ))
-}
-
-#[test]
-fn no_binder_hides_a_variable() {
-    for name in ["t", "e", "f", "x", "s", "fresh"] {
-        let expected = if name == "fresh" { vec![] } else { vec!["E0701"] };
-        for statement in
-            ["u := count A @, @ = 1", "u := forall A @, @ = 1", "u := exists A @, @ = 1", "@[] := pick 1"]
-        {
-            let block = format!("{{ t := 0; {} }}", statement.replace('@', name));
-            assert_eq!(codes_with("true", &block, ""), expected, "{block}");
-        }
-    }
-    for check in ["P = always forall A e, e < 2", "P = ltl forall A e, G (e < 2)"] {
-        assert_eq!(codes_with("true", "Skip", check), ["E0701"], "{check}");
-    }
-
-    // In a property, an attribute always has an `of`, and only an agent follows it.
-    assert_eq!(codes_with("true", "Skip", "P = always forall A x, forall A e, x of x = x of e"), [""; 0]);
-}
-
-#[test]
-fn indices_fit_whatever_a_name_may_refer_to() {
-    assert_eq!(codes_with("true", "Skip", "P = always forall A a, a[1] < 2"), ["E0718"]);
-    for reference in ["v", "v[1]"] {
-        assert_eq!(codes_with(&format!("{reference} of 1 = 0"), "Skip", ""), ["E0718"]);
-        assert_eq!(codes_with("true", &format!("x <- {reference} of e"), ""), ["E0718"]);
-    }
-    assert_eq!(codes_with("true", "x <- (v of 0) + (v[1] of 2)", ""), [""; 0]);
-}
-
-#[test]
-fn properties_have_distinct_names() {
-    for checks in ["P = always true  P = always false", "P = always true } check { P = ltl G false"] {
-        assert_eq!(codes_with("true", "Skip", checks), ["E0701"], "{checks}");
-    }
 }

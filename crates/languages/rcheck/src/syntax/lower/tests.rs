@@ -72,46 +72,6 @@ fn a_valid_model_has_no_diagnostics() {
 }
 
 #[test]
-fn properties_are_resolved_and_type_checked() {
-    let of = |spec: &str| codes(&format!("{MODEL}SPEC {spec}"));
-    for right in [
-        "forall k : A . G (k-x -> k-n = 0)",
-        "one-l = two & one != two",
-        "forall k : Agent . F k-s",
-        "[[producer = one & N < 3 & supplier-p]] false",
-        "<<forall(p -> @p) & !exists(!p)>> true",
-        "(F one-x) <-> (G two-x)",
-        "one-to = * | one-to != c",
-    ] {
-        assert_eq!(of(right), [""; 0], "{right}");
-    }
-    for (wrong, code) in [
-        // `x` is a color in B and a Boolean in A.
-        ("forall k : A | B . G (k-x = k-x)", "E1007"),
-        ("x", "E1002"),
-        ("forall k : C . true", "E1004"),
-        ("one-n", "E1007"),
-        ("one-n = three-x", "E1007"),
-        ("one-x < two-x", "E1007"),
-        ("M", "E1010"),
-        ("@p", "E1010"),
-        ("chan = c", "E1010"),
-        ("one-l = myself", "E1010"),
-        ("<<one-x>> true", "E1010"),
-        ("<<F M>> true", "E1009"),
-        ("(F one-x) = two-x", "E1009"),
-        ("forall(p)", "E1009"),
-        ("<<exists(q = 1)>> true", "E1019"),
-        ("<<myself = one>> true", "E1010"),
-        ("both(one-x, 1)", "E1007"),
-    ] {
-        let mut found = of(wrong);
-        found.dedup();
-        assert_eq!(found, [code], "{wrong}");
-    }
-}
-
-#[test]
 fn quantifiers_are_expanded_in_the_order_of_the_system() {
     let model =
         system(&format!("{MODEL}SPEC forall k : A . k-x; SPEC exists k : A . forall j : A . k = j | F j-x"));
@@ -139,18 +99,6 @@ fn copies_of_guard_arguments_count_towards_the_size_limit() {
 }
 
 #[test]
-fn an_agent_that_is_never_addressed_need_not_relabel() {
-    let text = |system: &str| {
-        format!(
-            "message-structure: M : bool\nproperty-variables: p : bool\n\
-             agent A repeat: ( {{true}} *! (@p)()[] )\nagent B relabel: p <- true repeat: ( {{true}} *? [] )\nsystem = {system}"
-        )
-    };
-    assert_eq!(codes(&text("A(one, true) || B(two, true)")), [""; 0]);
-    assert_eq!(codes(&text("A(one, true) || A(two, true)")), ["E1011"]);
-}
-
-#[test]
 fn a_variable_named_state_is_not_the_location() {
     let formula = |local: &str, field: &str| {
         let agent = format!("agent A local: {local} : 0..3 repeat: <TRUE> c? []");
@@ -158,71 +106,4 @@ fn a_variable_named_state_is_not_the_location() {
     };
     assert_eq!(formula("state", "state"), formula("x", "x"));
     assert_eq!(formula("x", "state"), formula("state", "automaton-state"));
-}
-
-#[test]
-fn no_built_in_value_hides_a_declaration() {
-    for name in ["channel", "True", "False"] {
-        for declaration in [
-            "message-structure: # : bool",
-            "enum e {#}",
-            "guard g(# : bool) := TRUE;",
-            "agent B local: # : bool repeat: <TRUE> c? []",
-        ] {
-            let text = format!("channels: c {declaration} agent A repeat: <TRUE> c? [] system = A(a, TRUE)");
-            assert_eq!(codes(&text.replace('#', name)), ["E1001"], "{name} in {declaration}");
-        }
-    }
-}
-
-#[test]
-fn no_instance_silently_hides_a_role() {
-    for role in ["supplier", "producer", "initiator"] {
-        let with = |instance: &str, spec: &str| {
-            let text = format!(
-                "agent A repeat: {{true}} *? [] system = A(a, true) || A({instance}, true) SPEC {spec}"
-            );
-            codes(&text.replace('#', role))
-        };
-        let ambiguous = [crate::syntax::codes::meaning::MISPLACED_NAME.id];
-        assert_eq!(with("#", "[[# = a]] false"), ambiguous);
-        assert_eq!(with("b", "forall # : A . [[a != (#)]] false"), ambiguous);
-        assert_eq!(with("#", "[[sender = #]] false"), [""; 0]);
-        assert_eq!(with("b", "[[# = a]] false"), [""; 0]);
-    }
-}
-
-#[test]
-fn no_declaration_silently_hides_an_atom_of_observations() {
-    let ambiguous = [crate::syntax::codes::meaning::MISPLACED_NAME.id];
-    let with = |declaration: &str, observation: &str| {
-        let system = "agent A repeat: {true} *? [] system = A(a, true)";
-        codes(&format!("{declaration} {system} SPEC [[{observation}]] false"))
-    };
-    for section in ["message-structure", "property-variables"] {
-        assert_eq!(with(&format!("{section}: p2p : bool"), "p2p"), ambiguous);
-        for role in ["supplier", "producer", "initiator"] {
-            let declaration = format!("{section}: {role} : location");
-            assert_eq!(with(&declaration, &format!("{role} = a")), ambiguous);
-            assert_eq!(with(&declaration, &format!("sender != {role}")), ambiguous);
-            assert_eq!(with(&declaration, "sender = a"), [""; 0]);
-        }
-    }
-
-    let cases = "enum role {producer, supplier} message-structure: KIND : role";
-    assert_eq!(with(cases, "producer = supplier"), ambiguous);
-    assert_eq!(with(cases, "KIND = producer"), [""; 0]);
-}
-
-#[test]
-fn a_type_named_agent_does_not_hide_the_other_types() {
-    let with = |other: &str, kinds: &str| {
-        let system = "agent Agent repeat: {true} *? [] system = Agent(a, true)";
-        codes(&format!("{other} {system} SPEC forall k : {kinds} . [[sender = k]] false"))
-    };
-    let ambiguous = crate::syntax::codes::meaning::MISPLACED_NAME.id;
-    let other = "agent B repeat: {true} *? []";
-    assert!(with(other, "Agent").contains(&ambiguous));
-    assert!(!with(other, "Agent | B").contains(&ambiguous));
-    assert_eq!(with("", "Agent"), [""; 0]);
 }

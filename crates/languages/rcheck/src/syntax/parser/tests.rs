@@ -94,49 +94,6 @@ fn the_published_tool_groups_differently() {
 }
 
 #[test]
-fn constructs_of_the_other_syntax_show_their_translation() {
-    let translations = |text: &str| -> Vec<String> {
-        let parsed = parse(text, OURS);
-        let help = parsed.diagnostics.iter().map(|diagnostic| {
-            assert_eq!(diagnostic.code.id, "E0911", "{text}");
-            let help = diagnostic.help.as_deref().unwrap_or("");
-            help.split(';').next().unwrap_or("").trim_start_matches("write ").to_owned()
-        });
-        help.collect()
-    };
-    let today = [
-        ("communication-variables: x : bool", "`property-variables`"),
-        ("SPEC a && b", "`&`"),
-        ("SPEC TRUE", "`true`"),
-        ("SPEC /\\ k : A . a", "`forall`"),
-        ("SPEC \\/ k : A . a", "`exists`"),
-        ("SPEC <x = 1> a", "`<<x = 1>>`"),
-        ("SPEC [x = 1] a", "`[[x = 1]]`"),
-        ("LTLSPEC a", "`SPEC`"),
-        ("guard g() := channel = *;", "`chan`"),
-        ("agent A repeat: <x> c? []", "`{x}`"),
-        ("system = A(a, x) | A(b, x)", "`||` between instances"),
-    ];
-    for (text, right) in today {
-        assert_eq!(translations(text), [right], "{text}");
-    }
-    let article = [
-        ("property-variables: x : bool", "`communication-variables`"),
-        ("enum channel {d}", "`channels: a, b`"),
-        ("SPEC forall k : A . a", "`/\\`"),
-        ("SPEC exists k : A . a", "`\\/`"),
-        ("SPEC <<x = 1>> a", "`<x = 1>`"),
-        ("SPEC [[x = 1]] a", "`[x = 1]`"),
-        ("guard g() := chan = *;", "`channel`"),
-        ("agent A repeat: {x} c? []", "`<` and `>` around the condition"),
-        ("system = A(a, x) || A(b, x)", "`|` between instances"),
-    ];
-    for (text, right) in article {
-        assert_eq!(translations(&format!("channels: c\n{text}")), [right], "{text}");
-    }
-}
-
-#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn the_nesting_limit_is_exact() {
     let nested = |open: &str, inner: &str, close: &str, depth: usize| {
@@ -177,11 +134,4 @@ fn long_texts_are_parsed() {
         [""; 0]
     );
     assert_eq!(codes(&"(".repeat(100_000)).len(), 1);
-}
-
-#[test]
-fn the_parser_recovers_after_each_part() {
-    let text =
-        "enum e {1}\nagent A local: x bool init: ) repeat: {x} c? [\nguard g( := 1\nsystem A(a)\nSPEC )";
-    assert_eq!(codes(text).len(), 7, "{:#?}", parse(text, OURS).diagnostics);
 }

@@ -180,31 +180,3 @@ fn random_reductions_agree_with_the_reference_semantics() {
     }
     assert_enough!(validated >= 3, "{validated}");
 }
-
-#[test]
-fn lowering_rejects_the_other_uses_of_a_size_as_a_bound() {
-    for (code, items) in [
-        ("E1103", "var m: 0..#holds = 0;"),
-        ("E1103", "var k: nat = 0; var m: 0..#nat = 0;"),
-        ("E1103", "var m: 0..#T = true;"),
-        ("E1103", "var k: nat = 0; action f() when k == n;"),
-        ("E1116", "var m: 1..#T = 1;"),
-        ("E1116", "var m: 0..#T + 1 = 0;"),
-        ("E1116", "var m: 0..#T? = 0;"),
-        ("E1116", "var m[0..#T]: bool = false;"),
-        ("E1116", "var m: set of 0..#T = {};"),
-        ("E1116", "type Count = 0..#T;"),
-        ("E1116", "type R = {size: 0..#T};"),
-        ("E1116", "action f(k: 0..#T) { n := k; }"),
-        ("E1116", "action f() { n := any; }"),
-        ("E1104", "var m: 0..#T = any;"),
-        ("E1104", "var m: 0..#T = 2;"),
-        ("E1104", "var m: 0..#T = #T - 2;"),
-        ("E1104", "var m: 0..#T = n;"),
-        ("E1104", "var m: 0..#T = count(j in T: j.holds);"),
-    ] {
-        let diagnostics = lower::load(&format!("{MODEL} {items}")).diagnostics;
-        let errors = diagnostics.iter().filter(|own| own.is_error()).map(|own| own.code.id).collect_vec();
-        assert_eq!(errors, [code], "{items}");
-    }
-}

@@ -46,26 +46,6 @@ fn each_bad_model_gets_its_diagnostic() {
 }
 
 #[test]
-fn the_link_next_is_not_confused_with_the_document_order() {
-    let found = |formula: &str| {
-        let text = format!(
-            "component P {{ var on: bool = any; }} link next(x, y); system ring many P by next;
-            error e = (exists p in P: p.on) & wsks {{ ex1 x, y: {formula} }};"
-        );
-        try_load(&Arc::new(SourceFile::new("model.rws", text)))
-            .diagnostics
-            .iter()
-            .map(|it| it.message.clone())
-            .join("")
-    };
-    assert_eq!(found("x next+ y"), "");
-    assert!(found("x next y").contains("is the document order"));
-    assert!(
-        found("next(x, y)").contains("a link cannot be tested") && found("next+(x, y)").contains("infix")
-    );
-}
-
-#[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     let mut wrong = Vec::new();
     for code in paramcheck_rewriting_protocol::codes::ALL {

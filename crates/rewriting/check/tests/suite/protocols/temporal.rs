@@ -535,25 +535,6 @@ fn fairness_to_a_step_with_a_fault_excludes_no_run() {
 }
 
 #[test]
-fn only_one_forall_extends_over_both_sides() {
-    let model = "component P { var x: bool = any; } system many P; live it = ";
-    for (property, is_valid) in [
-        ("forall p, q in P: p.x ~> q.x", true),
-        ("forall p in P: (exists q in P: q.x) ~> p.x", true),
-        ("forall p in P: forall q in P: q.x ~> p.x", false),
-        ("exists p in P: p.x ~> true", false),
-        ("forall p in P: (p.x ~> !p.x)", false),
-        ("forall p in P: always eventually p.x", false),
-    ] {
-        assert_eq!(
-            super::try_load(&source(&format!("{model}{property};"))).model.is_some(),
-            is_valid,
-            "{property}"
-        );
-    }
-}
-
-#[test]
 fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
     let text = "var x: 0..1 = 1; var done: bool = false; component P { } system many P;
         action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";

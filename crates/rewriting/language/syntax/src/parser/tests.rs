@@ -229,16 +229,6 @@ fn reserved_words_are_reported_and_taken_as_names() {
 }
 
 #[test]
-fn empty_bodies_are_reported() {
-    for text in
-        ["A() <- ;", "A() <- ();", "A() <- <p(x)>;", "A() <- new x . ;", "A() <- forbid <p(x)>", "A() <-"]
-    {
-        assert_eq!(codes(text)[0], "E0118", "{text}");
-    }
-    assert_eq!(codes("A() <- B() | ;"), ["E0118"]);
-}
-
-#[test]
 fn bounds_are_64_bit_numbers() {
     assert_eq!(read("error e = #a < 9223372036854775807;"), "error e = #a < 9223372036854775807;\n");
     assert_eq!(codes("error e = #a < 9223372036854775808;"), ["E0105"]);
@@ -284,94 +274,12 @@ fn diagnostics_are_in_source_order() {
 }
 
 #[test]
-fn nested_comments_get_one_diagnostic() {
-    let rest = "component A { states x; init x; }\nS() <- new a . A(a);";
-    for comment in [
-        "/* a /* b */ c */",
-        "/* /* */ */",
-        "/*/**/*/",
-        "/* a /* b\n /* c */ d */ e\n */",
-        "/* /* */ // */\n */",
-    ] {
-        let found = parse(&format!("{comment} {rest}")).diagnostics;
-        let [diagnostic] = found.as_slice() else { panic!("{comment}: {found:?}") };
-        assert_eq!(
-            (diagnostic.code.id, diagnostic.message.as_str()),
-            ("E0101", "comments do not nest"),
-            "{comment}"
-        );
-        let places: Vec<_> =
-            diagnostic.labels.iter().map(|label| &comment[label.span.start..label.span.end]).collect();
-        assert_eq!(places, ["*/", "/*"], "{comment}");
-    }
-    // A `/*` inside a comment is allowed if no stray `*/` follows.
-    for comment in ["/* a /* b */", "/* /* */ /* /* */", "/* /* */ // */\n", "/*/ /* */"] {
-        assert!(codes(&format!("{comment} {rest}")).is_empty(), "{comment}");
-    }
-    assert!(!codes(&format!("/* a */ b */ {rest}")).is_empty());
-}
-
-#[test]
-fn unsupported_constructs_in_an_error_get_one_diagnostic() {
-    let temporal = [
-        "eventually #busy == 1",
-        "#busy >= 1 & eventually (#idle >= 1)",
-        "!finally busy",
-        "AF #busy >= 1",
-        "<> #busy >= 1",
-        "always #busy <= 1",
-        "[] #busy <= 1",
-        "G !#busy >= 2",
-        "never #busy >= 2",
-    ];
-    for formula in temporal {
-        let found = parse(&format!("error e = {formula};")).diagnostics;
-        let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(diagnostic.message.contains("cannot be used in a condition"), "{diagnostic:?}");
-        let pages = ["docs/guides/modeling.md", "docs/guides/liveness.md"];
-        let help = diagnostic.help.as_deref().unwrap_or_default();
-        assert!(pages.iter().any(|page| help.contains(page)), "{diagnostic:?}");
-    }
-    for formula in ["Node#1.busy", "Node#1", "#idle >= 1 & !Node#12.busy", "Node#1.busy & Node#2.busy"] {
-        let found = parse(&format!("error e = {formula};")).diagnostics;
-        let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(diagnostic.message.contains("which applies to all sizes"), "{diagnostic:?}");
-    }
-    // These words are valid names of error conditions.
-    for formula in ["F & G", "always | !never", "eventually", "(next)"] {
-        assert!(codes(&format!("error e = {formula};")).is_empty(), "{formula}");
-    }
-}
-
-#[test]
-fn data_in_a_component_is_parsed_or_gets_a_hint() {
-    let component = |statement| format!("component N {{ states a; {statement} }}");
-    assert!(codes(&component("var n: 0..3 = 0; a -p-> a when n > 0;")).is_empty());
-    let found = parse(&component("a -p(v)-> a;")).diagnostics;
-    assert!(found[0].help.as_ref().is_some_and(|help| help.contains("ports carry no data")), "{found:?}");
-}
-
-#[test]
 fn slips_around_guards_and_parameters_are_repaired() {
     let meant = "component N { a -> a when b; a -> a; }";
     repaired("component N { a -> a when b\n a -> a; }", &["E0111"], meant);
     repaired("action a(i: P; j: Q);", &["E0110"], "action a(i: P, j: Q);");
     repaired("system many P[n := 1];", &["E0110"], "system many P[n = 1];");
     assert_eq!(read("system\nring\nmany\nP\nby\nnext;"), "system ring many P by next;\n");
-}
-
-#[test]
-fn foreign_comments_get_a_hint() {
-    let rest = "component A { states x; init x; }\nS() <- new a . A(a);";
-    for mark in ["# ", "#", "-- ", "--", "\\* ", "% "] {
-        let found = parse(&format!("{mark}one two (three\n{rest}")).diagnostics;
-        let first = found.first().unwrap_or_else(|| panic!("{mark}"));
-        assert!(
-            first.help.as_ref().is_some_and(|help| help.contains("comments begin with `//`")),
-            "{first:?}"
-        );
-        assert!(found.len() == 1 || !mark.starts_with(['#', '-']), "{found:?}");
-    }
 }
 
 /// Each mistake gets one diagnostic, and the rest of the text is parsed.

@@ -1,4 +1,4 @@
-//! Parsing and printing of models: the corpus, diagnostics for typical mistakes, and property-based tests.
+//! Parsing and printing of models: the corpus, the rendering of unusual lines, and property-based tests.
 
 use std::path::PathBuf;
 use std::sync::LazyLock;
@@ -148,74 +148,8 @@ fn messages(texts: &[&str]) -> String {
 }
 
 #[test]
-fn slips_in_components() {
+fn deep_formulas_over_components() {
     let shown = messages(&[
-        "component Node {\n  states idle, busy\n  init idle;\n}",
-        "component Node {\n  states idle busy;\n  init idle;\n}",
-        "component Node {\n  state idle, busy;\n  init idle;\n}",
-        "component Node {\n  states idle, busy;\n  idle -in> busy;\n  busy out-> idle;\n  busy -out idle;\n}",
-        "component Node {\n  states a, b;\n  a --> b;\n  a -> p -> b;\n  a b;\n  a - b;\n}",
-        "component Node {\n  states idle;\n  init idle;\n\nRing() <- new x . (Node(x));",
-        "component Node { states idle; init idle; } }",
-        "component system { states new, old; init old; }",
-        "component { states idle; init; }",
-        "component Node states idle; init idle; }",
-        "Component Node { states idle; init idle; }",
-        "component Node { states 1st, 2; }",
-        "final idle;",
-    ]);
-    insta::assert_snapshot!(shown);
-}
-
-#[test]
-fn slips_in_rules() {
-    let shown = messages(&[
-        "Ring() <- new x . (Chain(x))\nChain(x) <- (Node(x));",
-        "Ring() = new x . (Node(x));\nA() -> B();\nC() <= B();\nD() := B();",
-        "Chain(x) new y . (Node(x));\nRing <- (Node(x));",
-        "Ring() <- new x, y <out(x) in(y)> (Node(x), Node(y));\nRing() <- new x y . (Node(x), Node(y));",
-        "Ring() <- new x, y . <out(x) in(y) (Node(x), Node(y));",
-        "Ring() <- new x, y . <out(x in(y)> (Node(x), Node(y);",
-        "Ring() <- new x, y . <out(x), in(y)> (Node(x), Node(y));",
-        "Ring() <- new x, y . <out(x) in(y) | in(x)> (Node(x) Node(y));",
-        "Ring() <- new x . <out(x)>;\nA() <- ();\nB() <- | (Node(x));",
-        "Chain(x) <- new y . Node(x), Chain(y);",
-        "Chain(x) <- <out(x) in(y)> new y . forbid <b(x)> <in(x)> (Node(x)) forbid <a(x)>;",
-        "Chain(x) <- νy . (Node(x), Chain(y)) || (Node(x));",
-        "Chain(x) <- (Node[](x));\nChain(x) <- (Node[busy(x));",
-        "link pass(x, y) <- <give(x) get(y)>;\nlink pass = <give(x)>;\nlink p(x) = (Node(x));",
-        "system Ring();",
-        "rule Chain(x) <- (Node(x));\n<out(x)>;",
-        "Ring() <- exists x . <out(x)> (Node(x));",
-    ]);
-    insta::assert_snapshot!(shown);
-}
-
-#[test]
-fn slips_in_errors() {
-    let shown = messages(&[
-        "error crowd = #busy = 2;\nerror a = #b => 2;\nerror a = #b =< 2;\nerror a = #b <> 2;",
-        "error crowd = #busy >= 2 && !deadlock || #idle == 0;\nerror a = not b and c or d;",
-        "error a = #b >= 99999999999999999999;",
-        "error crowd = (#a >= 2 | #b >= 1;\nerror = #a >= 2;\nerror a #b >= 2;\nerror a <- #b >= 2;",
-        "error far = wsks { ex1 x: x in busy;",
-        "critical #busy, ;\ncritical;",
-        "invariant crowd = #busy < 2;\nsafety a = #busy < 2;",
-    ]);
-    insta::assert_snapshot!(shown);
-}
-
-#[test]
-fn slips_in_formulas_over_components() {
-    let shown = messages(&[
-        "error a = wsks { exists x, y x in busy };\nerror a = wsks { ex1 x y: x = y };\nerror a = wsks { ex1 x. x in b };",
-        "error a = wsks { busy(x) };\nerror a = wsks { x == y };\nerror a = wsks { x not in b };\nerror a = wsks { X subset Y };",
-        "error a = wsks { ex1 x: #busy >= 2 };\nerror a = wsks { deadlock };\nerror a = wsks { x };\nerror a = wsks { ex1 x: };",
-        "error a = wsks { x = y -> y = x && x in b <-> y in b };\nerror a = wsks { a = b => c = d <=> e = f };",
-        "error a = wsks { a = b <=> c = d <=> e = f };\nerror a = wsks { not a = b or (c in d };",
-        "error a = wsks { a = b c = d };\nerror a = wsks { a = b) & c = d };\nerror a = wsks { a = b; };\nerror a = wsks { };",
-        "error a = wsks { ∃x: x ∈ busy };\nerror a = wsks { all1 in, true: in in true };\nerror a = wsks { { x = y } };",
-        "error a = wsks { EX1 x: x in b };\nerror a = wsks { wsks { true } };\nerror a = wsks { X <= Y };",
         &format!("error a = wsks {{ {}x = y }};", "!".repeat(201)),
         &format!("error a = wsks {{ {}x = y }};", "x in a => ".repeat(201)),
     ]);
@@ -230,20 +164,6 @@ fn unreadable_characters() {
         "system \"Ring\";\n@@@ $$",
         "system Ri\u{200b}ng;\u{fffd}\u{7}",
         "component Node { states a; a −p→ a; }",
-    ]);
-    insta::assert_snapshot!(shown);
-}
-
-#[test]
-fn names_in_quotes() {
-    let shown = messages(&[
-        "component Cell { states \"a\", \"b\"; init \"a\"; a -> b; }",
-        "component Cell {\n  states \"empty\",\n    full,\n    \"closed\";\n  init 'empty';\n  \"empty\" -\"put\"-> \"full\";\n}",
-        "component Cell { states \"a, b\"; init `a`; final \u{201c}b\u{201d}, \u{2018}a\u{2019}; }",
-        "Chain(\"x\", \"z\") <- new \"y\" . <pass(\"x\", \"y\")> (Cell(x), Chain(y, \"z\"));",
-        "critical \"busy\", \"Node.idle\";",
-        "component Cell { states \"a\" \"b\"; init \"c; }",
-        &format!("component Cell {{ states {}\"z\"; }}", "\"state\", ".repeat(20)),
     ]);
     insta::assert_snapshot!(shown);
 }

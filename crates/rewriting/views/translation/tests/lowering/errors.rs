@@ -3,7 +3,7 @@
 use paramcheck_text::diagnostic::Diagnostic;
 use pretty_assertions::assert_eq;
 
-use super::{NODE, codes, load, system};
+use super::{NODE, load, system};
 use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_rules::error::{Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_syntax::ast::Comparison;
@@ -98,25 +98,4 @@ fn an_error_may_refer_to_others() {
         print_formula(&system, &error.formula),
         "#Node.busy + #Holder.hbusy >= 2 & pattern near | !(deadlock) & #Node.idle + #Node.busy <= 1"
     );
-    let rejected = |text| {
-        let found = lower_given(&model, text).unwrap_err();
-        found.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>()
-    };
-    assert_eq!(rejected("both = deadlock"), ["E0201"]);
-    assert_eq!(rejected("deadlock = deadlock"), ["E0206"]);
-    assert_eq!(rejected("forbidden = deadlock"), ["E0206"]);
-    assert_eq!(rejected("extra = extra"), ["E1114"]);
-    assert_eq!(rejected("extra = nea"), ["E1101"]);
-    assert_eq!(rejected("extra = #bussy == 1"), ["E0204"]);
-    assert_eq!(rejected("extra = #Nod.busy == 1"), ["E0202"]);
-    assert_eq!(rejected("extra = #Node.hbusy == 1"), ["E0204"]);
-    // A warning does not cause rejection.
-    assert!(lower_given(&model, "extra = wsks { ex1 x: true }").is_ok());
-}
-
-#[test]
-fn a_broken_definition_is_reported_once_however_often_it_is_named() {
-    let text = format!("{NODE}{SYSTEM}error a = #bussy >= 1;\nerror b = a | a;\nerror c = b & a;");
-    assert_eq!(codes(&text), ["E0204"]);
-    assert_eq!(load(&text).system, None);
 }

@@ -61,18 +61,6 @@ fn links_in_links_in_any_order() {
 }
 
 #[test]
-fn a_link_cannot_repeat_an_argument() {
-    let text = format!(
-        "{NODE}link each(a, b) = <out(a) + in(b)>;
-         Ring() <- new x . <each(x, x)> (Node(x));"
-    );
-    assert_eq!(codes(&text), ["E0214"]);
-    assert_eq!(codes(&text.replace("out(a) + in(b)", "out(a) in(b)")), ["E0214"]);
-    let pattern = text.replace("in(b)>;", "in(b)> forbid <idle(a) busy(b)>;");
-    assert_eq!(codes(&pattern), ["E0214"]);
-}
-
-#[test]
 fn duplicates_from_links_are_removed() {
     let text = format!(
         "{NODE}link pass(a, b) = <out(a) in(b)>;

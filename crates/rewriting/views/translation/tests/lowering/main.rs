@@ -8,8 +8,6 @@ use paramcheck_rewriting_translation::product::load;
 
 mod errors;
 mod links;
-mod mistakes;
-mod never;
 mod ownership;
 mod robust;
 mod rules;
@@ -19,8 +17,8 @@ mod validation;
 /// A component type that suffices for most tests.
 const NODE: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }\n";
 
-/// The warnings of `never`, which have their own tests. They are ignored here because many test models have
-/// only idle nodes.
+/// The warnings that `tests/diagnostics/rewriting/never.rws` tests. They are ignored here because many test
+/// models have only idle nodes.
 const NEVER: [&str; 2] = ["W0215", "W0216"];
 
 /// Loads a model that must be valid and free of warnings.
@@ -35,7 +33,7 @@ fn codes(text: &str) -> Vec<&'static str> {
     codes.filter(|code| !NEVER.contains(code)).collect()
 }
 
-/// Renders a model and its diagnostics for a snapshot.
+/// Renders a model and its diagnostics for a failed assertion.
 fn show(text: &str) -> String {
     let file = SourceFile::new("", text);
     let mut shown = format!("{text}\n");

@@ -1,6 +1,6 @@
 //! Tests of ownership inference.
 
-use super::{NODE, codes, system};
+use super::{NODE, system};
 use paramcheck_rewriting_rules::rule::Ownership::{self, Borrowed, Owned};
 use paramcheck_rewriting_rules::system::System;
 
@@ -52,33 +52,4 @@ fn recursion_alone_creates_nothing() {
          Loop(x) <- Node(x);"
     ));
     assert_eq!(ownership(&system, "Loop"), [Owned]);
-}
-
-#[test]
-fn mixed_ownership_is_an_error_also_through_recursion() {
-    let text = format!(
-        "{NODE}Main() <- new x . <out(x) + in(x)> (Loop(x));
-         Loop(x) <- new y . <out(x) in(y)> (Node(y), Loop(x)) | new y . <in(x) out(y)> (Node(y)) | Node(x);"
-    );
-    assert_eq!(codes(&text), ["E0217"]);
-}
-
-#[test]
-fn a_mistake_elsewhere_is_not_taken_for_a_missing_owner() {
-    // Because `Typo` is unknown, it is unknown whether `Other` and `Sub` create x.
-    let typo =
-        format!("{NODE}Main() <- new x . <out(x)> (Sub(x));\nSub(x) <- Other(x);\nOther(x) <- Typo(x);");
-    assert_eq!(codes(&typo), ["E0202"]);
-    let endless = format!("{NODE}Main() <- new x . <out(x)> (Sub(x));\nSub(x) <- Sub(x);");
-    assert_eq!(codes(&endless), ["E0227"]);
-    let arity = format!("{NODE}Main() <- new x . <out(x)> (Sub(x));\nSub(x, y) <- (Node(x), Node(y));");
-    assert_eq!(codes(&arity), ["E0211"]);
-}
-
-#[test]
-fn created_once_by_an_atom_and_once_below_is_twice() {
-    let text = format!("{NODE}Main() <- new x . <out(x)> (Node(x), Sub(x));\nSub(x) <- Sub(x) | Node(x);");
-    assert_eq!(codes(&text), ["E0216"]);
-    let thrice = format!("{NODE}Main() <- new x . <out(x)> (Node(x), Node(x), Node(x));");
-    assert_eq!(codes(&thrice), ["E0216", "E0216"]);
 }

@@ -2,7 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
-use super::{NODE, codes, system};
+use super::{NODE, system};
 use paramcheck_rewriting_rules::statistics::Statistics;
 use paramcheck_rewriting_rules::system::System;
 
@@ -94,16 +94,4 @@ fn duplicate_rules_are_kept() {
     let system = system(&text);
     assert_eq!(labels(&system), ["Sys.1", "Sub.1", "Sub.2", "Sub.3", "Sub.4"]);
     assert_eq!(Statistics::of(&system).interactions, 1 + 3 + 3 + 3);
-}
-
-#[test]
-fn only_predicates_at_fault_are_reported_as_unproductive() {
-    // B and D are unproductive themselves, whereas Sys and C only depend on B.
-    let text = format!(
-        "{NODE}Sys() <- (B(), C());
-         B() <- B();
-         C() <- new x . <out(x)> (Node(x), B()) | C();
-         D() <- (B(), D());"
-    );
-    assert_eq!(codes(&text), ["E0227", "E0227"]);
 }

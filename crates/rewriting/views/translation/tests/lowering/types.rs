@@ -52,23 +52,6 @@ fn borrowed_types_come_from_reachable_callers() {
 }
 
 #[test]
-fn an_unreachable_predicate_is_not_blamed_for_what_it_borrows() {
-    let text = format!(
-        "{NODE}{OTHERS}Main() <- new x . <out(x) + in(x)> (Node(x), Use(x));
-         Use(x) <- new p, y . <in(p) in(y)> (Plain(p), Root(y));
-         Spare(x) <- new y . <out(x) in(y)> forbid <p(x) idle(y)> (Node(y));"
-    );
-    let mut found = codes(&text);
-    found.retain(|code| code.starts_with('E'));
-    assert_eq!(found, [""; 0]);
-    // The components that it creates itself are still checked.
-    assert!(
-        codes(&text.replace("(Node(y));", "(Root(y));").replace("in(y)> forbid", "out(y)> forbid"))
-            .contains(&"E0218")
-    );
-}
-
-#[test]
 fn an_unqualified_pattern_state_matches_the_types_of_its_variable() {
     let system = system(&format!(
         "{NODE}{OTHERS}Main() <- new x, y . <out(x) in(y)> forbid <idle(x) idle(y)> (Node(x), Sub(y));
@@ -90,15 +73,4 @@ fn one_type_of_several_with_the_port_is_enough() {
         "{NODE}{OTHERS}Main() <- new x, y . <out(x) in(y)> (Sub(x), Sub(y));
          Sub(y) <- Node(y) | Plain(y) | Root(y);"
     ));
-}
-
-#[test]
-fn a_port_that_a_variable_lacks_is_reported_once_per_rule() {
-    let text = format!(
-        "{NODE}{OTHERS}link pass(x, y) = <out(x) in(y) + out(x)>;
-         Main() <- new x, y . <out(x) in(y) + in(y) + in(x) out(y) + pass(x, y) + out(x)> (Plain(x), Node(y));"
-    );
-    let mut found = codes(&text);
-    found.retain(|code| code.starts_with('E'));
-    assert_eq!(found, ["E0218"]);
 }

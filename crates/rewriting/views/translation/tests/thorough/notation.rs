@@ -278,79 +278,6 @@ fn elimination_refutes_only_systems_without_solutions() {
     assert!(refuted > 100, "{refuted}");
 }
 
-/// Items with a mistake, one per line.
-const MISUSES: &str = "
-    assume n > 0;
-    assume #P > 1 | #P < 1;
-    assume #P != 2;
-    assume count(j in P: true) > 2;
-    assume #P == 0;
-    param T; assume T * #P < 9;
-    param T;
-    param R, W; assume R <= W;
-    param T; assume 2 * T == 2 * #P + 1;
-    param T; assume T <= #P; action a() { T := 1; }
-    param T; assume T <= #P; var x: 0..T = 0;
-    param n; assume n <= #P;
-    invariant i = #s > #P / 2;
-    invariant i = count(d in Data: true) > 1;
-    invariant i = count(j in P | j in s) > 1;
-    invariant i = #Data > 1;
-    invariant i = #n > 1;
-    invariant i = #{m.src: m in net} > 1;
-    component Q { states Q; init Q; } invariant i = #Q > 1;
-    component Q { states a; init a; a -go-> a when #idle > 1; }
-    component Q { final when true; }
-    action a(p: P) { p.state := idle; n := #idle; }
-    type R = {a: bool, a: bool};
-    type R = {a: bool; b: bool};
-    type R = {next: set of R};
-    type O ordered; type R = {d: O}; var x: set of R = {};
-    type R = {to: P?}; var x: set of R = {};
-    type R = {to: P?}; action a(x: R);
-    var x: {a: bool} = any;
-    var x: set P = {};
-    var x: set of set of P = {};
-    var x: set of 0..99999 = {};
-    var x: set of bool = {true};
-    var x: set of P = false;
-    var x: Msg? = none;
-    var x: Msg;
-    var x[Msg]: bool = false;
-    action a(q: set of 0..99);
-    action a(p: P) { net += {src: p}; }
-    action a(p: P) { net += {src: p, kind: ack, dst: p}; }
-    action a(p: P) { net += {src: p, kind: akc}; }
-    action a(p: P) { net += p; }
-    action a(p: P) { s := s + p; }
-    action a(p: P) { s[p] := true; }
-    action a(p: P) { s += p; n := #s; }
-    action a(m: Msg) { m.kind := ack; }
-    action a() { for m in net { s += m.src; s -= m.src; } }
-    action a() { n += 1; assert n > 0; }
-    action a() { n += true; }
-    action a() { assert n; }
-    invariant i = s;
-    invariant i = s < s;
-    invariant i = s == net;
-    invariant i = 1 in n;
-    invariant i = forall m in net: m.knd == ack;
-    live l = eventually idle;
-    live l = forall j in s: eventually n == 0;";
-
-#[test]
-fn misuses_get_a_location_and_a_hint() {
-    let prelude = "type Data; type Msg = {src: P, kind: {req, ack}}; var n: 0..3 = 0; var s: set of P = {};
-        var net: set of Msg = {}; component P { states idle; init idle; } system many P;";
-    let describe = |item: &str| {
-        let text = format!("{prelude}\n{item}");
-        let error = load(&text).diagnostics.into_iter().find(|found| found.is_error()).expect(item);
-        let place = &text[error.span().start..error.span().end];
-        format!("{item}\n  {} at `{place}`: {}\n  {}", error.code.id, error.message, error.help.expect(item))
-    };
-    insta::assert_snapshot!(MISUSES.trim().lines().map(str::trim).map(describe).join("\n"));
-}
-
 #[test]
 fn exponential_and_deep_values_are_rejected() {
     for (first, step) in
@@ -363,27 +290,5 @@ fn exponential_and_deep_values_are_rejected() {
         );
         let codes = load(&text).diagnostics.into_iter().map(|error| error.code).collect_vec();
         assert_eq!(codes, [&paramcheck_rewriting_rules::codes::errors::TOO_LARGE]);
-    }
-}
-
-#[test]
-fn an_assertion_cannot_depend_on_a_variable_that_its_block_has_assigned() {
-    for assertion in [
-        "assert !taken;",
-        "let free = !taken; assert free;",
-        "let free = !taken; if p.ready { assert free; }",
-        "if taken { assert false; }",
-        "if p.ready { } else if !taken { } else { assert false; }",
-        "for j in P { assert !j.inside; }",
-    ] {
-        let loads = |block: String| {
-            let text = format!(
-                "component P {{ var inside, ready: bool = false; }} system many P;
-                def taken = exists j in P: j.inside; action enter(p: P) {{ {block} }}"
-            );
-            load(&text).protocol.is_some()
-        };
-        assert!(loads(format!("{assertion} p.inside := true;")), "{assertion}");
-        assert!(!loads(format!("p.inside := true; {assertion}")), "{assertion}");
     }
 }

@@ -6,9 +6,8 @@ use paramcheck_rewriting_rules::lower::lower_live;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::parse_live_definition;
 use paramcheck_rewriting_test_support::system;
-use paramcheck_rewriting_translation::product::load;
 
-use super::{codes_of, models};
+use super::models;
 
 const DOORS: &str = "
 component Door { states shut, open, idle; init shut; shut -> open; open -> idle; open, idle -push-> shut; }
@@ -76,42 +75,6 @@ fn printing_preserves_properties_and_fairness() {
             text.lines().filter(|line| !line.starts_with("fair ") && !line.starts_with("unfair ")).join("\n");
         let again = system(&format!("{rest}\n{}", print::fairness(&first, &first.fairness)));
         assert_eq!(*again, *first, "{}", path.display());
-    }
-}
-
-#[test]
-fn a_mistake_gives_one_message_that_helps() {
-    for (text, code, help) in [
-        ("live a = open ~> shutt;", "E0204", "did you mean `shut`"),
-        ("live a = open -> shut;", "E0123", "is written `~>`"),
-        ("live a = open;", "E0133", "the supported forms are"),
-        ("live a = eventually open;", "E1116", "eventually some open"),
-        ("live a = always eventually #open >= 1;", "E0133", "states, not counts"),
-        ("live a = eventually always some open;", "E0133", "LTL property"),
-        ("live a = open ~> shut | idle;", "E0133", "commas"),
-        ("live a = open ~> idle ~> shut;", "E0133", "cannot be combined"),
-        ("live a = true ~> shut;", "E0204", "true ~> some t"),
-        ("live a = idle ~> shut;", "E0242", "`Hand` has a state on the left"),
-        ("live open ~> shut;", "E0110", "has no name"),
-        ("live a = terminates\nlive b = terminates;", "E0111", "missing `;`"),
-        ("live a = terminates; live a = terminates;", "E0201", "twice"),
-        ("live a = terminates; error a = deadlock;", "E0201", "twice"),
-        ("live deadlock = terminates;", "E0206", "is reserved"),
-        ("live a = always eventually Hand.*;", "W0220", "holds trivially"),
-        ("fair weak pusch;", "E0203", "did you mean `push`"),
-        ("fair weak open;", "E0203", "is a state"),
-        ("fair weak Dor ->;", "E0202", "did you mean `Door`"),
-        ("fair weak Door.*;", "E0134", "`Door ->`"),
-        ("fair weak open -push-> shut;", "E0134", "name alone"),
-        ("fair weak Door ->\nlive a = terminates;", "E0111", "missing `;`"),
-        ("fair weak *; fair strong *;", "E0240", "both `fair weak` and `fair strong`"),
-        ("weak fair push;", "E0124", "did you mean `fair`"),
-    ] {
-        let text = format!("{DOORS}{text}");
-        assert_eq!(codes_of(&text), [code], "{text}");
-        let report = load(&text).diagnostics.remove(0);
-        let report = format!("{} {:?}", report.message, report.help);
-        assert!(report.contains(help), "{text}: {report}");
     }
 }
 

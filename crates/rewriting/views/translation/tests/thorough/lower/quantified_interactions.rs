@@ -56,33 +56,6 @@ fn quantified_participants_are_printed_as_they_were_written() {
 }
 
 #[test]
-fn each_mistake_gives_one_diagnostic() {
-    for (interactions, expected) in [
-        ("all go left of x all free right of x", ""),
-        ("all go in Tree(y) all free in Tree(z)", ""),
-        ("all go in Tree(y) all free right of x", ""),
-        ("some go some go all go", ""),
-        ("some go + some go some go + all go", ""),
-        ("all go in Tree(y) all free left of x", "E0236"),
-        ("all go in Tree all free in Tree(z)", "E0236"),
-        ("all go within Tree all go", "E0236"),
-        ("all go some free + some free all go", "W0202"),
-        ("all go in Tree(x)", "E0233"),
-        ("all go left of y", "E0234"),
-        ("all go left of w", "E0212"),
-        ("all go within Node", "E0235"),
-        ("all idle", "E0203"),
-        ("all go left", "E0131"),
-        ("all go in Tree within Main", "E0131"),
-        ("all go within Main()", "E0131"),
-        ("all", "E0110"),
-        (&"some go ".repeat(9), "E0229"),
-    ] {
-        assert_eq!(codes_of(&tree(interactions)).join(" "), expected, "{interactions}");
-    }
-}
-
-#[test]
 fn a_link_gives_its_side_to_the_argument_and_has_no_atoms() {
     let links = "link inner(a, b) = <go(a) all free left of b>; link outer(a, b) = <inner(b, a)>;";
     let mut linked = load(&(tree("outer(x, z)") + links)).system.unwrap();

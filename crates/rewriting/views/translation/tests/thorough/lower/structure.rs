@@ -66,36 +66,6 @@ fn bad_cases_are_told_what_is_bad() {
 }
 
 #[test]
-fn a_mistake_gets_one_message() {
-    let inside = [
-        "x left of y",
-        "x next to y",
-        "x before y",
-        "x < y",
-        "x within y",
-        "x within Line() y",
-        "x within Lin y",
-        "x within Unused y",
-        "x first & y in a",
-        "x.out left y",
-        "x.a meets y",
-        "x above Node",
-        "x next z",
-        "x next y in Lin",
-        "x next y in Main",
-        "x.out meets y.out",
-    ];
-    let outside =
-        ["some a above b", "some a next some b", "some a before some b", "some a meets some c", "some a"];
-    let inside = inside.map(|atom| format!("e = wsks {{ ex1 x, y: {atom} }}"));
-    let system = support::system(LINE);
-    let all = inside.into_iter().chain(outside.map(|error| format!("e = {error}")));
-    insta::assert_snapshot!(
-        all.map(|text| shown("--error", &text, &lower_definition(&system, &text).1)).join("\n\n")
-    );
-}
-
-#[test]
 fn abbreviations_are_written_out() {
     let system = support::system(LINE);
     let normal = |text: &str| {
