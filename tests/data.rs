@@ -15,6 +15,7 @@ mod toy;
 #[cfg(test)]
 mod data {
     pub(crate) mod certificates;
+    pub(crate) mod codes;
     pub(crate) mod commands;
     pub(crate) mod corpus;
     pub(crate) mod diagnostics;
@@ -41,6 +42,7 @@ fn main() -> ExitCode {
         ("commands", data::commands::tests()),
         ("outputs", data::outputs::tests()),
         ("diagnostics", data::diagnostics::tests()),
+        ("codes", data::codes::tests()),
         ("corpus", data::corpus::tests()),
     ])
 }

@@ -1,8 +1,5 @@
-//! Tests of the diagnostic codes: each wrong example causes exactly its code, and each corrected example
-//! causes none.
+//! The diagnostic codes whose examples are too long for their explanations.
 
-use paramcheck_driver::codes::explanation;
-use paramcheck_rcheck::syntax::codes::{meaning, syntax};
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::parser::Options;
 
@@ -11,40 +8,6 @@ fn codes(text: &str) -> Vec<&'static str> {
         load(text, Options::default()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();
     found.dedup();
     found
-}
-
-/// Returns the indented block that follows the line `head`.
-fn example(explanation: &str, head: &str) -> String {
-    let lines = explanation.lines().skip_while(|line| *line != head).skip(1);
-    let lines = lines.take_while(|line| line.is_empty() || line.starts_with("    "));
-    lines.map(|line| format!("{}\n", line.strip_prefix("    ").unwrap_or(line))).collect()
-}
-
-#[test]
-fn each_code_is_caused_by_its_wrong_example_only() {
-    // These codes need long examples or are reported by commands. They have separate tests.
-    let others = [
-        syntax::TOO_MANY.id,
-        meaning::TOO_LARGE.id,
-        meaning::NO_START.id,
-        meaning::BAD_COUNT.id,
-        meaning::NOT_REPLICABLE.id,
-        meaning::SKIPPED.id,
-        meaning::OTHER_SEMANTICS.id,
-    ];
-    let all = syntax::ALL.iter().chain(meaning::ALL).filter(|code| !others.contains(&code.id));
-    let mut wrong = Vec::new();
-    let mut checked = 0;
-    for code in all {
-        let found = codes(&example(explanation(code), "Wrong:"));
-        let right = codes(&example(explanation(code), "Right:"));
-        if found != [code.id] || !right.is_empty() {
-            wrong.push((code.id, found, right));
-        }
-        checked += 1;
-    }
-    assert_eq!(wrong, []);
-    assert_eq!(checked, syntax::ALL.len() + meaning::ALL.len() - others.len());
 }
 
 #[test]

@@ -230,10 +230,9 @@ fn a_value_that_is_no_process_is_never_an_index() {
 }
 
 #[test]
-fn the_explanations_have_true_examples() {
+fn the_corrected_examples_of_the_codes_are_printed() {
     for code in [&CUBICLE_SYNTAX, &CUBICLE_UNSUPPORTED] {
-        let (wrong, right) = explanation(code).split_once("Wrong:").unwrap().1.split_once("Right:").unwrap();
-        assert_eq!(import(wrong).unwrap_err().iter().map(|error| error.code.id).collect_vec(), [code.id]);
+        let (_, right) = explanation(code).split_once("Right:").unwrap();
         translated(right);
     }
 }

@@ -124,13 +124,6 @@ pub fn product<T: Clone>(lists: Vec<Vec<T>>) -> Vec<Vec<T>> {
     result
 }
 
-/// The indented lines that follow `heading` in an explanation.
-pub fn example(explanation: &str, heading: &str) -> String {
-    let (_, rest) = explanation.split_once(heading).unwrap();
-    let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
-    lines.map(|line| format!("{}\n", line.trim_start())).collect()
-}
-
 /// Prints a model if a test fails while it exists.
 pub struct Context<'a>(pub u64, pub &'a str);
 

@@ -1,13 +1,8 @@
-//! Diagnostics for processes: the example of every code, the invalid files of the corpus, and arbitrary
-//! input, which must not cause a panic.
+//! Diagnostics for processes: the invalid files of the corpus, and arbitrary input, which must not cause a panic.
 
 use std::path::Path;
 
-use paramcheck_base::limits::Budget;
 use paramcheck_ccs::syntax::{Language, load};
-use paramcheck_ccs::{CCS, CHOREOGRAPHY};
-use paramcheck_driver::codes::explanation;
-use paramcheck_interface::{Language as _, Settings};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{count, first_seed};
 use paramcheck_text::diagnostic::codes;
@@ -19,42 +14,8 @@ use proptest::test_runner::{FileFailurePersistence, RngSeed};
 
 use super::{language_of, text};
 
-/// The indented lines that follow `heading` in an explanation.
-fn example(explanation: &str, heading: &str) -> String {
-    let (_, rest) = explanation.split_once(heading).unwrap();
-    let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
-    lines.map(|line| std::format!("{}\n", line.trim_start())).collect()
-}
-
 fn codes_of(text: &str, language: Language) -> Vec<&'static str> {
     load(text, language).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
-}
-
-#[test]
-fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    for code in
-        paramcheck_ccs::syntax::codes::syntax::ALL.iter().chain(paramcheck_ccs::syntax::codes::meaning::ALL)
-    {
-        let found = |heading| {
-            let text = example(explanation(code), heading);
-            let language = if text.contains('@') { &CHOREOGRAPHY } else { &CCS };
-            let source = SourceFile::new("example", text).into();
-            let loaded = language.load(source, &Settings::default(), &Budget::unlimited());
-            loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>()
-        };
-        match code.id {
-            // The explanation describes the wrong example without showing it.
-            "E0413" => {}
-            // This diagnostic is the last of many.
-            "E0307" => assert_eq!(found("Wrong:").last(), Some(&"E0307")),
-            id => assert!(
-                !found("Wrong:").is_empty() && found("Wrong:").iter().all(|found| *found == id),
-                "{id}: {:?}",
-                found("Wrong:")
-            ),
-        }
-        assert_eq!(found("Right:"), [""; 0], "{}", code.id);
-    }
 }
 
 #[test]

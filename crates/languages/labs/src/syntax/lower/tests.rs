@@ -1,33 +1,10 @@
-use crate::syntax::codes::meaning;
 use crate::syntax::model::{Initial, Process, System};
 use crate::syntax::{Parameters, load};
-use paramcheck_driver::codes::explanation;
-
-fn codes(text: &str) -> Vec<&'static str> {
-    load(text, &Parameters::new()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
-}
 
 fn system(text: &str) -> System {
     let loaded = load(text, &Parameters::new());
     assert_eq!(loaded.diagnostics, [], "{text}");
     loaded.system.expect("the model is valid")
-}
-
-/// Returns the indented block that follows the line `head`.
-fn example(explanation: &str, head: &str) -> String {
-    let lines = explanation.lines().skip_while(|line| *line != head).skip(1);
-    let lines = lines.take_while(|line| line.is_empty() || line.starts_with("    "));
-    lines.map(|line| line.trim_start_matches("    ")).collect::<Vec<_>>().join("\n")
-}
-
-#[test]
-fn each_code_is_caused_by_its_wrong_example_only() {
-    // These errors are detected only when a property is checked.
-    let later = [meaning::NO_INITIAL_STATE.id, meaning::OUT_OF_RANGE.id, meaning::ALWAYS_UNDEFINED.id];
-    for code in meaning::ALL.iter().filter(|code| !later.contains(&code.id)) {
-        assert_eq!(codes(&example(explanation(code), "Wrong:")), [code.id], "{}", explanation(code));
-        assert_eq!(codes(&example(explanation(code), "Right:")), [] as [&str; 0], "{}", explanation(code));
-    }
 }
 
 #[test]

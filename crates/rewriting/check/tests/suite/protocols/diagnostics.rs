@@ -3,9 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_driver::codes::explanation;
 use paramcheck_interface::Failure;
-use paramcheck_rewriting_test_support::example;
 use paramcheck_test_support::corpus;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
@@ -43,19 +41,4 @@ fn each_bad_model_gets_its_diagnostic() {
         all.iter().filter(|it| !is_unused(it.code)).map(|it| render(&source, it) + "\n\n").join("")
     });
     insta::assert_snapshot!("bad_protocols", report.collect::<String>());
-}
-
-#[test]
-fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    let mut wrong = Vec::new();
-    for code in paramcheck_rewriting_protocol::codes::ALL {
-        for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
-            let name = if code.id.starts_with("E12") { "model.cub" } else { "model.rws" };
-            let found = diagnostics(&Arc::new(SourceFile::new(name, example(explanation(code), heading))));
-            let is_relevant = |it: &&Diagnostic| it.is_error() || !found.iter().any(Diagnostic::is_error);
-            let found = found.iter().filter(is_relevant).map(|diagnostic| diagnostic.code.id).collect_vec();
-            wrong.extend((found != expected).then(|| format!("{} {heading} {found:?}", code.id)));
-        }
-    }
-    assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use paramcheck_driver::codes::explanation;
 use paramcheck_rewriting_syntax::ast::data::SafetyKind;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_syntax::{format, parse, print};
@@ -94,34 +93,6 @@ fn formatted_text_is_pleasant() {
     let (_, text) = corpus().iter().find(|(path, _)| path.ends_with("alt-philo-asym.rws")).unwrap();
     let formatted = format(text).unwrap();
     insta::assert_snapshot!(formatted);
-}
-
-/// The indented lines that follow a heading in an explanation.
-fn example(explanation: &str, heading: &str) -> String {
-    let (_, after) = explanation.split_once(heading).unwrap();
-    let lines = after.trim_start_matches('\n').lines().take_while(|line| line.starts_with("    "));
-    lines.map(|line| std::format!("{}\n", &line[4..])).collect()
-}
-
-#[test]
-fn examples_in_explanations_give_their_codes() {
-    for code in paramcheck_rewriting_syntax::codes::ALL {
-        if matches!(code.id, "E0107" | "E0108") {
-            continue; // too long to be shown in full
-        }
-        let found = |heading: &str| {
-            let mut text = example(explanation(code), heading);
-            assert!(!text.is_empty(), "{}: no example for {heading}", code.id);
-            let is_statement = text.starts_with("states") || text.starts_with("idle");
-            if is_statement {
-                text = std::format!("component C {{ {text} }}");
-            }
-            parse(&text).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>()
-        };
-        let wrong = found("Wrong:\n");
-        assert!(!wrong.is_empty() && wrong.iter().all(|id| *id == code.id), "{}: {wrong:?}", code.id);
-        assert_eq!(found("Right:\n"), [""; 0], "{}", code.id);
-    }
 }
 
 #[test]

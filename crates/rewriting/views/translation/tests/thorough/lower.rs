@@ -1,14 +1,12 @@
-//! Parses and lowers the corpus and the examples of the diagnostic codes.
+//! Parses and lowers the corpus and its mutations.
 
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use paramcheck_driver::codes::explanation;
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_rules::lower::{Constants, Lowered};
 use paramcheck_rewriting_syntax::ast::{Atom, Item, Model};
 use paramcheck_rewriting_syntax::parser::parse;
-use paramcheck_rewriting_test_support::example;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{count, first_seed};
@@ -137,26 +135,6 @@ fn a_wrong_atom_gives_one_message_and_no_consequences() {
         );
     }
     assert!(changed > 500, "{changed}");
-}
-
-#[test]
-fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    for code in paramcheck_rewriting_rules::codes::errors::ALL
-        .iter()
-        .chain(paramcheck_rewriting_rules::codes::warnings::ALL)
-    {
-        let wrong = example(explanation(code), "Wrong:");
-        let right = example(explanation(code), "Right:");
-        let mut found = codes_of(&wrong);
-        // If no component ever waits, the cause gets its own warning.
-        found.retain(|id| (code.id, *id) != ("W0219", "W0215"));
-        // The parser reports this mistake first.
-        if code.id != "E0230" {
-            assert_eq!(found.iter().filter(|id| **id != code.id).count(), 0, "{}: {found:?}", code.id);
-            assert!(found.contains(&code.id), "{}: {found:?}", code.id);
-        }
-        assert_eq!(codes_of(&right), Vec::<&str>::new(), "{}", code.id);
-    }
 }
 
 #[test]
