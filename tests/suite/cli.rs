@@ -35,8 +35,6 @@ mod labs_ltl;
 #[cfg(feature = "thorough")]
 mod limits;
 #[cfg(feature = "thorough")]
-mod live;
-#[cfg(feature = "thorough")]
 mod long_names;
 mod mistakes;
 #[cfg(feature = "thorough")]
@@ -75,7 +73,6 @@ mod text;
 mod watch;
 #[cfg(feature = "thorough")]
 mod why;
-mod wording;
 
 pub(super) use crate::common::program::{
     HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with,

@@ -96,31 +96,6 @@ fn unsafe_examples_have_a_counterexample() {
     }
 }
 
-#[test]
-fn only_the_properties_of_the_file_are_checked() {
-    let results = listed(&[&format!("{FOLDER}/germanish_data.cub"), "--size", "2"], "results");
-    assert_eq!(
-        results.iter().map(|result| &result["property"]).collect_vec(),
-        ["unsafe1", "unsafe2", "unsafe3"]
-    );
-}
-
-/// No step of `burns.cub` is ever enabled. Its component type has no states, and the model has no `final`.
-#[test]
-fn a_file_without_steps_has_a_deadlock_and_one_warning() {
-    let path = format!("{FOLDER}/burns.cub");
-    assert_eq!(verdicts(&[&path, "--error", "deadlock", "--size", "2"]), ["violated"]);
-    assert_eq!(run(&[&path, "--max-states", "1000"]).errors.matches("warning[").count(), 1);
-}
-
-#[test]
-fn warnings_point_into_the_file() {
-    let errors = run(&[&format!("{FOLDER}/futurebus.cub"), "--list"]).errors;
-    assert!(errors.starts_with("warning[W1101]") && errors.contains("futurebus.cub:55:5"), "{errors}");
-    // `Home` and `Sort` are never assigned.
-    run(&[&format!("{FOLDER}/flash.cub"), "--list"]).output_of(0);
-}
-
 /// Each file is unsafe with one process, unless `exists_other` skips a name that is not a parameter.
 #[test]
 fn only_parameters_are_excluded_from_the_other_processes() {

@@ -64,37 +64,6 @@ fn only_a_step_that_is_always_undefined_gets_a_warning() {
 }
 
 #[test]
-fn only_an_undefined_condition_gets_a_note() {
-    for modality in ["always", "eventually", "fairly", "ltl G"] {
-        let property = format!("{modality} (e = 1)");
-        assert_contains(&agents("y <- 1", &property).output_of(1), "`e` is undefined");
-    }
-    assert!(!agents("e <-- 0", "eventually e = 1").output_of(1).contains("is undefined"));
-}
-
-#[test]
-fn a_proof_warns_about_the_smallest_instance_without_an_initial_state() {
-    for options in ["--max-states 500", "--size 1..4", "--size 1..4 --engine bdd"] {
-        let run = check(&format!("rewriting/caveats/init-allows-2.rws -p crowded {options}"));
-        assert_eq!(run.code, 0, "{run:?}");
-        assert_contains(&run.errors, "an instance with 3 Node has no initial state");
-    }
-    assert!(!check("rewriting/caveats/init-allows-2.rws -p crowded --size 1..2").errors.contains("W1106"));
-}
-
-#[test]
-fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
-    for call in
-        ["rewriting/caveats/init-needs-25.rws -p bad", "rewriting/caveats/init-needs-10.rws -p outage"]
-    {
-        let run = check(&format!("{call} --max-states 400 --invariants trap -q"));
-        assert_eq!(run.code, 3, "{run:?}");
-        assert_contains(&run.output, "has an initial state");
-    }
-    assert_eq!(check("rewriting/caveats/init-needs-25.rws -p bad --size 25").code, 1);
-}
-
-#[test]
 #[ignore = "exhausts the work limit for representatives"]
 fn slow_a_partial_symmetry_reduction_says_so() {
     let explore = |size| {

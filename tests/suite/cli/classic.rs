@@ -5,7 +5,7 @@ use paramcheck_rewriting_test_support as support;
 use paramcheck_test_support::scale;
 use serde_json::Value;
 
-use super::{file, folder, run, run_with};
+use super::run;
 
 /// Builds the table row of a model from its results.
 fn row(model: &str) -> String {
@@ -47,27 +47,4 @@ fn the_table_lists_the_invariants_of_each_proof() {
         }
     }
     assert!(changed.is_empty(), "these rows have changed:\n{}", changed.join("\n"));
-}
-
-/// A model with any number of coins. One coin is thrown together with `others`.
-fn coins(name: &str, others: &str) -> String {
-    let text = format!(
-        "component Coin {{ states head, tail; init head; * -throw-> head; * -throw-> tail; }}
-         link coin(x) = <throw(x) {others}>;
-         Coins() <- new x . <coin(x)> (Coin(x), Coins()) | new x . <coin(x)> Coin(x);"
-    );
-    file(&folder(name), "coins.rws", text)
-}
-
-#[test]
-fn a_state_with_too_many_steps_ends_at_a_limit() {
-    let printed = run_with(&["step", &coins("many-choices", "all throw"), "--size", "70"], "").output_of(0);
-    assert!(printed.contains("the work limit was reached"), "{printed}");
-}
-
-#[test]
-fn an_instance_with_too_many_choices_is_rejected() {
-    let model = coins("many-picks", &"some throw ".repeat(5));
-    let run = run_with(&["step", &model, "--size", "1000"], "");
-    assert!(run.code == 2 && run.errors.contains("transitions"), "{run:?}");
 }

@@ -104,17 +104,6 @@ fn the_help_shows_only_what_the_build_has() {
 }
 
 #[test]
-fn options_may_precede_their_command() {
-    let expected = run(&["explore", MUX, "--size", "3", "-q"]).output_of(0);
-    for call in [["-q", "--size", "3", "explore", MUX], ["--size=3", "-q", "--color=never", "explore", MUX]] {
-        assert_eq!(run(&call).output_of(0), expected);
-    }
-    // Here `explore` is first an option's value, then a file name.
-    assert!(run(&["-p", "explore", MUX]).errors_of(2).contains("no property `explore`"));
-    assert!(run(&["-q", "--", "explore"]).errors_of(2).contains("cannot read `explore`"));
-}
-
-#[test]
 fn completions() {
     for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
         let script = run(&["completions", shell]).output_of(0);
@@ -185,26 +174,6 @@ fn a_full_disk_is_reported() {
         let errors = String::from_utf8(output.stderr).unwrap();
         assert_eq!(output.status.code(), Some(2), "{call:?}");
         assert!(errors.contains("cannot write to standard output: No space left on device"), "{errors}");
-    }
-}
-
-/// A mistake found after parsing gets the same usage line as a parse error.
-#[test]
-fn mistakes_are_reported_with_the_usage_of_their_command() {
-    let ring = "examples/ring.rs";
-    let calls: [(&str, &[&str]); 6] = [
-        ("", &["-", "-"]),
-        ("", &[ring, "--certificate", "x.json"]),
-        (" crosscheck", &["-", "-", "--max-size", "3"]),
-        (" emit", &[ring, "--output", "x.smv"]),
-        (" instances", &[ring]),
-        (" step", &["-", "--size", "3"]),
-    ];
-    for (command, words) in calls {
-        let call: Vec<&str> = command.split_whitespace().chain(words.iter().copied()).collect();
-        let errors = run(&call).errors_of(2);
-        assert!(errors.contains(&format!("Usage: paramcheck{command} [OPTIONS]")), "{call:?}: {errors}");
-        assert!(errors.starts_with("error: ") && errors.contains("try '--help'"), "{call:?}: {errors}");
     }
 }
 

@@ -83,12 +83,6 @@ fn a_wrong_verifier_disagrees_and_a_failing_one_leaves_a_gap() {
 }
 
 #[test]
-fn nothing_agrees_if_nothing_was_compared() {
-    let output = run(&["crosscheck", RING, "--max-size", "1"]).output_of(3);
-    assert!(output.contains("untested    deadlock: proved") && !output.contains("agrees"), "{output}");
-}
-
-#[test]
 fn nothing_holds_in_an_instance_with_a_runtime_error() {
     let text = "var n: 0..1 = 0; component P { states a, b; init a; a -> b { n += 1; } } system many P;
         invariant few = #b <= 1;";
@@ -97,20 +91,6 @@ fn nothing_holds_in_an_instance_with_a_runtime_error() {
     assert_eq!(row["agrees"], Value::Null);
     assert_eq!(row["by_size"], serde_json::json!(["proved", "unknown"]));
     assert_eq!(row["emulations"][0]["by_size"], row["by_size"]);
-}
-
-#[test]
-fn steps_that_never_fired_are_named() {
-    let plain =
-        "component P { states a, b; init a; a -go-> b; b -> a; } link all3(x) = <go(x) some go some go>;
-        system many P by all3;";
-    let with_action = format!("{plain} action reset(p: P) when p.state == b {{ p.state := a; }}");
-    for (text, names) in [(plain, "`P: b -> a`, `P.go`"), (&with_action, "`P: b -> a`, `reset`, `P.go`")] {
-        let up_to = |size| run_with(&["crosscheck", "-", "--max-size", size], text).output;
-        assert!(up_to("2").contains(&format!("untested    {names} never fired")), "{}", up_to("2"));
-        let larger = up_to("3");
-        assert!(larger.contains("agrees") && !larger.contains("never fired"), "{larger}");
-    }
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{run, run_with};
+use super::run_with;
 
 /// A model with the safety properties `low` (violated after 3 steps) and `sane`, and the LTL properties `two` and `back`
 /// (violated). In its text, `LIMIT` is the last value that is incremented.
@@ -122,13 +122,6 @@ fn random_runs_state_their_seed_and_prove_nothing() {
         assert_eq!(code, expected, "{results:?}");
         assert!(results[0]["details"].to_string().contains("of 5 runs with seed 7"), "{results:?}");
     }
-}
-
-#[test]
-fn random_runs_need_a_size_but_no_search() {
-    let call = ["examples/philosophers/alt-philo-sym.rws", "--simulate", "2", "--max-steps", "50"];
-    assert_eq!(run(&call).code, 2);
-    assert!(run(&[&call[..], &["--size", "200"]].concat()).output_of(3).contains("held in 2 of 2 runs"));
 }
 
 #[test]

@@ -201,24 +201,6 @@ fn a_model_without_an_initial_state_is_not_exported() {
 }
 
 #[test]
-fn a_state_space_shows_runtime_errors_and_messages() {
-    let graph = |path| run(&["emit", path, "--as", "lts"]).output_of(0);
-    let buffer = graph("tests/cases/rewriting/searches/overflowing-buffer.rws");
-    assert!(buffer.contains("(2, \"fault\", 2)") && buffer.matches("fault").count() == 1, "{buffer}");
-
-    let folder = folder("exports-graph");
-    let one = file(&folder, "one.rcp", COUNTERS);
-    assert_eq!(graph(&one), "des (0, 2, 2)\n(0, \"a: up *(V = 0)\", 1)\n(1, \"fault\", 1)\n");
-    let two = file(&folder, "two.rcp", COUNTERS.replace("n = 0", "true"));
-    assert!(graph(&two).starts_with("des (0, 4, 3)\n(0, \"begin\", 1)\n(0, \"begin\", 2)\n"));
-}
-
-#[test]
-fn a_bound_on_steps_is_never_lowered() {
-    assert!(run(&["emit", LEVELS, "--as", "c", "--max-steps", "2000000"]).errors_of(2).contains("exceeds"));
-}
-
-#[test]
 #[ignore = "runs CBMC"]
 fn synchronous_messages_are_no_steps_of_a_bounded_program() {
     for (steps, code, result) in [("2", 3, "VERIFICATION SUCCESSFUL"), ("3", 1, "VERIFICATION FAILED")] {

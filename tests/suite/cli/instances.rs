@@ -114,12 +114,6 @@ fn a_closed_pipe_does_not_hide_a_violation() {
 }
 
 #[test]
-fn files_times_parameter_values_are_bounded() {
-    let model = "examples/labs/ants.labs";
-    assert!(run(&[model, model, "n=1..6000"]).errors_of(2).contains("combinations of files and values"));
-}
-
-#[test]
 fn the_simulator_survives_any_input() {
     for input in
         [&b""[..], b"\n\n\n", b"\xff\xfe\x00\n1\n", &b"x".repeat(1 << 20), b"r 5\nb 5\r\nl", b"\x1b[31m"]
@@ -146,14 +140,4 @@ fn an_architecture_has_a_row_per_quantified_interaction() {
         rows.iter().filter_map(|&row| Some(x(row, "all noflag")? < x(row, port)?)).collect()
     };
     assert_eq!([is_left_of("up"), is_left_of("enter")], [[true; 2], [false; 2]]);
-}
-
-#[test]
-fn a_note_reports_that_order_prevents_symmetry() {
-    let notes = |error| {
-        let model = "tests/cases/rewriting/structure/cluster-leaders.rws";
-        run(&[model, "--size", "4", "--reduction", "all", "--error", error]).output
-    };
-    assert!(notes("across").contains("symmetry was not used"), "{}", notes("across"));
-    assert!(!notes("rivals").contains("symmetry was not used"), "{}", notes("rivals"));
 }

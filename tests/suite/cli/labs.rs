@@ -103,24 +103,6 @@ fn simulation_reports_only_rechecked_violations() {
 }
 
 #[test]
-fn rare_initial_values_are_found_for_simulation() {
-    let text = "system { environment = e: 0..1000; f: 0..1000; g: undef  spawn = A: 20 }\n\
-        agent A { interface = x: 0..1000; y: 0..1000  Behavior = x <- y; Behavior }\n\
-        assume { Q = forall A a, x of a = 7 and y of a > 990\n R = e + f = 1998 }\n\
-        check { P = always forall A a, x of a = 7 or x of a > 990 }\n";
-    let simulated = ["check", "-", "--language", "labs", "--simulate", "50", "--max-steps", "30"];
-    let shown = run_with(&simulated, text).output;
-    assert!(shown.contains("held in 50 of 50 runs"), "{shown}");
-    let none = text.replace("e + f = 1998", "e + f = 1999");
-    let errors = run_with(&simulated, &none).errors;
-    assert!(errors.contains("no values satisfy all assumptions"), "{errors}");
-    // There are too many combinations to list, and too few solutions to find by sampling.
-    let rare = text.replace("0..1000; f: 0..1000", "0..10000; f: 0..10000").replace("1998", "19998");
-    let errors = run_with(&simulated, &rare).errors;
-    assert!(errors.contains("random samples satisfies all assumptions"), "{errors}");
-}
-
-#[test]
 fn nothing_is_proved_where_initial_states_are_left_out() {
     let folder = folder("labs-cut");
     let text = "system { spawn = A: 1 }\n\

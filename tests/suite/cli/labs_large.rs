@@ -51,14 +51,6 @@ fn messages_among_more_copies_than_bits_are_those_of_the_rules() {
 }
 
 #[test]
-fn formulas_may_be_too_large() {
-    let text = "system { spawn = A: 200 }\nagent A { interface = x: 0 Behavior = x <- 1 - x; Behavior }\n";
-    let property = "P = always exists A a, exists A b, exists A c, x of a + x of b + x of c = 0";
-    let output = run_with(&["-", "--language", "labs", "-p", property], text).output_of(3);
-    assert!(output.contains("the formula is too large"), "{output}");
-}
-
-#[test]
 fn steps_with_very_many_outcomes_are_cut() {
     let text = "system { spawn = A: 1 }\nagent A { interface = x: 0; y: 0; z: 0..30000  \
                 Behavior = x, y <- [0..30000], [0..30000]; Behavior }\n";

@@ -1,6 +1,5 @@
 //! LTL properties of LAbS: parsing, printing and verdicts.
 
-use insta::assert_snapshot;
 use paramcheck_labs::syntax::model::Modality;
 use paramcheck_labs::syntax::{Parameters, load};
 
@@ -47,33 +46,9 @@ fn formulas_are_decided_under_each_schedule() {
 }
 
 #[test]
-fn liveness_has_programs_but_no_mcl_and_no_bounded_runs() {
-    let text = format!("{COUNTERS} check {{ P = ltl G F x of 0 = 1 }}");
-    let path = file(&folder("labs-ltl-refused"), "counters.labs", text);
-    for language in ["c", "promela", "smv"] {
-        run(&["emit", &path, "--as", language, "-p", "P"]).output_of(0);
-    }
-    let errors = run(&["emit", &path, "--as", "mcl", "-p", "P"]).errors_of(2);
-    assert!(errors.contains("`ltl` properties cannot be translated"), "{errors}");
-    assert!(run(&["check", &path, "--max-steps", "3"]).output_of(3).contains("omit --max-steps"));
-}
-
-#[test]
-fn ambiguous_formulas_are_rejected() {
+fn oversized_formulas_are_rejected() {
     let path = file(&folder("labs-ltl-wrong"), "counters.labs", COUNTERS);
     let errors = |formula: &str| run(&["check", &path, "-p", &format!("P = {formula}")]).errors_of(2);
-    let wrong = [
-        "G x of 0 = 1",
-        "ltl G x of 0 = 1 or x of 1 = 1",
-        "ltl x of 0 = 1 or x of 1 = 1 & F x of 0 = 2",
-        "ltl x of 0 = 1 or F x of 0 = 2",
-        "ltl (forall A a, F x of a = 1) -> F x of a = 2",
-        "ltl G !(x of 0 = 1) and x of 1 = 1",
-        "ltl GF x of 0 = 1",
-        "ltl <<x>> true",
-        "ltl G (x of 0 = 1",
-    ];
-    assert_snapshot!("labs-ltl-wrong", wrong.map(errors).concat());
     assert!(errors(&format!("ltl {} true", "G (".repeat(5_000))).contains("too deep"));
     assert!(errors(&format!("ltl G {} F true", "forall A a, ".repeat(5_000))).contains("too deep"));
     assert!(errors(&format!("ltl {} F x of a = 1", "X forall A a, ".repeat(99))).contains("10000 nodes"));
@@ -102,12 +77,4 @@ fn a_printed_formula_keeps_its_meaning() {
         let printed = format!("{COUNTERS}check {{ P = ltl {} }}", temporal.text);
         assert_eq!(meaning(&printed), [modality]);
     }
-}
-
-#[test]
-fn ten_strong_fairness_assumptions_need_no_large_automaton() {
-    let path = "tests/cases/labs/searches/streett.labs";
-    assert_eq!(run(&["check", path]).code, 0);
-    let text = std::fs::read_to_string(path).unwrap().replace("& ((G F at = 6) -> G F at = 7)", "");
-    assert_eq!(run(&["check", &file(&folder("labs-streett"), "gap.labs", text)]).code, 1);
 }

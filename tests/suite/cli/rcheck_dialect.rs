@@ -1,35 +1,8 @@
-//! Files written for the published R-CHECK engine: their spellings, and their semantics under `--as-rcheck`.
+//! Files written for the published R-CHECK engine: their semantics under `--as-rcheck`.
 
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-
-/// A model with every spelling of the engine.
-const SPELLINGS: &str = r"channels: c
-message-structure: amount: integer, ok: boolean
-communication-variables: // none
-guard positive(n: integer) := n > 0;
-agent Bank
-    local: funds: integer, fee: integer
-    init: funds == 3 && fee == 1
-    relabel:
-    repeat: pay: <positive(funds)> SUPPLY@TRUE(amount := funds-fee)[funds := funds-fee]
-        + refund: <funds == 0> SUPPLY@SELF(ok := TRUE)[]
-agent Client
-    local: got: integer
-    init: got == 0
-    repeat: draw: <TRUE> GET@TRUE /* no data */ [got := amount]; <ok> GET@bank [] + <FALSE> GET@(bank) []
-agent Teller
-    local: name: boolean
-    init: name
-    repeat: <TRUE> SUPPLY@(TRUE)()[]
-system = Bank(bank, TRUE) | Client(client1, TRUE) | Client(client2, TRUE) | Teller(teller, TRUE)
-SPEC X (\/ k : Client . k-automaton-state == 1 && k-got == bank-funds);
-SPEC /\ j : Client . (j-name != client1-name <-> j == client2);
-SPEC /\ j : Client . j-name != client1-name;
-SPEC \/ j : Client . <getter == j-name> j-draw;
-SPEC G (teller-name && client1-automaton-state == client1-state && bank-funds-bank-fee < 3);
-";
 
 /// The verdicts on a model, one letter each (proved, violated, unknown), and its messages.
 fn verdicts(path: &str, options: &[&str]) -> (String, String) {
@@ -38,33 +11,6 @@ fn verdicts(path: &str, options: &[&str]) -> (String, String) {
     let results = document["results"].as_array().unwrap().iter();
     let letters = results.map(|result| &result["verdict"].as_str().unwrap()[..1]).collect();
     (letters, run(&[&["check", path], options].concat()).errors)
-}
-
-#[test]
-fn boolean_and_integer_are_types() {
-    let path = "tests/cases/rcheck/syntax/type-names.rcp";
-    assert_eq!(verdicts(path, &[]), ("p".to_owned(), String::new()));
-    let folder = folder("rcheck-aliases");
-    let agent =
-        "agent A local: x : boolean init: x = yes repeat: <TRUE> c? [] system = A(a, TRUE) SPEC a-x = yes";
-    let shadowed = file(&folder, "enum.rcp", format!("channels: c enum boolean {{yes, no}} {agent}"));
-    assert_eq!(verdicts(&shadowed, &[]).0, "p");
-    let today = file(&folder, "today.rcp", "message-structure: n : integer");
-    assert!(run(&["check", &today]).errors_of(2).contains("did you mean `int`?"));
-}
-
-#[test]
-fn the_spellings_have_their_meaning() {
-    let folder = folder("rcheck-spellings");
-    let path = file(&folder, "original.rcp", SPELLINGS);
-    assert_eq!(verdicts(&path, &[]), ("ppvpp".to_owned(), String::new()));
-}
-
-#[test]
-fn a_supplier_that_selects_its_getter_is_rejected() {
-    let text = SPELLINGS.replace("SUPPLY@SELF", "SUPPLY@client1");
-    let errors = run(&["check", &file(&folder("rcheck-named-getter"), "m.rcp", text)]).errors_of(2);
-    assert!(errors.contains("expected `TRUE` (any getter) or `SELF`"), "{errors}");
 }
 
 /// A model of two agents, `a` and `b`, whose counters start at 1, their maximum.

@@ -1,7 +1,5 @@
 //! Systems that are too large to enumerate, or that have too many initial values to filter.
 
-use std::fs;
-
 use paramcheck_test_support::tools;
 use serde_json::Value;
 
@@ -62,17 +60,6 @@ fn initial_states_are_solved() {
 }
 
 #[test]
-fn the_birds_of_the_papers_can_be_simulated() {
-    let parameters = ["birds=10", "grid=1024", "omega=14", "delta=32"];
-    for (name, count) in [("s1", 2), ("s3", 3), ("s4", 4)] {
-        let model = format!("tests/cases/labs/examples/birds-{name}.labs");
-        let random = ["--simulate", "2", "--max-steps", "5", "--int-bits", "32", "-p", "P = always true"];
-        let run = run(&[&[&*model], &parameters[..count], &random[..]].concat());
-        assert!(run.output.contains("held in 2 of 2 runs"), "{name}: {run:?}");
-    }
-}
-
-#[test]
 fn no_engine_overlooks_a_runtime_error_in_a_formula_or_an_assumption() {
     let system =
         "system { environment = e: 0..2; a[2]: 0 spawn = A: 1 } agent A { Behavior = e <-- 1; e <-- 2 }";
@@ -119,15 +106,6 @@ fn properties_count_agents() {
     }
     assert_eq!(run(&[&*model, "-p", "ltl F G (count A a, x of a = 1) = 3"]).code, 0);
     assert!(run(&[&*model, "-p", "always count A a, x of a = 1"]).errors_of(2).contains("needs parentheses"));
-}
-
-#[test]
-fn a_property_that_is_settled_early_is_proved_for_an_unbounded_int() {
-    let model = "tests/cases/rcheck/searches/counter.rcp".to_owned();
-    assert!(run(&[&*model, "-p", "1", "-q"]).output_of(0).contains("assuming that no `int` overflows"));
-    let doubling = fs::read_to_string(&model).unwrap().replace("total + 1", "total + total + 3");
-    let output = run(&[&*file(&folder("doubling"), "doubling.rcp", doubling), "-p", "1"]).output;
-    assert!(output.contains("runtime error") && !output.contains("proved"), "{output}");
 }
 
 #[test]

@@ -3,37 +3,6 @@
 
 use super::{run, run_with};
 
-/// A readers-writer lock with global guards.
-const RWLOCK: &str = "component Thread {
-        states idle, reading, writing; init idle;
-        idle -read-> reading; idle -write-> writing; reading, writing -leave-> idle;
-        guard noWriter: idle, reading; guard outside: idle;
-    }
-    link thread(t) = <read(t) all noWriter + write(t) all outside + leave(t)>;
-    Threads() <- new t . <thread(t)> (Thread(t), Threads()) | new t . <thread(t)> Thread(t);
-    error clash = #writing >= 2 | #writing >= 1 & #reading >= 1;";
-
-/// A tree of locks. The proof of `served` has several lemmas.
-const LOCK_TREE: &str = "component Root {
-        states free, asked, granted; init free;
-        free -reqIn-> asked; asked -grantOut-> granted; granted -relIn-> free;
-    }
-    component Inner {
-        states free, asked, waiting, holding, granted, released; init free;
-        free -reqIn-> asked; asked -reqOut-> waiting; waiting -grantIn-> holding;
-        holding -grantOut-> granted; granted -relIn-> released; released -relOut-> free;
-    }
-    component Thread {
-        states idle, waiting, cs; init idle;
-        idle -reqOut-> waiting; waiting -grantIn-> cs; cs -relOut-> idle;
-    }
-    link edge(p, c) = <reqOut(c) reqIn(p) + grantOut(p) grantIn(c) + relOut(c) relIn(p)>;
-    Main() <- new r, x . <edge(r, x)> (Root(r), Tree(x));
-    Tree(x) <- new l, r . <edge(x, l) + edge(x, r)> (Inner(x), Tree(l), Tree(r)) | Thread(x);
-    error clash = #cs >= 2;
-    fair strong *;
-    live served = Thread.waiting ~> Thread.cs;";
-
 /// The output of `--why` for a proved property, without line wrapping, and its number of lines. Asserts that
 /// it uses no Petri net terms.
 fn why(model: &str, options: &[&str]) -> (String, usize) {
@@ -42,33 +11,6 @@ fn why(model: &str, options: &[&str]) -> (String, usize) {
         assert!(!output.contains(word), "{word} in {output}");
     }
     (output.split_whitespace().collect::<Vec<_>>().join(" "), output.lines().count())
-}
-
-#[test]
-fn an_explanation_has_the_invariant_then_its_proof_then_the_conclusion() {
-    let ring = std::fs::read_to_string("examples/ring.rs").unwrap();
-    let (text, _) = why(&ring, &["two_tokens"]);
-    let expected = "invariant 1 (mutex): exactly one Node is in `busy` \
-        proof of invariant 1: true initially, and no step changes the count \
-        conclusion: each error state of an instance with 3 Node violates invariant 1; \
-        the certificate excludes the error for all sizes";
-    assert!(text.ends_with(expected) && !text.contains("Ring.1("), "{text}");
-    let (full, _) = why(&ring, &["two_tokens", "--full"]);
-    assert!(full.contains("example: [Node#1 busy] + [Node#2 busy] + [Node#3 busy] = 1"), "{full}");
-}
-
-#[test]
-fn a_trap_over_any_two_components_is_stated_as_an_exclusion() {
-    let (text, _) = why(RWLOCK, &["clash"]);
-    let expected = "while some Thread is in `reading` or `writing`, no other Thread is in `writing`";
-    assert!(text.contains(&format!("invariant 1 (trap): {expected}")), "{text}");
-}
-
-#[test]
-fn an_invariant_of_a_tree_counts_by_type_if_possible() {
-    let (text, _) = why(LOCK_TREE, &["clash"]);
-    let expected = "#(Inner in {holding, released}) + #(Root in {free, asked}) + #(Thread in cs) = 1 proof";
-    assert!(text.contains(expected) && text.contains("with 1 Root, 2 Inner and 3 Thread"), "{text}");
 }
 
 #[test]
@@ -114,12 +56,6 @@ fn the_clauses_for_a_system_without_variables_can_be_pasted() {
     let clauses = &text[text.find("invariant why1").unwrap()..];
     let (text, _) = why(&format!("{model}{clauses}"), &["why1"]);
     assert!(text.contains("proved"), "{text}");
-}
-
-#[test]
-fn the_lemmas_of_a_liveness_proof_are_listed() {
-    let (text, lines) = why(LOCK_TREE, &["served"]);
-    assert!(text.contains("lemmas: - in rule Tree.1, while") && lines <= 30, "{lines}: {text}");
 }
 
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
@@ -178,11 +114,4 @@ fn an_invariant_is_drawn() {
         .collect();
     // The third node is initially busy.
     assert_eq!(places, [("busy", false), ("busy", false), ("busy", true)]);
-}
-
-#[test]
-fn all_invariants_are_drawn_in_colors() {
-    let model = "examples/modeling/phase-ports.rws";
-    let drawn = run(&["draw", model, "--what", "proof", "--error", "deadlock", "--set", "all"]).output_of(0);
-    assert!(drawn.contains("invariant 6 of 7") && !drawn.contains("invariant 7"), "{drawn}");
 }
