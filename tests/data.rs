@@ -25,6 +25,7 @@ mod data {
     #[cfg(unix)]
     pub(crate) mod transcripts;
     pub(crate) mod variants;
+    pub(crate) mod verdicts;
 }
 
 use std::process::ExitCode;
@@ -43,6 +44,7 @@ fn main() -> ExitCode {
         ("outputs", data::outputs::tests()),
         ("diagnostics", data::diagnostics::tests()),
         ("codes", data::codes::tests()),
+        ("verdicts", data::verdicts::tests()),
         ("corpus", data::corpus::tests()),
     ])
 }

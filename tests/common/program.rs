@@ -65,6 +65,14 @@ pub(crate) fn command(arguments: &[impl AsRef<OsStr>]) -> Command {
     command
 }
 
+/// Splits a call into arguments. An argument with spaces is in double quotes.
+pub(crate) fn arguments(call: &str) -> impl Iterator<Item = &str> {
+    call.split('"').enumerate().flat_map(|(position, part)| match position % 2 {
+        0 => part.split_whitespace().collect(),
+        _ => vec![part],
+    })
+}
+
 /// Runs the program without input.
 pub(crate) fn run(arguments: &[impl AsRef<OsStr>]) -> Run {
     checked(arguments, finish(command(arguments)))

@@ -96,22 +96,6 @@ fn unsafe_examples_have_a_counterexample() {
     }
 }
 
-/// Each file is unsafe with one process, unless `exists_other` skips a name that is not a parameter.
-#[test]
-fn only_parameters_are_excluded_from_the_other_processes() {
-    let folder = folder("cubicle-other");
-    for text in [
-        "init { forall x. X = False || exists_other j. j = x }",
-        "init { X = False } transition t () { let p = P in X := case | exists_other j. j = p : True | _ : X }",
-        "predicate is (p) { exists_other j. j = p }
-         init { X = False } transition t () requires { exists k. is(k) } { X := True }",
-    ] {
-        let path =
-            file(&folder, "other.cub", format!("var X : bool var P : proc {text} unsafe {{ X = True }}"));
-        assert_eq!(verdicts(&[&path, "--size", "1"]), ["violated"], "{text}");
-    }
-}
-
 #[test]
 fn a_later_property_cannot_observe_abstracted_integers() {
     let folder = folder("cubicle-later");

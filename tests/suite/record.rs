@@ -15,7 +15,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::process::Watched;
 use serde_json::Value;
 
-use super::cli::command;
+use crate::common::program::{arguments, command};
 
 const RECORD: &str = "tests/cases/record.txt";
 /// The calls that take more than a few hundredths of a second.
@@ -28,13 +28,6 @@ const THREADS: usize = 4;
 
 fn calls(record: &str) -> impl Iterator<Item = &str> {
     record.lines().filter_map(|line| line.strip_prefix("$ "))
-}
-
-fn arguments(call: &str) -> impl Iterator<Item = &str> {
-    call.split('"').enumerate().flat_map(|(position, part)| match position % 2 {
-        0 => part.split_whitespace().collect(),
-        _ => vec![part],
-    })
 }
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {

@@ -83,32 +83,6 @@ fn no_engine_overlooks_a_runtime_error_in_a_formula_or_an_assumption() {
 }
 
 #[test]
-fn a_counterexample_ends_after_the_messages_of_a_synchronous_step() {
-    let text = "system { environment = e: 0 spawn = A: 2 } stigmergy S { link = true s: 0 }
-        agent A { stigmergies = S Behavior = (s = 0 -> e <-- 1) ++ (e = 0 -> e <-- 0; Behavior) }
-        check { P = fairly_inf e = 0 }";
-    assert_eq!(run(&[&*file(&folder("sync"), "sync.labs", text), "--sync", "--engine", "bdd"]).code, 1);
-}
-
-#[test]
-fn properties_count_agents() {
-    let text = "system { spawn = A: 3 } agent A { interface = x: 0 Behavior = x <- 1 }";
-    let model = file(&folder("count"), "count.labs", text);
-    let expected = [
-        ("always (count A a, x of a = 1) <= 3", 0),
-        ("always (count A a, x of a = 1) < 3", 1),
-        ("always forall A a, (count A b, (x of b) = (x of a)) >= 1", 0),
-        ("always forall A a, (count A b, (x of b) = (x of a)) >= 2", 1),
-        ("finally (count A a, x of a = 0) = 0", 0),
-    ];
-    for ((formula, code), engine) in itertools::iproduct!(expected, ["explicit", "bdd"]) {
-        assert_eq!(run(&[&*model, "-p", formula, "--engine", engine]).code, code, "{formula}, {engine}");
-    }
-    assert_eq!(run(&[&*model, "-p", "ltl F G (count A a, x of a = 1) = 3"]).code, 0);
-    assert!(run(&[&*model, "-p", "always count A a, x of a = 1"]).errors_of(2).contains("needs parentheses"));
-}
-
-#[test]
 #[ignore = "runs Z3"]
 fn z3_decides_invariants_of_an_unbounded_int() {
     let model = "tests/cases/rcheck/searches/counter.rcp".to_owned();

@@ -80,13 +80,6 @@ fn a_chain_of_buffers_is_weakly_and_not_strongly_bisimilar_to_one() {
 }
 
 #[test]
-fn the_order_of_peers_does_not_matter() {
-    let text = "C = a@[x,y]; D = a@[y,x]; system C; check direct = C ~ D; check projected = system ~ D;";
-    let found = results("peers.chor", text, &["explicit", "compositional"], &Options::default());
-    assert_eq!(found.iter().map(CheckResult::verdict).collect::<Vec<_>>(), [Verdict::Proved; 2]);
-}
-
-#[test]
 fn a_trace_replaces_a_formula_that_is_too_deep() {
     let text = format!("check deep = {0}0 ~ {0}a.0;", "a.".repeat(600));
     let found = results("deep.ccs", &text, &[], &Options::default());

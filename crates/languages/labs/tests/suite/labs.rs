@@ -72,27 +72,6 @@ fn initial_values_are_numbers_of_the_run() {
     assert_eq!(initial.unwrap(), "256");
 }
 
-#[test]
-fn limits_and_bounds_leave_no_proof() {
-    let system = Specimen::new(
-        "system { spawn = A: 1 }
-        agent A { interface = x: 0; y: 0  Behavior = x < 9 -> x, y <- x + 1, y + 1; Behavior }
-        check { Small = always forall A a, x of a = y of a  Nine = finally forall A a, x of a = 9 }",
-    );
-    let with = |max_states, max_steps| {
-        let options = Options { max_states: Some(max_states), max_steps, ..Options::default() };
-        decide(&system, Rules::default(), &options).unwrap()
-    };
-    let few = with(3, None);
-    assert!(few.results.iter().all(|one| reason(one) == Some(Reason::StateLimit)), "{:?}", few.results);
-    let short = with(1_000, Some(3));
-    assert_eq!(reason(&short.results[0]), Some(Reason::Bounded));
-    // The goal is not reached within three steps.
-    assert_eq!(steps(&short.results[1]), Some(3));
-    let long = with(1_000, Some(20));
-    assert!(long.results.iter().all(|one| one.verdict() == Verdict::Proved), "{:?}", long.results);
-}
-
 /// The result for the only property of a model. A violation has the kind of end, the length of the trace, and
 /// the number of states searched beyond it.
 #[derive(Debug, PartialEq, Eq)]
@@ -243,24 +222,6 @@ fn scopes_are_violated_with_runs() {
 }
 
 #[test]
-fn verdicts_under_a_step_bound() {
-    let turns = "x <- 1; x <- 2; Turn\nTurn = x <- 3; x <- 2; Turn";
-    let of = |property: &str, steps| found(&counting(turns, property), 1_000, Some(steps));
-    // Within a bound, `finally` refers to the last state, and `eventually` to any state.
-    assert!(matches!(of("finally forall A a, x of a = 2", 3), Found::Violated(_, 3, None)));
-    assert_eq!(of("finally forall A a, x of a = 2", 2), Found::Open(Reason::Bounded));
-    assert_eq!(of("eventually forall A a, x of a = 1", 2), Found::Holds);
-    assert!(matches!(of("eventually forall A a, x of a = 3", 2), Found::Violated(_, 2, None)));
-    assert_eq!(of("eventually forall A a, x of a = 3", 9), Found::Holds);
-    assert_eq!(of("always forall A a, x of a < 3", 2), Found::Open(Reason::Bounded));
-    assert!(matches!(of("always forall A a, x of a < 3", 3), Found::Violated(_, 3, None)));
-    assert_eq!(of("always forall A a, x of a < 4", 9), Found::Holds);
-    // A run that stops before the bound also counts.
-    let stops = counting("x <- 1; Nil", "finally forall A a, x of a = 2");
-    assert!(matches!(found(&stops, 1_000, Some(5)), Found::Violated(_, 1, None)));
-}
-
-#[test]
 fn fair_runs_leave_no_agent_out() {
     let result = |worker: &str, property: &str, fairness| {
         let text = format!(
@@ -298,18 +259,6 @@ fn a_lasso_closes_on_an_identical_process() {
         let text = counting(behavior, "finally x of 0 = 1");
         let endless = found(&text, 1_000, None);
         assert!(matches!(endless, Found::Violated(End::Loop { .. }, 1.., None)), "{behavior}: {endless:?}");
-    }
-}
-
-#[test]
-fn the_state_limit_gives_unknown() {
-    for modality in ["always", "fairly", "finally", "fairly_inf"] {
-        // Use a formula that value analysis alone cannot decide.
-        let formula = if modality == "always" { "y of a = x of a" } else { "x of a = 99" };
-        let behavior = "x < 50 -> x, y <- x + 1, y + 1; Behavior";
-        let text = counting(behavior, &format!("{modality} forall A a, {formula}"));
-        let text = text.replace("x: 0", "x: 0; y: 0");
-        assert_eq!(found(&text, 10, None), Found::Open(Reason::StateLimit), "{modality}");
     }
 }
 
@@ -380,22 +329,6 @@ fn the_seed_determines_a_simulation() {
     // The property holds in one of four runs on average.
     assert!((20..=80).contains(&held(&one)), "{one:?}");
     assert_eq!([one[0].verdict(), one[1].verdict()], [Verdict::Violated, Verdict::Unknown]);
-}
-
-#[test]
-fn scoped_properties_have_the_expected_counterexamples() {
-    let system = Specimen::new(
-        "system { environment = o: 0; c: 0; r: 0  spawn = A: 1 }
-        agent A { Behavior = o <-- 1; ((r <-- 1; c <-- 1; Nil) ++ (c <-- 1; Nil) ++ Stay)  Stay = Skip; Stay }
-        check { There = between (o = 1) and (c = 1), thereIs r = 1
-                Ever = from (o = 1) until (c = 1), thereIs r = 1
-                Before = from (o = 1) until (c = 1), o = 1 precedes r = 1
-                Never = from (o = 1) until (c = 1), always r = 0 }",
-    );
-    let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    let shown = |number: usize| steps(&decision.results[number]);
-    assert_eq!((shown(0), shown(1), shown(2), shown(3)), (Some(2), Some(2), None, Some(2)));
-    assert!(decision.results[2].verdict() == Verdict::Proved);
 }
 
 #[test]

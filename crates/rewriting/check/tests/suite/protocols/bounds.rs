@@ -45,16 +45,6 @@ fn assert_verdicts(text: &str, property: &str, expected: &[Verdict]) {
 }
 
 #[test]
-fn a_removal_from_a_set_beyond_the_bound_is_cut() {
-    let text = "component P { states idle, waiting, done; init idle;
-          idle -> waiting { allowed[x + 1] -= self; } waiting -> done when self in allowed[x + 1]; }
-        system P; var x: nat = 1; var allowed[nat]: set of P = P;
-        error overtaken = #done > 0; live served = waiting ~> done;";
-    assert_verdicts(text, "overtaken", &[Proved, Proved]);
-    assert_verdicts(text, "served", &[Unknown, Violated]);
-}
-
-#[test]
 fn a_bound_hides_no_runtime_error() {
     let variables =
         "var x: nat = 1; var y: nat = 0; var n: 0..1 = 1; var q: seq of nat = []; var m[nat]: 0..1 = 1;";
@@ -139,86 +129,12 @@ fn default_bounds_keep_the_instance_small() {
     assert_eq!(results.unwrap().remove(0).unwrap().verdict(), Violated);
 }
 
-#[test]
-fn every_engine_reports_only_real_deadlocks() {
-    let jumping = "var x: nat = 0; var n: 0..3 = 0; action jump(t: nat) when n < 3 & t == x + 1 { x := t; }";
-    let cases = [
-        ("var x: nat = 0; action tick() { x += 2; }", Proved),
-        ("var x: nat = 0; action tick() when x < 1 { x += 1; }", Violated),
-        ("var x: nat = 0; action jump(t: nat) when t > x { x := t; }", Proved),
-        (jumping, Unknown),
-        // The real deadlock is farther away than the doubtful one.
-        (&format!("{jumping} action quit() when n < 3 & x == 0 {{ n += 1; }}"), Violated),
-    ];
-    for (text, verdict) in cases {
-        let mut model = bounded(text, 1);
-        let id = select(&mut *model, "deadlock");
-        for engine in ["explicit", "bdd", "ic3"] {
-            let results =
-                model.checker(engine, &Options::default()).unwrap().decide(&[id], &Budget::unlimited());
-            assert_eq!(results.unwrap().remove(0).unwrap().verdict(), verdict, "{engine}: {text}");
-        }
-    }
-}
-
 /// The product without the counter can deadlock, and so can the instance in which the counter is at its bound.
 #[test]
 fn a_deadlock_of_a_product_is_not_mapped_to_a_cut_step() {
     let ring = "component N { states idle, busy; init idle; var c: nat = 0; idle -get-> busy { c += 1; } busy -put-> idle; }
         link next(x, y) = <put(x) get(y)>; system ring N[busy], N by next;";
     assert_ne!(decide(&mut *load(&source(ring)), "deadlock").verdict(), Violated);
-}
-
-#[test]
-fn large_offsets_are_searched_exactly() {
-    let text =
-        "var x: nat = 0; action up() { x += 7; } action down() when x > 7 { x -= 9; } error far = x == 3;";
-    for (property, bound, verdict) in [("far", 13, Proved), ("far", 14, Violated), ("fault", 14, Violated)] {
-        assert_eq!(decide(&mut *bounded(text, bound), property).verdict(), verdict, "{property} {bound}");
-    }
-}
-
-#[test]
-fn liveness_is_proved_only_if_no_run_can_exceed_the_bounds() {
-    let ends = "live ends = terminates";
-    assert_verdicts("var x: nat = 0; action tick() when x < 2 { x += 1; }", ends, &[Unknown, Proved]);
-    assert_verdicts("var x: nat = any; action spin() when x > 1 { }", ends, &[Unknown, Violated]);
-    assert_verdicts("var x: nat = 0; action jump(t: nat) when t > x { x := t; }", ends, &[Unknown]);
-    assert_verdicts("var q: seq of bool = []; action put() when #q >= 0 { q += true; }", ends, &[Unknown]);
-
-    let mut endless = load(&source("var x: nat = 0; action tick() when x >= 0 { x += 1; }"));
-    assert_eq!(decide(&mut *endless, ends).verdict(), Unknown);
-}
-
-#[test]
-fn a_counterexample_does_not_rely_on_a_hidden_step_being_disabled() {
-    let counter = "var x: nat = 0; action tick() { x += 1; } def low = x < 2;";
-    assert_verdicts(counter, "live grows = eventually x > 3", &[Unknown]);
-    assert_verdicts(counter, "ltl stays = G low", &[Unknown, Violated]);
-
-    let idling = format!("{counter} action idle() {{ }}");
-    assert_verdicts(&idling, "live grows = eventually x > 3", &[Violated]);
-    assert_verdicts(&format!("{idling} fair weak tick;"), "live grows = eventually x > 3", &[Unknown]);
-    let resetting = format!("{idling} action reset() when x > 0 {{ x := 0; }}");
-    assert_verdicts(&resetting, "ltl ready = G can tick", &[Unknown]);
-}
-
-#[test]
-fn a_search_ignores_the_variables_that_nothing_observes() {
-    for block in
-        ["x += 1;", "y := x; x += 5;", "log += d;", "if x > 1 { seen += x; } x += 1;", "hits[r] += 1;"]
-    {
-        let text = format!(
-            "type Data; var x, y, hits[P]: nat = 0; var log: seq of Data = []; var seen: set of nat = {{}};
-            var b: bool = false; var r: P? = any; component P {{ states start, done; init start; }} system P;
-            action go(d: Data) when r != none {{ b := !b; {block} }} init r != none;"
-        );
-        assert_verdicts(&text, "live often = true ~> b", &[Proved]);
-        for property in ["live ends = terminates", "ltl settles = F G b", "live may = possible done"] {
-            let result = decide(&mut *bounded(&text, 1), property);
-            replay(ALL, &source(&text), result.trace().unwrap_or_else(|| panic!("{block} {property}")));
-        }
-    }
 }
 
 #[test]
@@ -238,13 +154,6 @@ fn a_cycle_must_restore_the_variables_that_its_property_reads() {
     let model = bounded(&text.replace("false", "x > 2"), 3);
     let replayed = format!("{:?}", replay_on(&*model, &forged, &Budget::unlimited()).map(|own| own.truth));
     assert!(replayed.contains("does not return"), "{replayed}");
-}
-
-#[test]
-fn fairness_does_not_distinguish_numbers() {
-    let text =
-        "var x: nat = 0; var top: nat = 1; action pick(t: nat) when t <= top { x := t; } fair strong pick;";
-    assert_verdicts(text, "live one = eventually x == 1", &[Violated]);
 }
 
 #[test]

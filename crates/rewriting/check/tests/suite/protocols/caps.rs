@@ -33,39 +33,6 @@ fn verdict(model: &mut dyn Model, property: &str, budget: &Budget) -> Verdict {
     check_with_defaults(model, &selected.properties, &options, budget).unwrap()[0].verdict()
 }
 
-#[track_caller]
-fn assert_proved(declarations: &str, property: &str) {
-    let text = format!("component P {{ }} system many P; {declarations}");
-    assert_eq!(
-        verdict(&mut *load(&source(&text)), property, &Budget::unlimited()),
-        Verdict::Proved,
-        "{text}"
-    );
-}
-
-#[test]
-fn every_form_of_cap_is_proved() {
-    for (action, (cap, step)) in itertools::iproduct!(CAPPED, [(5, 1), (10, 3), (1_000_000, 2)]) {
-        let text = format!("const CAP = {cap}; const STEP = {step}; var x: nat = 0; action go() {action}");
-        assert_proved(&format!("{text} invariant it = x <= CAP;"), "it");
-    }
-}
-
-#[test]
-fn lengths_parameters_and_undeclared_properties_are_capped_too() {
-    assert_proved(
-        "var s: seq of bool = []; action go(b: bool) { if #s < 500 { s += b; } }",
-        "invariant it = #s <= 500",
-    );
-    assert_proved("param N; var x: nat = 0; action go() { if x < N { x += 1; } }", "invariant it = x <= N");
-    assert_proved("var x, y: nat = 0; action go() { if x < y + 9 { x += 1; } }", "invariant it = x <= y + 9");
-    assert_proved("var x: nat = 40; action go() { x := min(x + 1, 40); }", "invariant it = x < 77");
-    assert_proved(
-        "param N; assume N <= 9; var x: nat = 0; action go() when x < N { x += 1; } invariant it = x <= 9;",
-        "it",
-    );
-}
-
 /// No sample has such numbers, so only the axioms about the constants prevent the second proof.
 #[test]
 fn a_cap_that_is_too_low_by_one_is_not_proved() {

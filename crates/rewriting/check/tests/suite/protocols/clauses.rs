@@ -321,22 +321,6 @@ fn forged_certificates_are_rejected_for_their_reason() {
     }
 }
 
-/// Every sampled instance has the property that all nodes but the last are near the first.
-#[test]
-fn a_fact_about_small_instances_is_not_taken_for_granted() {
-    let rules = (0..9)
-        .map(|level| format!("L{level}(x) <- new y . <next(x, y)> (P(x), L{}(y)) | P(x);", level + 1))
-        .join("\n");
-    let text = format!(
-        "component P {{ var far, seen: bool = false; }} link next(x, y);
-        Main() <- new x . (L0(x)); {rules} L9(x) <- P[far = true](x) | new y . <next(x, y)> (P(x), L9(y));
-        action see(p, q: P) when next(p, q) & q.far {{ p.seen := true; }} invariant blind = forall p in P: !p.seen;"
-    );
-    let result = result(&*load(&source(&text)), "blind");
-    assert_eq!(result.verdict(), Verdict::Violated);
-    replay(ALL, &source(&text), result.trace().unwrap());
-}
-
 #[test]
 fn a_large_counter_is_replaced_by_its_equation() {
     let text =

@@ -110,14 +110,6 @@ fn a_bound_is_proved_in_any_spelling_of_its_count() {
 }
 
 #[test]
-fn a_count_with_many_weights_is_proved_beside_a_threshold() {
-    let text = "component P { states a, b, c, d, e; init a; a -> b when #b + #c == 0; b -> c; c -> a; }
-        system many P;
-        error w = #b + #c + #c + #d + #d + #d + #e + #e + #e + #e >= 5;";
-    assert_eq!(decide(text, "w").verdict(), Verdict::Proved);
-}
-
-#[test]
 fn assumptions_may_exclude_all_small_instances() {
     let text = "component P { var on: bool = false; } system many P; assume #P >= 30;
         action go(p: P) when forall q in P: !q.on { p.on := true; }

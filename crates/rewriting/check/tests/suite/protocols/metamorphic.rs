@@ -75,67 +75,6 @@ fn assert_both_verdicts(verdicts: &[Verdict], least: usize) {
 }
 
 #[test]
-fn a_runtime_error_violates_an_ltl_property_if_it_is_evaluated() {
-    let text =
-        "var owner: P? = none; component P { states a, b; init a; a -> b { owner := self; } } system many P;
-        def owned = owner != none; def entered = owner.state == b;";
-    let violated = [
-        "G entered",
-        "F entered",
-        "F !entered",
-        "G (entered | true)",
-        "entered <-> entered",
-        "true U entered",
-        "entered W owned",
-        "entered R true",
-    ];
-    let proved = [
-        "G (owned -> entered)",
-        "X G entered",
-        "F (owned & entered)",
-        "G (owned -> F entered)",
-        "entered U true",
-        "!(entered R false)",
-    ];
-    for (formulas, verdict) in [(&violated[..], Verdict::Violated), (&proved, Verdict::Proved)] {
-        for formula in formulas {
-            assert_eq!(
-                verdicts(text, 2, &[&format!("ltl it = {formula}")]),
-                Some(vec![verdict]),
-                "{formula}"
-            );
-        }
-    }
-}
-
-#[test]
-fn a_name_denotes_its_condition_as_written() {
-    let plain = "component P { states a, b; init a; a -> b; } system many P; invariant few = #b <= 2; error crowded = #b > 2;
-        invariant same = few; error opposite = !few; def both = few & !crowded;";
-    let properties = [
-        "same",
-        "opposite",
-        "invariant c = both",
-        "error d = !same",
-        "invariant e = few",
-        "ltl f = G few",
-        "ltl g = F G !crowded",
-    ];
-    for text in [plain.to_owned(), format!("{plain} var padding: bool = false; def is_padded = padding;")] {
-        for (size, verdict) in [(2, Verdict::Proved), (3, Verdict::Violated)] {
-            assert_eq!(verdicts(&text, size, &properties), Some(vec![verdict; properties.len()]), "{text}");
-        }
-    }
-}
-
-#[test]
-fn other_depends_on_the_declared_type_of_a_parameter() {
-    let text = "type Bit = 0..1; var wide: 0..2 = 1; component P { } system many P;
-        def top(k: Bit) = forall j in other Bit: j < k; invariant it = top(1) & top(wide);";
-    assert_eq!(verdicts(text, 1, &["it"]), Some(vec![Verdict::Proved]));
-}
-
-#[test]
 fn every_kind_of_property_keeps_its_warnings() {
     let model = "component P { states a, b; init a; var x: bool = false; a -> b when !x { x := true; } } system many P;";
     let condition = "wsks { ex1 u, unused: u in b }";

@@ -114,17 +114,6 @@ fn an_unused_declaration_changes_no_result_but_must_be_valid() {
 }
 
 #[test]
-fn a_variable_that_matters_is_kept() {
-    let check = |items: &str| {
-        let text = format!("component P {{ states a; init a; a -> a; }} system many P; {items}");
-        check(&mut *load(&source(&text)), Some(2_000)).unwrap().pop().unwrap().verdict()
-    };
-    assert_eq!(check("var flag: bool = any; error raised = flag;"), Verdict::Violated);
-    assert_eq!(check("var flag: bool = any; def low = !flag; invariant safe = low;"), Verdict::Violated);
-    assert_eq!(check("def same(b: bool) = b; invariant safe = same(false);"), Verdict::Violated);
-}
-
-#[test]
 fn sets_of_states_come_first_if_no_step_uses_variables() {
     let text = corpus::read("examples/rings/railway.rws").text
         + "var padding: bool = false; def is_padded = padding;";

@@ -143,49 +143,6 @@ fn ltl_has_the_fairness_of_liveness_properties() {
 }
 
 #[test]
-fn a_run_that_has_ended_takes_no_step_and_does_not_resume() {
-    let cases = [
-        ("F P#1.b", Verdict::Violated),
-        ("X P#1.b", Verdict::Violated),
-        ("G (P#1.b -> F P#1.c)", Verdict::Proved),
-        ("G (P#1.c -> F P#1.a)", Verdict::Violated),
-        ("(X P#1.a) -> G P#1.a", Verdict::Proved),
-        ("G (P#1.c -> did on)", Verdict::Proved),
-        ("G (P#1.c -> can back)", Verdict::Proved),
-        ("G (P#1.c -> [[true]] P#1.a)", Verdict::Proved),
-        ("G <<true>> true", Verdict::Violated),
-        ("G !deadlock", Verdict::Proved),
-    ];
-    for (guard, (formula, verdict)) in ["", "when true"].into_iter().cartesian_product(cases) {
-        let text = format!(
-            "component P {{ states a, b, c; init a; a -> b {guard}; b -on-> c; c -back-> a; }}
-            S() <- new p . <on(p) + back(p)> (P(p)); unfair a -> b, back;"
-        );
-        let result = check(&text, 1, &[format!("ltl it = {formula}")]).unwrap().remove(0);
-        assert_eq!(result.verdict(), verdict, "{formula} {guard}");
-        result.trace().map(|trace| replay(ALL, &source(&text), trace));
-    }
-}
-
-#[test]
-fn an_action_is_fair_to_each_choice_of_components_but_not_of_values() {
-    let model = "component P { states idle, done; init idle; var coin: bool = false; }\nsystem many P;\n\
-        action toss(p: P, side: bool) { p.coin := side; }\n";
-    let cases = [
-        ("action end(p: P) when p.state == idle { p.state := done; }", Verdict::Violated),
-        ("action end(p: P) when p.state == idle { p.state := done; } fair weak end;", Verdict::Proved),
-        ("action end(p: P) { p.state := done; } fair weak end;", Verdict::Proved),
-        ("action end(p: P, b: bool) { if b { p.state := done; } } fair strong *;", Verdict::Violated),
-        ("action end(p: P) when !p.coin { p.state := done; } fair strong *;", Verdict::Violated),
-        ("action end(p: P) { p.state := done; } fair strong *; unfair end;", Verdict::Violated),
-    ];
-    for (more, verdict) in cases {
-        let results = check(&format!("{model}{more}"), 2, &["live ends = idle ~> done".to_owned()]).unwrap();
-        assert_eq!(results[0].verdict(), verdict, "{more}");
-    }
-}
-
-#[test]
 fn a_cycle_says_that_values_are_not_chosen_fairly() {
     let actions = ["action go() when !done { done := any; }", "action go(b: bool) when !done { done := b; }"];
     for action in actions {
@@ -193,33 +150,6 @@ fn a_cycle_says_that_values_are_not_chosen_fairly() {
             format!("component P {{ }} system many P; var done: bool = false; {action} fair strong go;");
         let results = check(&text, 1, &["live ends = !done ~> done".to_owned()]).unwrap();
         assert!(format!("{:?}", results[0]).contains("could leave the cycle"), "{text}");
-    }
-}
-
-#[test]
-fn a_cycle_replays_although_its_steps_have_twins() {
-    let component = "component P { states idle, done; init idle; idle -p-> idle;";
-    let twins = [
-        format!("{component} }}\nS() <- new x . <p(x)> (T(x));\nT(x) <- <p(x)> (P(x));"),
-        format!(
-            "{component} idle -> idle when !b; idle -> idle when b == b; }}\nS() <- new x . <p(x)> (P(x));"
-        ),
-    ];
-    for (model, strength) in twins.iter().cartesian_product(["weak", "strong"]) {
-        let text = format!("{model}\nvar b: bool = false;\nfair {strength} *;");
-        let results = check(&text, 1, &["live ends = idle ~> done".to_owned()]).unwrap();
-        replay(ALL, &source(&text), results[0].trace().expect("a counterexample"));
-    }
-}
-
-#[test]
-fn only_strong_fairness_serves_everyone_at_a_lock() {
-    let model = "var held: bool = false;\nsystem many P;\ncomponent P { states idle, wait, inside; init idle;\n\
-        idle -> wait; wait -> inside when !held { held := true; } inside -> idle { held := false; } }\n";
-    for (strength, verdict) in [("weak", Verdict::Violated), ("strong", Verdict::Proved)] {
-        let results =
-            check(&format!("{model}fair {strength} *;"), 3, &["live served = wait ~> inside".to_owned()]);
-        assert_eq!(results.unwrap()[0].verdict(), verdict, "{strength}");
     }
 }
 
@@ -427,18 +357,6 @@ fn verdict_for_all_sizes(text: &str, property: &str) -> Verdict {
 }
 
 #[test]
-fn large_counters_and_references_do_not_prevent_a_proof() {
-    let text = "var held: bool = false; system many P; fair strong *; live served = wait ~> inside;
-        component P {
-          states idle, wait, inside; init idle; var visits: 0..5000 = 0; var friend: P? = none;
-          idle -> wait with q: P when friend != q { friend := q; }
-          wait -> inside when !held { held := true; if visits < 5000 { visits := visits + 1; } }
-          inside -> idle { held := false; }
-        }";
-    assert_eq!(verdict_for_all_sizes(text, "served"), Verdict::Proved);
-}
-
-#[test]
 fn each_divides_a_port_with_variables() {
     let systems = [
         "S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());",
@@ -461,16 +379,6 @@ fn each_divides_a_port_with_variables() {
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
         assert_eq!(is_proved(&protocol, &product), verdict == Verdict::Proved, "{text}");
-    }
-}
-
-#[test]
-fn bare_names_of_conditions_can_be_the_sides_of_a_response() {
-    let text = "component P { states idle, busy; init idle; idle -> busy { asked := true; } }
-        system many P; var asked, done: bool = false; def over = done & asked;
-        action finish() when asked { done := true; } fair weak *; live ends = asked ~> over;";
-    for property in ["ends", "other = asked ~> done", "often = true ~> done"] {
-        assert_eq!(verdict_for_all_sizes(text, property), Verdict::Proved, "{property}");
     }
 }
 
@@ -518,33 +426,6 @@ fn ewd840_detects_termination_for_all_sizes() {
     let text = include_str!("../../../../../../tests/cases/rewriting/variables/ewd840.rws").to_owned()
         + "unfair send, rest; live detects = (forall n in Node: !n.active) ~> (exists x in Node: detected(x));";
     assert_eq!(verdict_for_all_sizes(&text, "detects"), Verdict::Proved);
-}
-
-#[test]
-fn fairness_to_a_step_with_a_fault_excludes_no_run() {
-    for strength in ["weak", "strong"] {
-        let text = format!(
-            "component P {{ states a, b; init a; }} system many P; var k: 0..1 = 1;
-             action overflow() {{ k := k + 1; }} action spin(p: P) {{ }} fair {strength} *;"
-        );
-        assert_eq!(
-            check(&text, 2, &["live ends = a ~> b".to_owned()]).unwrap()[0].verdict(),
-            Verdict::Violated
-        );
-    }
-}
-
-#[test]
-fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
-    let text = "var x: 0..1 = 1; var done: bool = false; component P { } system many P;
-        action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";
-    let properties = ["live a = !done ~> done", "ltl b = F done"].map(str::to_owned);
-    let results = check(text, 1, &properties).unwrap();
-    assert_eq!(
-        results.iter().map(CheckResult::verdict).collect_vec(),
-        [Verdict::Unknown, Verdict::Unknown, Verdict::Violated]
-    );
-    assert_eq!(results[2].property.name, "fault");
 }
 
 #[test]
