@@ -1,4 +1,4 @@
-//! Cubicle's examples through the command line. The conformance suite checks their results for all sizes.
+//! Cubicle's examples through the command line. The group `corpus::` checks their results for all sizes.
 
 use itertools::Itertools;
 use paramcheck_interface::Verdict;

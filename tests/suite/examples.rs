@@ -1,5 +1,5 @@
 //! The style of the models under `examples/`. The rewriting systems must also cover the whole language between them.
-//! The conformance suite compares the verdicts with `expected.toml`.
+//! The group `corpus::` compares the verdicts with `expected.toml`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -282,7 +282,7 @@ fn no_folder_of_examples_is_left_out() {
         "structure",
         "trees",
         "unknown",
-        // The tests of `conformance` cross-check this folder.
+        // The tests of `corpus::` cross-check this folder.
         "variables",
     ];
     assert_eq!(folders, checked);

@@ -19,7 +19,7 @@ fn check_folder(name: &str) {
         let loaded = load(text, language_of(path));
         assert!(loaded.diagnostics.is_empty(), "{file}: {:#?}", loaded.diagnostics);
         let system = loaded.system.unwrap();
-        // The reference checker decides no comparisons. The conformance suite covers them.
+        // The reference checker decides no comparisons. The group `corpus::` covers them.
         let is_comparison = |name: &String| system.comparisons.iter().any(|own| own.name == *name);
         for result in case.results.iter().filter(|result| !is_comparison(&result.property)) {
             let check = system.checks.iter().find(|check| check.name == result.property).unwrap();

@@ -1,4 +1,4 @@
-//! The LAbS engine on the corpus, for what the conformance suite cannot see: the second semantics of a case, counts
+//! The LAbS engine on the corpus, for what the group `corpus::` cannot see: the second semantics of a case, counts
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck_base::limits::Budget;

@@ -62,7 +62,7 @@ fn rejected_after(model: &dyn Model, trace: &Trace) -> Option<usize> {
     }
 }
 
-/// Unlike the conformance suite, this includes deadlocks, bounded runs and both semantics.
+/// Unlike the group `corpus::`, this includes deadlocks, bounded runs and both semantics.
 #[test]
 fn counterexamples_replay_and_violate() {
     let long = scale::is_long().then_some(("examples", None));

@@ -1,4 +1,4 @@
-//! Small instances of the models with variables agree with `expected.toml`. The conformance suite checks all sizes.
+//! Small instances of the models with variables agree with `expected.toml`. The group `corpus::` checks all sizes.
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
