@@ -1,6 +1,7 @@
 //! The samples of one instance, and their construction. `walks`, `outliers` and `swarm` find more by random walks.
 
 pub(super) mod assignment;
+mod ghosts;
 mod outliers;
 mod steps;
 mod swarm;

@@ -413,7 +413,9 @@ impl Search<'_> {
                 instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
             {
                 instance.retest(ghost);
-                (0..GHOST_WALKS).for_each(|_| instance.walk_ghost(ghost, &mut self.samples.random, effort));
+                for _ in 0..GHOST_WALKS {
+                    instance.walk_ghost(self.samples.translation, ghost, &mut self.samples.random, effort);
+                }
                 // A step from another ghost says nothing about its own guard.
                 self.forced.extend(forced.is_empty().then_some(step));
                 return Interrupt::Refuted;

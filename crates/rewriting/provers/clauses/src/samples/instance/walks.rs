@@ -1,15 +1,11 @@
 //! Random walks, which add the states that they visit to the samples.
 
-use std::ops::ControlFlow;
-
-use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed};
-use paramcheck_rewriting_protocol::instance::SlotId;
 use paramcheck_rewriting_translation::theory::Translation;
 
-use super::{Parent, STEP_COST, Sample, SampleId, Sampled, pick, shuffle};
+use super::{Parent, Sample, SampleId, Sampled, pick};
 use crate::cube::{Cube, Elements};
 use crate::effort::Effort;
 use crate::tuning::caution::LOCAL_WALKS;
@@ -27,36 +23,6 @@ pub(crate) enum Focus<'a> {
 }
 
 impl Sampled {
-    /// Takes random steps of the present components from a ghost. No clause can exclude the results either, so they
-    /// prevent many guesses that would have to be refuted one by one.
-    pub(crate) fn walk_ghost(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
-        let Some(present) = self.sample(start).0.ghost else { return };
-        let commands = 0..self.system.commands.len() as Action;
-        let mut commands = commands.filter(|command| self.named(*command) & !present == 0).collect_vec();
-
-        let mut at = start;
-        for _ in 0..WALK {
-            effort.count(STEP_COST + self.slots.len() + 2 * commands.len());
-            shuffle(&mut commands, random);
-
-            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| self.owners[*slot] & !present != 0);
-            let mut next = None;
-            for &command in &commands {
-                self.system.force(self.state(at), command, is_absent, &mut |state| {
-                    next = Some((command, state));
-                    ControlFlow::Break(())
-                });
-                if next.is_some() {
-                    break;
-                }
-            }
-
-            let Some((command, state)) = next else { break };
-            let parent = Parent { from: Some((at, command)), forced: None };
-            at = self.add(Sample { state, ghost: Some(present) }, parent);
-        }
-    }
-
     /// Takes one walk of all components.
     pub(crate) fn walk(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
         self.take_steps(start, Focus::RareActions, random, effort);
