@@ -35,15 +35,13 @@ fn decide(source: &SourceFile, call: &str) -> Result<Value, String> {
     // An unknown result may come with a violation of `fault`.
     let outcome = (result["verdict"].as_str().unwrap(), run.code);
     assert!(matches!(outcome, ("proved", 0) | ("violated", 1) | ("unknown", 1 | 3)), "{call}: {outcome:?}");
-
-    // A cycle may take a variable that nothing observes beyond the bound, and its scope then says so.
-    let may_exceed = result["remarks"].to_string().contains("the cycle changes");
-    if !may_exceed
-        && let Some((_, bound)) = words.iter().tuple_windows().find(|(option, _)| **option == "--bound")
-    {
-        assert_eq!(result["scope"]["bounds"][0]["max"].to_string(), *bound, "{call}: the scope");
-    }
     Ok(result)
+}
+
+/// Whether the scope of a result has the bound that `call` gives, if it gives one.
+fn has_given_bound(result: &Value, call: &str) -> bool {
+    let given = arguments(call).tuple_windows().find(|(option, _)| *option == "--bound");
+    given.is_none_or(|(_, bound)| result["scope"]["bounds"][0]["max"].as_u64() == bound.parse().ok())
 }
 
 /// Returns a verdict with the length of its counterexample, or with its reason.
@@ -72,8 +70,11 @@ fn check(path: &str, variant: &Variant) -> Result<(), String> {
         let (expected, property) = annotation.text.split_once(": ").ok_or("expected `VERDICT: PROPERTY`")?;
         let call = format!("{property} {options}");
         let mut result = decide(&source, &call)?;
-        let found = describe(&result);
-        if result["verdict"] != expected && found != expected {
+        let verdict = result["verdict"].as_str().unwrap();
+        let is_within = has_given_bound(&result, &call);
+        let found = if is_within { describe(&result) } else { format!("{verdict} beyond the bound") };
+        let is_expected = found == expected || is_within && verdict == expected;
+        if !is_expected {
             return Err(format!("{call}: expected {expected}, found {found}"));
         }
 
