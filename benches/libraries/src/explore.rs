@@ -1,29 +1,18 @@
-//! Compares the explorer with Spin's compiled verifier and the crate `stateright`:
-//! `cargo bench -p paramcheck-bench --bench explore`.
+//! Compares the explorer with Spin's compiled verifier and the crate `stateright`.
 //!
 //! Each tool explores the whole state space of the same nets on one thread, and the state counts must agree.
 //! Spin (Debian packages `spin` and `gcc`; skipped if missing) gets one process with a `d_step` option for
 //! each transition. It runs once with a byte for each component and once with packed bits, and the faster run
 //! counts. `stateright` gets the state packed into one word. Because the machine may be shared, the table
 //! reports the minimum CPU time of several interleaved runs (short runs of the explorer and of `stateright`
-//! are repeated more often). With `EXPLORE_LARGEST=1`, it also finds the largest number of philosophers that
-//! fits in 8 GiB.
-
-#![allow(
-    clippy::expect_used,
-    clippy::print_stdout,
-    missing_docs,
-    reason = "a benchmark is a standalone program"
-)]
+//! are repeated more often).
 
 use std::fmt::Write;
 use std::fs;
 use std::process::{Command, Stdio};
-use std::time::Instant;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;
@@ -32,8 +21,9 @@ use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
-use rustix::time::{ClockId, clock_gettime};
 use stateright::{Checker, Model, Property};
+
+use crate::timed;
 
 const RUNS: usize = 5;
 /// Runs shorter than this, in seconds, are repeated in each round.
@@ -43,25 +33,24 @@ const MIN_COMPARED: f64 = 0.5;
 /// The other tools skip larger state spaces.
 const MAX_STATES_FURTHER: usize = 2_000_000;
 
-const PHILOSOPHERS: &str = include_str!("../examples/philosophers/alt-philo-sym.rws");
-const STAR_RING: &str = include_str!("../examples/hierarchies/star-ring.rws");
-const TREE: &str = include_str!("../examples/trees/two-phase-commit.rws");
+const PHILOSOPHERS: &str = include_str!("../../../examples/philosophers/alt-philo-sym.rws");
+const STAR_RING: &str = include_str!("../../../examples/hierarchies/star-ring.rws");
+const TREE: &str = include_str!("../../../examples/trees/two-phase-commit.rws");
 
-fn main() {
+pub(crate) fn print() {
     let philosophers = (8..=18).step_by(2).map(|count| ("philosophers", PHILOSOPHERS, 2 * count));
     let star_rings = [20, 30].map(|size| ("star-ring", STAR_RING, size));
     let two_phase = [9, 11, 13, 15, 17].map(|size| ("two-phase commit", TREE, size));
     println!(
         "| instance | bits | states | transitions | ours: ms | states/s | bytes/state | Spin: ms | stateright: ms |"
     );
+    println!("| --- |{}", " --: |".repeat(8));
+
     for (name, text, size) in philosophers.chain(star_rings).chain(two_phase) {
         let system = load(text).system.expect("the model is valid");
         let tree = trees(&system, size).next().expect("there is an instance");
         let net = unfold(&system, &tree);
         row(&format!("{name}, {size} components"), &system, &net);
-    }
-    if std::env::var_os("EXPLORE_LARGEST").is_some() {
-        largest();
     }
 }
 
@@ -128,22 +117,11 @@ fn least_time(work: impl Fn()) -> f64 {
     let mut least = f64::MAX;
     let mut all = 0.0;
     while all < SHORT {
-        let seconds = cpu_time(&work);
+        let seconds = timed(&work).0;
         least = least.min(seconds);
         all += seconds;
     }
     least
-}
-
-/// Returns the CPU time of `work` in seconds, over all threads of this process.
-fn cpu_time(work: impl FnOnce()) -> f64 {
-    let used = || {
-        let time = clock_gettime(ClockId::ProcessCPUTime);
-        time.tv_sec as f64 + time.tv_nsec as f64 / 1e9
-    };
-    let before = used();
-    work();
-    used() - before
 }
 
 /// A net for `stateright`: all components in one word.
@@ -276,33 +254,4 @@ fn promela(net: &Net, packs: bool) -> String {
         let _ = writeln!(text, "  :: d_step {{ {}{effects} }}", guards.collect::<Vec<_>>().join(" && "));
     }
     text + "  od\n}\n"
-}
-
-/// Finds the largest number of philosophers whose states fit in 8 GiB.
-fn largest() {
-    let system = load(PHILOSOPHERS).system.expect("the model is valid");
-    for count in 21.. {
-        let tree = trees(&system, 2 * count).next().expect("there is an instance");
-        let net = unfold(&system, &tree);
-        let start = Instant::now();
-        let found = explore_net(
-            &system,
-            &net,
-            &[&ErrorFormula::Deadlock],
-            Reduction::default(),
-            &Limits { memory: Some(8 << 30), ..Limits::new(&Budget::unlimited()) },
-            Until::Exhausted,
-        );
-        println!(
-            "{count} philosophers: {:?}, {} states, {} bits, {:.2} GiB, {:.0} s",
-            found.end,
-            found.states,
-            found.bits,
-            found.peak_bytes as f64 / f64::from(1 << 30),
-            start.elapsed().as_secs_f64(),
-        );
-        if found.end != End::Exhausted {
-            break;
-        }
-    }
 }

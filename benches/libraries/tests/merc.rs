@@ -1,9 +1,5 @@
 //! A differential test of the equivalences against MERC. It is here because only the benchmarks build MERC.
 
-#[path = "../crates/engines/equivalence/tests/suite/graphs.rs"]
-mod graphs;
-
-use graphs::{are_related, pair, relations};
 use merc_lts::LTS;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
@@ -11,6 +7,7 @@ use paramcheck_equivalence::Meter;
 use paramcheck_equivalence::compare::reduce;
 use paramcheck_reference::lts::Lts;
 use paramcheck_reference::relation::{Equivalence, Relation};
+use paramcheck_test_support::models::graphs::{are_related, pair, relations};
 
 #[test]
 fn merc_agrees_on_larger_graphs() {

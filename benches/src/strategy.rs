@@ -1,26 +1,20 @@
-//! The strategy for all sizes: `cargo bench -p paramcheck-bench --bench strategy`, after `cargo build --release`.
-//!
-//! The argument `work`, `methods` or `edits` selects one of three tables. The first shows the time of a unit of work in each
-//! method, and needs an idle machine. The second shows what each method is worth: it is skipped on the properties that it
-//! decides. The third shows what a harmless edit costs.
-
-#![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
-
-#[path = "../crates/rewriting/check/tests/suite/support/edits.rs"]
-mod edits;
+//! The tables about the strategy for all sizes. Their rows summarize runs on the whole corpus.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::time::Duration;
 
-use edits::Edit;
-use paramcheck_bench::measure::{Limits, cases, program, root, time_of_children, watch};
+use paramcheck_rewriting_test_support::edits::Edit;
 use serde_json::Value;
 
-/// The limits at which a run is ended. `--time-limit` would raise the allowances.
-const LIMITS: Limits = Limits { time: Duration::from_secs(20), memory_kib: 4 << 20 };
+use crate::rows::cases;
+use crate::shell::Shell;
+
+/// The run of each model.
+pub(crate) type Runs = BTreeMap<PathBuf, Checked>;
+
+/// The CPU time at which a run is ended. `--time-limit` would raise the limit on work.
+const MAX_SECONDS: u32 = 20;
 
 /// The maximum number of properties on which a method is skipped, until one shows that it is needed.
 const MAX_TRIALS: usize = 12;
@@ -29,7 +23,7 @@ const MAX_TRIALS: usize = 12;
 const LEAST_WORK: f64 = 200.0;
 
 /// The decided properties of one run, and its CPU time in seconds.
-struct Checked {
+pub(crate) struct Checked {
     results: Vec<Value>,
     /// The turns on all properties, including the undecided ones.
     turns: Vec<Value>,
@@ -37,19 +31,14 @@ struct Checked {
 }
 
 impl Checked {
-    fn new(model: &Path, arguments: &[&str]) -> Checked {
-        let output = scratch("json");
-        let mut command = Command::new(program());
-        command.arg(model).args(arguments).args(["--json", "--threads", "1"]);
-        command.stdout(fs::File::create(&output).expect("a temporary file"));
-
-        let before = time_of_children();
-        watch(&mut command, "", Some(LIMITS));
-        let seconds = (time_of_children() - before).as_secs_f64();
+    fn new(shell: &Shell, model: &Path, arguments: &[&str]) -> Checked {
+        let command = format!(r#"ulimit -t {MAX_SECONDS}; paramcheck "$@" --json --threads 1"#);
+        let mut words = vec![model.display().to_string()];
+        words.extend(arguments.iter().map(ToString::to_string));
+        let run = shell.run(&command, &words);
 
         // A run that was ended has no output.
-        let document = serde_json::from_slice(&fs::read(&output).expect("the output")).unwrap_or(Value::Null);
-        fs::remove_file(output).expect("the file can be removed");
+        let document = run.document();
         let results = document["results"].as_array().into_iter().flatten();
 
         // A joint turn is listed for each of its properties.
@@ -62,7 +51,7 @@ impl Checked {
         Checked {
             turns,
             results: results.filter(|result| result["verdict"] != "unknown").cloned().collect(),
-            seconds,
+            seconds: run.cpu.as_secs_f64(),
         }
     }
 
@@ -77,10 +66,6 @@ impl Checked {
     fn is_much_slower(&self, other: &Checked) -> bool {
         self.seconds > 3.0 * other.seconds + 0.2
     }
-}
-
-fn scratch(extension: &str) -> PathBuf {
-    std::env::temp_dir().join(format!("paramcheck-strategy-{}.{extension}", std::process::id()))
 }
 
 fn text(value: &Value) -> &str {
@@ -122,21 +107,20 @@ fn unit_time(run: &Checked, method: &str) -> Option<f64> {
     (work >= LEAST_WORK).then(|| 1e3 * milliseconds / work)
 }
 
-fn print_work(runs: &BTreeMap<PathBuf, Checked>) {
-    println!(
-        "| Method | Models | µs per unit: lowest tenth | Median | Highest tenth |\n| --- | --: | --: | --: | --: |"
-    );
-    let mut medians = Vec::new();
+/// Returns the time of a unit of work in each method. The runs need an idle machine.
+pub(crate) fn work(runs: &Runs) -> String {
+    let mut table = "| Method | Models | µs per unit: lowest tenth | Median | Highest tenth |\n| --- | --: | --: | --: | --: |\n".to_owned();
     for method in ["search", "probe", "sets", "clauses", "limits", "ranking", "equations"] {
         let mut times: Vec<_> = runs.values().filter_map(|run| unit_time(run, method)).collect();
+        if times.is_empty() {
+            continue;
+        }
+
         times.sort_by(f64::total_cmp);
         let [low, median, high] = [1, 5, 9].map(|tenths| times[times.len() * tenths / 10]);
-        println!("| `{method}` | {} | {low:.0} | {median:.0} | {high:.0} |", times.len());
-        medians.push(median);
+        table += &format!("| `{method}` | {} | {low:.0} | {median:.0} | {high:.0} |\n", times.len());
     }
-
-    medians.sort_by(f64::total_cmp);
-    println!("\nThe medians differ by a factor of {:.1}.\n", medians[medians.len() - 1] / medians[0]);
+    table
 }
 
 /// Returns the values of `--skip` that would take away the evidence of a result.
@@ -161,7 +145,8 @@ fn methods_behind(result: &Value) -> Vec<String> {
     methods
 }
 
-fn print_methods(runs: &BTreeMap<PathBuf, Checked>) {
+/// Returns what each method is worth: it is skipped on the properties that it decides.
+pub(crate) fn methods(shell: &Shell, runs: &Runs) -> String {
     let mut wins = BTreeMap::<String, Vec<(&Path, &str)>>::new();
     for (model, run) in runs {
         for result in &run.results {
@@ -171,14 +156,12 @@ fn print_methods(runs: &BTreeMap<PathBuf, Checked>) {
         }
     }
 
-    println!(
-        "| Method | Verdicts | Needed for | Seconds with it | Without it |\n| --- | --: | --- | --: | --: |"
-    );
+    let mut table = "| Method | Verdicts | Needed for | Seconds with it | Without it |\n| --- | --: | --- | --: | --: |\n".to_owned();
     for (method, wins) in &wins {
         let mut trials = wins.iter().step_by(wins.len().div_ceil(MAX_TRIALS));
         let example = trials.find_map(|&(model, property)| {
-            let with = Checked::new(model, &["-p", property]);
-            let without = Checked::new(model, &["-p", property, "--skip", method]);
+            let with = Checked::new(shell, model, &["-p", property]);
+            let without = Checked::new(shell, model, &["-p", property, "--skip", method]);
             let outcome = match without.lost(&with) {
                 0 if without.is_much_slower(&with) => format!("{:.2}", without.seconds),
                 0 => return None,
@@ -187,49 +170,40 @@ fn print_methods(runs: &BTreeMap<PathBuf, Checked>) {
             let name = model.file_name().expect("a file").display();
             Some(format!("`{property}` of `{name}` | {:.2} | {outcome}", with.seconds))
         });
-        println!(
-            "| `{method}` | {} | {} |",
+        table += &format!(
+            "| `{method}` | {} | {} |\n",
             wins.len(),
             example.as_deref().unwrap_or("none of the trials | |")
         );
     }
+    table
 }
 
-fn print_edits(runs: &BTreeMap<PathBuf, Checked>) {
-    println!("| Edit | Models | Lost verdicts | Much slower |\n| --- | --: | --: | --: |");
-    let copy = scratch("rws");
+/// Returns the cost of each harmless edit.
+pub(crate) fn edits(shell: &Shell, runs: &Runs) -> String {
+    let mut table = "| Edit | Models | Lost verdicts | Much slower |\n| --- | --: | --: | --: |\n".to_owned();
+    let copy = shell.scratch().join("edited.rws");
     for edit in Edit::ALL {
         let [mut models, mut lost, mut slower] = [0; 3];
         for (model, original) in runs.iter().filter(|(model, _)| model.extension() == copy.extension()) {
             let Some(edited) = edit.apply(&fs::read_to_string(model).expect("a model")) else { continue };
             fs::write(&copy, edited).expect("a temporary file");
 
-            let run = Checked::new(&copy, &[]);
+            let run = Checked::new(shell, &copy, &[]);
             models += 1;
             lost += run.lost(original);
             slower += usize::from(run.is_much_slower(original));
         }
-        println!("| {edit:?} | {models} | {lost} | {slower} |");
+        table += &format!("| {edit:?} | {models} | {lost} | {slower} |\n");
     }
-    fs::remove_file(copy).expect("the file can be removed");
+    table
 }
 
-fn main() {
+/// Checks each rewriting system of the corpus.
+pub(crate) fn run_corpus(shell: &Shell) -> Runs {
     let mut models = Vec::new();
     for top in ["examples", "tests/cases/rewriting"] {
-        add_models(&root().join(top), &mut models);
+        add_models(Path::new(top), &mut models);
     }
-    let runs = models.iter().map(|model| (model.clone(), Checked::new(model, &[]))).collect();
-
-    let table = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
-    let is_selected = |name| table.as_ref().is_none_or(|table| table == name);
-    if is_selected("work") {
-        print_work(&runs);
-    }
-    if is_selected("methods") {
-        print_methods(&runs);
-    }
-    if is_selected("edits") {
-        print_edits(&runs);
-    }
+    models.iter().map(|model| (model.clone(), Checked::new(shell, model, &[]))).collect()
 }

@@ -1,0 +1,54 @@
+//! The measured tables in the book. Each follows a line `<!-- cargo measure NAME (commit HASH) -->`.
+
+use crate::read;
+
+const PAGES: [&str; 3] =
+    ["docs/internals/equivalences.md", "docs/internals/performance.md", "docs/internals/strategy.md"];
+const MARKER: &str = "<!-- cargo measure ";
+
+/// Returns the names of the tables that the book shows.
+pub(crate) fn names() -> Vec<String> {
+    let mut names = Vec::new();
+    for page in PAGES {
+        names.extend(read(page).lines().filter_map(name_in).map(str::to_owned));
+    }
+    names
+}
+
+/// Replaces a table, if the book shows it.
+pub(crate) fn update(name: &str, commit: &str, table: &str) {
+    for page in PAGES {
+        std::fs::write(page, replaced(&read(page), name, commit, table)).expect("the page is writable");
+    }
+}
+
+fn name_in(line: &str) -> Option<&str> {
+    line.strip_prefix(MARKER)?.split(' ').next()
+}
+
+fn replaced(page: &str, name: &str, commit: &str, table: &str) -> String {
+    let mut text = String::new();
+    let mut lines = page.split_inclusive('\n').peekable();
+    while let Some(line) = lines.next() {
+        if name_in(line) == Some(name) {
+            text += &format!("{MARKER}{name} (commit {commit}) -->\n{table}");
+            while lines.next_if(|line| line.starts_with('|')).is_some() {}
+        } else {
+            text += line;
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_named_table_is_replaced() {
+        let rest = "\n<!-- cargo measure rings -->\n| 3 |\n";
+        let page = format!("<!-- cargo measure ring (commit a) -->\n| 1 |\n| 2 |\n{rest}");
+        let expected = format!("<!-- cargo measure ring (commit b) -->\n| 4 |\n{rest}");
+        assert_eq!(replaced(&page, "ring", "b", "| 4 |\n"), expected);
+    }
+}
