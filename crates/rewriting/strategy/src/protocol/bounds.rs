@@ -1,4 +1,4 @@
-//! Keeps the bounds on infinite types from causing a verdict. `docs/internals/bounds.md` has the argument.
+//! Keeps the bounds on infinite types from causing a verdict. `docs/internals/numbers.md` has the argument.
 //!
 //! The condition `deadlock` of an instance includes every deadlock of the model that fits the bounds, so a proof needs no
 //! further check. It also includes *doubtful* states, in which a value beyond the bounds may enable a step.

@@ -1,7 +1,7 @@
 //! Checks a temporal property without the variables that cannot affect it, since they may keep states from repeating.
 //!
 //! The search runs on a protocol in which they are frozen. A counterexample is then extended to the whole model, and
-//! rechecked there. `docs/internals/bounds.md` has the argument.
+//! rechecked there. `docs/internals/numbers.md` has the argument.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
