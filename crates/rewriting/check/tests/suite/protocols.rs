@@ -8,17 +8,13 @@ mod decidable;
 mod diagnostics;
 mod differential;
 mod export;
-mod idioms;
 mod induction;
 mod inference;
 mod known;
-mod links;
 mod meaning;
 mod metamorphic;
 mod petri;
 mod product;
-mod progress;
-mod queues;
 mod rankings;
 mod refutation;
 mod schedule;
@@ -36,6 +32,9 @@ use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selectio
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::ALL;
+
+/// The searches that would find a counterexample before a wrong proof.
+const SEARCHES: &str = "search,probe";
 
 fn source(text: &str) -> Arc<SourceFile> {
     Arc::new(SourceFile::new("model.rws", text))

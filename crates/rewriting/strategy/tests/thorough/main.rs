@@ -12,6 +12,5 @@ mod last_resort;
 mod liveness;
 mod runs;
 mod shared;
-mod summaries;
 mod terms;
 mod verdicts;

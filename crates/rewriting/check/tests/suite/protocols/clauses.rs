@@ -1,4 +1,4 @@
-//! Proofs by clauses: no proof contradicts an instance, and no forgery is accepted.
+//! Proofs by clauses: each feature of the engine yields a proof, and no forgery is accepted.
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -11,17 +11,12 @@ use paramcheck_rewriting_protocol::property;
 use paramcheck_rewriting_protocol::property::Definitions;
 use paramcheck_rewriting_syntax::parse;
 use paramcheck_rewriting_test_support::Context;
-use paramcheck_rewriting_test_support::counted::cases;
-use paramcheck_rewriting_test_support::random::protocol as random;
-use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
+use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Session;
-use paramcheck_test_support::traces::replay;
 
-use super::{load, sized, source, try_load};
-use crate::suite::ALL;
+use super::{load, source};
 
 /// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
 /// the properties that are violated. Returns nothing for an invalid model.
@@ -93,79 +88,6 @@ pub(super) fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<S
     checked.err().map(|reason| reason.to_string())
 }
 
-/// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
-/// numbers of proofs by clauses and of counterexamples.
-fn compare(text: &str) -> [usize; 2] {
-    let Some(mut model) = try_load(&source(text)).model else { return [0, 0] };
-    let results = prove(&mut *model, &Budget::unlimited().with_work(2_000));
-    let proved = results.iter().filter(|result| result.verdict() == Verdict::Proved).collect_vec();
-    let is_by_clauses = |result: &&&CheckResult| result.details.iter().any(|detail| detail.key == "clauses");
-    for size in (1..=4).filter(|_| !proved.is_empty()) {
-        let explored = sized(&*model, size..=size).and_then(|instances| {
-            let properties = proved
-                .iter()
-                .flat_map(|result| named(&*instances, &result.property.name))
-                .unique()
-                .collect_vec();
-            let options = Options { max_states: Some(3_000), ..Options::default() };
-            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(16_000))
-        });
-        for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
-            assert!(
-                proved.iter().all(|result| result.property != violated.property),
-                "{} at size {size}",
-                violated.property.name
-            );
-        }
-    }
-    let traces = results.iter().filter_map(CheckResult::trace).map(|trace| replay(ALL, &source(text), trace));
-    [proved.iter().filter(is_by_clauses).count(), traces.count()]
-}
-
-fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
-    let mut proofs = 0;
-    let mut traces = 0;
-    for seed in seeds {
-        let (text, _) = random::protocol(seed, fragment);
-        // Proofs of liveness have their own test.
-        let text = text.lines().filter(|line| !line.starts_with("live ")).join("\n");
-        let _context = Context(seed, &text);
-        let [proved, violated] = compare(&text);
-        (proofs, traces) = (proofs + proved, traces + violated);
-    }
-    assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
-}
-
-#[test]
-fn no_proof_of_a_past_failure_has_a_counterexample() {
-    for model in corpus::regressions("clauses") {
-        let _context = Context(0, &model.text);
-        let [proofs, _] = compare(&model.text);
-        assert!(proofs > 0, "{}", model.name);
-    }
-}
-
-#[test]
-fn no_proof_in_the_finite_fragment_has_a_counterexample() {
-    compare_random(Fragment::Finite, seeds(60, 350));
-}
-
-#[test]
-fn no_proof_in_the_relational_fragment_has_a_counterexample() {
-    compare_random(Fragment::Relational, seeds(100, 150));
-}
-
-#[test]
-fn no_proof_in_the_whole_language_has_a_counterexample() {
-    compare_random(Fragment::Whole, seeds(90, 100));
-}
-
-#[test]
-#[ignore = "few of these models have a proof, so it needs many"]
-fn slow_no_proof_with_sets_and_counts_has_a_counterexample() {
-    compare_random(Fragment::Notation, seeds(130, 130));
-}
-
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
 pub(super) fn mutations(text: &str) -> Vec<String> {
     let lines = text.lines().collect_vec();
@@ -190,18 +112,6 @@ pub(super) fn mutations(text: &str) -> Vec<String> {
     changed
         .map(|(number, line)| [&lines[..number], &[line.as_str()], &lines[number + 1..]].concat().join("\n"))
         .collect()
-}
-
-#[test]
-fn no_proof_for_a_mutated_case_has_a_counterexample() {
-    let correct =
-        cases().into_iter().filter(|case| case.properties.values().any(|it| it.verdict == Verdict::Proved));
-    let mut proofs = 0;
-    for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
-        let _context = Context(0, &text);
-        proofs += compare(&text)[0];
-    }
-    assert_enough!(proofs >= 10, "{proofs} proofs");
 }
 
 /// The properties whose proofs the other tests use: one for each feature of the engine.

@@ -10,11 +10,10 @@ use paramcheck_rewriting_clauses::{Depth, Property};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_strategy::protocol::clauses::{Claim, search};
-use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
-use paramcheck_rewriting_test_support::{Context, nets};
+use paramcheck_rewriting_test_support::nets;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, every, seeds};
+use paramcheck_test_support::scale::every;
 use paramcheck_test_support::tools::Session;
 use serde_json::{Value, json};
 
@@ -42,12 +41,12 @@ pub(super) fn why(text: &str, property: &str) -> String {
     family.explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap().remarks.join("\n")
 }
 
-fn refutations(proof: &mut Induction) -> impl Iterator<Item = &mut Refutation> {
+pub(super) fn refutations(proof: &mut Induction) -> impl Iterator<Item = &mut Refutation> {
     let lemmas = proof.lemmas.iter_mut().flat_map(|lemma| lemma.steps.iter_mut().chain([&mut lemma.start]));
     lemmas.chain(&mut proof.error)
 }
 
-fn is_split(inference: &Inference) -> bool {
+pub(super) fn is_split(inference: &Inference) -> bool {
     matches!(inference, Inference::Split { .. })
 }
 
@@ -297,78 +296,6 @@ fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
         }
     }
     assert!(accepted >= 5, "{accepted}");
-}
-
-#[test]
-#[expect(clippy::print_stdout, reason = "long runs report their statistics")]
-fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
-    let mut proofs = 0;
-    let mut with_splits = 0;
-    for seed in seeds(25, 150) {
-        let (text, _) = protocol(seed, Fragment::Thresholds);
-        let _context = Context(seed, &text);
-        let model = load(&source(&text));
-        let properties = ["agreement", "validity", "supported"].map(|name| named(&*model, name)[0]);
-        let options = Options { max_states: Some(1), ..Options::default() };
-        let results =
-            check_with_defaults(&*model, &properties, &options, &Budget::unlimited().with_work(2_000));
-        let mut proved = Vec::new();
-        for (property, result) in properties.into_iter().zip(results.unwrap()) {
-            if result.verdict() == Verdict::Proved {
-                proved.push(property);
-                with_splits +=
-                    usize::from(model.family().unwrap().certificate(&result).unwrap().contains("\"split\""));
-            }
-        }
-        if !proved.is_empty() {
-            assert_eq!(explore(&*model, &proved, 7), vec![Verdict::Proved; proved.len()]);
-        }
-        proofs += proved.len();
-    }
-    println!("{proofs} proofs, of which {with_splits} have a split");
-    assert_enough!(with_splits >= 8, "{with_splits}");
-}
-
-/// Samples would drop a false invariant before an unsound rule could prove it. Here the prover has none, and gets its
-/// candidate lemmas from the guards.
-#[test]
-#[expect(clippy::print_stdout, reason = "long runs report their statistics")]
-fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
-    let mut proofs = 0;
-    let mut with_splits = 0;
-    for seed in seeds(25, 150) {
-        let text = with_candidate_lemmas(&protocol(seed, Fragment::Thresholds).0);
-        let _context = Context(seed, &text);
-        let mut certificates = prove_without_samples(&text);
-        let model = load(&source(&text));
-        let proved =
-            certificates.iter().map(|certificate| named(&*model, &certificate.error)[0]).collect_vec();
-        if !proved.is_empty() {
-            assert_eq!(explore(&*model, &proved, 7), vec![Verdict::Proved; proved.len()]);
-        }
-        proofs += proved.len();
-        for certificate in &mut certificates {
-            let mut steps = refutations(certificate.induction.as_mut().unwrap()).flatten();
-            with_splits += usize::from(steps.any(|step| is_split(step)));
-        }
-    }
-    println!("{proofs} proofs, of which {with_splits} have a split");
-    assert_enough!(with_splits >= 8, "{with_splits}");
-}
-
-/// Adds the lemmas that a user would try for a random voting protocol. Any of them may be false.
-fn with_candidate_lemmas(text: &str) -> String {
-    let between = |start: &str, end: char| text.split_once(start).unwrap().1.split_once(end).unwrap().0;
-    format!(
-        "{text}
-        invariant few_faults = {};
-        invariant asked = forall n in A: n.vote == yes => proposed;
-        invariant ayes = accepted => {};
-        invariant noes = rejected => {};",
-        between("init ", ';'),
-        between("accept() when", '{'),
-        between("reject() when", '{'),
-    )
 }
 
 /// Returns the accepted certificates of the invariants that are inductive as written.

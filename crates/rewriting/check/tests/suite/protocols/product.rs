@@ -38,7 +38,7 @@ static DEADLOCK: std::sync::LazyLock<Expr> =
     std::sync::LazyLock::new(|| Expr::condition(ExprKind::Deadlock, Span::default()));
 
 /// All safety properties, in the order of the model's.
-fn goals(protocol: &Protocol) -> Vec<(&str, SafetyGoal<'_>)> {
+pub(super) fn goals(protocol: &Protocol) -> Vec<(&str, SafetyGoal<'_>)> {
     let declared = protocol.properties.iter().map(|it| (it.name.as_str(), SafetyGoal::Condition(&it.error)));
     [("deadlock", SafetyGoal::Condition(&DEADLOCK)), ("fault", SafetyGoal::Fault)]
         .into_iter()
@@ -72,9 +72,9 @@ fn closure<S: Clone + Eq + Hash>(
 
 /// The number of states of an instance, and the number of those that violate a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Tally {
+pub(super) struct Tally {
     states: usize,
-    errors: usize,
+    pub(super) errors: usize,
 }
 
 /// Explores the instance of the product that corresponds to `architecture`, unless it is too large.
@@ -132,7 +132,7 @@ fn maps_back(protocol: &Protocol, product: &Product, goal: SafetyGoal<'_>, archi
 }
 
 /// Explores an instance with the reference interpreter, for each of [`goals`], unless it is too large.
-fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
+pub(super) fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
     let budget = Budget::unlimited();
     let signature = signature(protocol, protocol.properties.iter().map(|it| &it.error));
     let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
@@ -356,7 +356,7 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
 }
 
 /// Checks a property for all sizes, after a search of at most `max_states`. Choosing invariants turns off the clauses.
-fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckResult> {
+pub(super) fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckResult> {
     let id = PropertyId::new(model.properties().iter().position(|it| it.name == name)?);
     let options =
         Options { max_states: Some(max_states), invariants: Some("trap,mutex"), ..Options::default() };
@@ -400,25 +400,6 @@ fn the_cases_have_these_proofs_and_no_wrong_ones() {
         }
     }
     insta::assert_snapshot!(proved.join("\n"));
-}
-
-#[test]
-fn no_proof_for_a_random_protocol_has_a_counterexample() {
-    let mut proofs = 0;
-    for seed in seeds(12, 12) {
-        let (text, protocol) = random::protocol(seed, Fragment::Finite);
-        let _context = Context(seed, &text);
-        let model = load(&source(&text));
-        let instances = (1..=4).flat_map(|size| nets(&protocol.architecture, size).take(3));
-        let tallies = instances.filter_map(|net| interpret(&protocol, &net)).collect_vec();
-        for (position, (name, _)) in goals(&protocol).into_iter().enumerate() {
-            if let Some(result) = check_one(&*model, name, 100).filter(|it| it.verdict() == Verdict::Proved) {
-                assert!(tallies.iter().all(|tallies| tallies[position].errors == 0), "{name}");
-                proofs += usize::from(model.family().unwrap().certificate(&result).is_some());
-            }
-        }
-    }
-    assert_enough!(proofs >= 4, "{proofs} proofs");
 }
 
 #[test]

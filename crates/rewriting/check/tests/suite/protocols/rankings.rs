@@ -13,23 +13,20 @@ use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
-use paramcheck_rewriting_test_support::Context;
-use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::{load, sized, source};
 
 /// A model with the name of one liveness property.
-struct Subject<'a> {
+pub(super) struct Subject<'a> {
     text: String,
     protocol: Protocol,
     name: &'a str,
 }
 
 impl<'a> Subject<'a> {
-    fn new(text: &str, name: &'a str) -> Self {
+    pub(super) fn new(text: &str, name: &'a str) -> Self {
         let loaded = lower::load(text);
         let protocol = loaded.protocol.unwrap_or_else(|| panic!("{:?}\n{text}", loaded.diagnostics));
         Subject { text: text.to_owned(), protocol, name }
@@ -49,7 +46,7 @@ impl<'a> Subject<'a> {
     }
 
     /// Searches for a proof, or proves the obligations of a given argument. The checker must accept the result.
-    fn prove(&self, argument: Option<&Argument>, work: u64) -> Option<RankingCertificate> {
+    pub(super) fn prove(&self, argument: Option<&Argument>, work: u64) -> Option<RankingCertificate> {
         let budget = &Budget::unlimited().with_work(work);
         let fairness = &self.protocol.fairness;
         let mut rankings = Vec::new();
@@ -273,23 +270,6 @@ fn an_argument_that_relies_on_a_bound_proves_nothing() {
     let countdown =
         Subject::new("var x: nat = any; action go() when x > 0 { x -= 1; } live it = terminates;", "it");
     assert!(countdown.prove(Some(&ranked(set("k in nat", "k < x"), false)), 2_000).is_some());
-}
-
-#[test]
-#[ignore = "few random liveness properties hold"]
-fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {
-    let mut proofs = 0;
-    for seed in seeds(100, 100) {
-        let (text, _) = protocol(seed, Fragment::Whole);
-        let _context = Context(seed, &text);
-        for subject in ["l0", "l1"].map(|name| Subject::new(&text, name)) {
-            if subject.prove(None, 3_000).is_some() {
-                assert!(!subject.is_violated(), "{}", subject.name);
-                proofs += 1;
-            }
-        }
-    }
-    assert_enough!(proofs >= 10, "{proofs}");
 }
 
 #[test]

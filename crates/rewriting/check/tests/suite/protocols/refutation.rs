@@ -1,143 +1,276 @@
-//! The interpreter on the syntax tree, which has real integers and lists, refutes no verdict and no state count.
+//! No small instance refutes a proof about a generated model.
+//!
+//! Each test fills in a [`Row`] with its models, its prover, its oracles and the minimum number of uses of each rule.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+mod harness;
+mod models;
+mod oracles;
+mod provers;
 
-use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{Bounds, CheckResult, Model, Options, Selection, Status};
-use paramcheck_rewriting_interpreter::comparison::Lowering;
+use itertools::Itertools;
+use paramcheck_interface::Verdict;
+use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_rules::bounds::DEFAULT_BOUND;
-use paramcheck_rewriting_test_support::lowering::with_lowering;
-use paramcheck_rewriting_test_support::random;
-use paramcheck_rewriting_unfolding::enumerate::trees;
-use paramcheck_rewriting_unfolding::term::parse_term;
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
+use paramcheck_rewriting_test_support::random::queues::with_abstraction;
+use paramcheck_rewriting_test_support::{counted, random};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
+use paramcheck_test_support::scale::{every, seeds};
 
-use super::{load, sized, source};
+use self::harness::Minimum::{AtLeast, OneIn};
+use self::harness::{Case, Minimum, Row};
+use self::oracles::{Search, exhaustive, interpreter};
+use super::SEARCHES;
+use super::clauses::mutations;
 
-/// The searches that would find a counterexample before a wrong proof.
-pub(super) const SEARCHES: &str = "search,probe";
-
-/// The maximum number of states that the interpreter evaluates in one instance.
-const MAX_STATES: usize = 150;
-
-/// The work for all properties of one model: the units for all sizes, and the budget checks for one instance.
-const MAX_WORK: u64 = 20_000;
-const MAX_CHECKS: u64 = 160_000;
-
-/// The time for the model of a fresh seed, since checking a certificate can take minutes within [`MAX_WORK`]. The
-/// thresholds hold without these models, so they do not depend on the machine.
-const MAX_FRESH_TIME: Duration = Duration::from_secs(30);
-
-/// The numbers of models, and of the verdicts of each kind, that were compared.
-type Tally = BTreeMap<&'static str, usize>;
-
-fn results(model: &mut dyn Model, skip: Option<&str>, budget: &Budget) -> Vec<CheckResult> {
-    let properties = paramcheck_driver::select(model, &[]).properties;
-    let options = Options { skip, max_states: Some(2_000), ..Options::default() };
-    let work = if model.family().is_some() { MAX_WORK } else { MAX_CHECKS };
-    check_with_defaults(model, &properties, &options, &budget.with_work(work)).unwrap()
+fn generate(seeds: impl Iterator<Item = u64>, text: impl Fn(u64) -> String) -> Vec<Case> {
+    seeds.map(|seed| Case { seed, text: text(seed) }).collect()
 }
 
-/// Returns the properties that the interpreter finds violated with this size and bound.
-pub(super) fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<String> {
-    let system = &lowering.protocol.architecture;
-    let mut violated = BTreeSet::new();
-    for tree in trees(&system.without_bounds(), size) {
-        let tree = system.with_bounds(tree, &system.bounds_from(bound));
-        violated.extend(lowering.explore(&tree, MAX_STATES, &Budget::unlimited()).unwrap().violated);
-    }
-    violated
+fn valid(cases: impl IntoIterator<Item = Case>) -> Vec<Case> {
+    cases.into_iter().filter(Case::is_valid).collect()
 }
 
-/// Compares the verdicts for one instance and for all sizes.
-fn compare(lowering: &Lowering<'_>, text: &str, seed: u64, tally: &mut Tally) {
-    *tally.entry("models").or_default() += 1;
+fn safety(cases: Vec<Case>, minimums: &[(&'static str, Minimum)]) {
+    const SEARCH: Search = Search { sizes: 1..=4, max_states: 3_000, work: 16_000 };
+    let row = Row {
+        cases,
+        prover: provers::safety,
+        oracles: &[("false", |case, names| SEARCH.each_size(case, names))],
+        confirm: oracles::replays,
+        minimums,
+    };
+    row.run();
+}
 
-    let mut model = load(&source(text));
-    let mut in_instance = violations(lowering, 1, DEFAULT_BOUND);
-    let anywhere = &(&in_instance | &violations(lowering, 1, 6)) | &violations(lowering, 2, DEFAULT_BOUND);
-    // The witness of this violation may exceed the bound.
-    in_instance.remove("everywhere");
+fn random_safety(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
+    let cases = valid(generate(seeds, |seed| models::safety(seed, fragment)));
+    safety(cases, &[("clauses", AtLeast(30)), ("counterexamples", AtLeast(30))]);
+}
 
-    let instances = Some(Box::new(Selection::Sizes(1..=1)));
-    let selection = Selection::Bounded { instances, bounds: Bounds::All(DEFAULT_BOUND) };
-    let selected = model.family().unwrap().select(&selection, None, &Budget::unlimited());
-    let budget = &if is_fresh(seed) { Budget::for_duration(MAX_FRESH_TIME) } else { Budget::unlimited() };
-    let bounded = results(&mut *selected.or_else(|_| sized(&*model, 1..=1)).unwrap(), None, budget);
-    let general = results(&mut *model, Some(SEARCHES), budget);
-    for (results, violated, kind) in [(bounded, in_instance, "bounded proofs"), (general, anywhere, "proofs")]
-    {
-        for CheckResult { property, status, .. } in results {
-            let name = &property.name;
-            match status {
-                Status::Proved { .. } => {
-                    assert!(!violated.contains(name), "seed {seed}: `{name}` is among the {kind}\n{text}");
-                    *tally.entry(kind).or_default() += 1;
-                }
-                Status::Violated { trace } => {
-                    let tree = parse_term(&lowering.protocol.architecture, &trace.instance.unwrap()).unwrap();
-                    let found = lowering.explore(&tree, MAX_STATES, &Budget::unlimited()).unwrap();
-                    let is_confirmed = found.violated.contains(name);
-                    assert!(
-                        is_confirmed || !found.is_complete,
-                        "seed {seed}: `{name}` is not violated\n{text}"
-                    );
-                    *tally.entry("counterexamples").or_default() += usize::from(is_confirmed);
-                }
-                Status::Unknown { .. } => *tally.entry("unknown").or_default() += 1,
-            }
-        }
+#[test]
+fn no_proof_in_the_finite_fragment_has_a_counterexample() {
+    random_safety(Fragment::Finite, seeds(60, 350));
+}
+
+#[test]
+fn no_proof_in_the_relational_fragment_has_a_counterexample() {
+    random_safety(Fragment::Relational, seeds(100, 150));
+}
+
+#[test]
+fn no_proof_in_the_whole_language_has_a_counterexample() {
+    random_safety(Fragment::Whole, seeds(90, 100));
+}
+
+#[test]
+#[ignore = "few of these models have a proof, so it needs many"]
+fn slow_no_proof_with_sets_and_counts_has_a_counterexample() {
+    random_safety(Fragment::Notation, seeds(130, 130));
+}
+
+#[test]
+fn no_proof_of_a_past_failure_has_a_counterexample() {
+    for model in corpus::regressions("clauses") {
+        safety(vec![Case { seed: 0, text: model.text }], &[("clauses", AtLeast(1))]);
     }
 }
 
-/// Compares the valid models of `seeds`, which must have `minimum` verdicts of each kind.
-fn assert_irrefutable(generate: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: usize) {
-    let mut tally = Tally::new();
-    for seed in seeds {
-        let text = generate(seed);
-        with_lowering(&text, &text, |lowering| compare(lowering, &text, seed, &mut tally));
-    }
+#[test]
+fn no_proof_for_a_mutated_case_has_a_counterexample() {
+    let mut correct = counted::cases();
+    correct.retain(|case| case.properties.values().any(|outcome| outcome.verdict == Verdict::Proved));
+    let texts = every(47, 1, correct.iter().flat_map(|case| mutations(&case.source.text)));
+    safety(valid(texts.map(|text| Case { seed: 0, text })), &[("clauses", AtLeast(10))]);
+}
 
-    for kind in ["models", "proofs", "bounded proofs", "counterexamples"] {
-        assert_enough!(tally.get(kind) >= Some(&minimum), "{tally:?}");
-    }
+#[test]
+fn no_proof_for_a_random_protocol_has_a_counterexample() {
+    let row = Row {
+        cases: generate(seeds(12, 12), |seed| protocol(seed, Fragment::Finite).0),
+        prover: provers::products,
+        oracles: &[("false", |case, _| oracles::reference(case))],
+        confirm: oracles::replays,
+        minimums: &[("certificate", AtLeast(4))],
+    };
+    row.run();
+}
+
+#[test]
+fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
+    let row = Row {
+        cases: generate(seeds(25, 150), |seed| protocol(seed, Fragment::Thresholds).0),
+        prover: provers::voting,
+        oracles: &[("false", oracles::seven_nodes)],
+        confirm: oracles::replays,
+        minimums: &[("split", AtLeast(8))],
+    };
+    row.run();
+}
+
+/// Samples would drop a false invariant before an unsound rule could prove it. Here the prover has none, and gets its
+/// candidate lemmas from the guards.
+#[test]
+fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
+    let row = Row {
+        cases: generate(seeds(25, 150), |seed| {
+            models::with_candidate_lemmas(&protocol(seed, Fragment::Thresholds).0)
+        }),
+        prover: provers::without_samples,
+        oracles: &[("false", oracles::seven_nodes)],
+        confirm: oracles::replays,
+        minimums: &[("split", AtLeast(8))],
+    };
+    row.run();
+}
+
+#[test]
+fn no_proof_along_links_has_a_counterexample() {
+    const SEARCH: Search = Search { sizes: 2..=4, max_states: 1_000, work: 1_000 };
+    let row = Row {
+        cases: generate(seeds(30, 970), random::links::text),
+        prover: provers::along_links,
+        oracles: &[("false", |case, names| SEARCH.each_size(case, names))],
+        confirm: oracles::replays,
+        minimums: &[("links", OneIn(10))],
+    };
+    row.run();
+}
+
+/// Compares the verdicts for all sizes and for one instance. Each kind of verdict must occur `minimum` times.
+fn numbers(text: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: usize) {
+    let mut cases = generate(seeds, text);
+    cases.retain(|case| lower::load(&case.text).protocol.is_some());
+
+    let all_sizes = Row {
+        cases,
+        prover: provers::numbers,
+        oracles: &[
+            ("false", |case, _| interpreter(case, 1, DEFAULT_BOUND)),
+            ("false with a larger bound", |case, _| interpreter(case, 1, 6)),
+            ("false with two components", |case, _| interpreter(case, 2, DEFAULT_BOUND)),
+        ],
+        confirm: oracles::is_interpreted,
+        minimums: &[("models", AtLeast(minimum)), ("proofs", AtLeast(minimum))],
+    };
+    all_sizes.run();
+
+    let one_instance = Row {
+        prover: provers::bounded_numbers,
+        oracles: &[("false within the bound", |case, _| {
+            let mut violated = interpreter(case, 1, DEFAULT_BOUND);
+            // The witness of this violation may exceed the bound.
+            violated.remove("everywhere");
+            violated
+        })],
+        minimums: &[("proofs", AtLeast(minimum)), ("counterexamples", AtLeast(minimum))],
+        ..all_sizes
+    };
+    one_instance.run();
 }
 
 #[test]
 fn no_verdict_about_numbers_and_sequences_is_refuted() {
-    assert_irrefutable(random::unbounded::small_text, seeds(30, 200), 10);
+    numbers(random::unbounded::small_text, seeds(30, 200), 10);
 }
 
 #[test]
 fn no_verdict_about_larger_models_with_numbers_is_refuted() {
-    assert_irrefutable(random::unbounded::text, seeds(8, 10), 4);
+    numbers(random::unbounded::text, seeds(8, 10), 4);
 }
 
 #[test]
 fn no_verdict_about_idioms_is_refuted() {
-    assert_irrefutable(random::idioms::text, seeds(25, 70), 10);
+    numbers(random::idioms::text, seeds(25, 70), 10);
 }
 
-/// The counts come from an independent implementation.
 #[test]
-fn the_interpreter_finds_the_known_numbers_of_states() {
-    for (path, size, bounds, states) in [
-        ("tests/cases/rewriting/unbounded/ticket.rws", 3, &[4][..], 179),
-        ("tests/cases/rewriting/unbounded/bakery.rws", 2, &[3], 165),
-        ("examples/variables/lamport-mutex.rws", 2, &[3, 3], 188),
-        ("examples/variables/raft.rws", 2, &[2, 2], 425),
-        ("tests/cases/rewriting/unbounded/raft-messages.rws", 2, &[2, 1], 249),
-    ] {
-        let text = corpus::read(path).text;
-        let found = with_lowering(&text, &text, |lowering| {
-            let system = &lowering.protocol.architecture;
-            let tree = system.with_bounds(trees(&system.without_bounds(), size).next().unwrap(), bounds);
-            Lowering { properties: BTreeMap::new(), ..*lowering }.explore(&tree, states, &Budget::unlimited())
-        });
-        let found = found.flatten().unwrap();
-        assert_eq!((found.states, found.is_complete), (states, true), "{path}");
-    }
+fn no_verdict_about_large_constants_is_refuted() {
+    let one_instance = Row {
+        cases: generate(seeds(60, 1_000), |seed| models::capped(seed).0),
+        prover: provers::bounded_cap,
+        oracles: &[("false within the bound", |case, _| interpreter(case, 1, models::capped(case.seed).1))],
+        confirm: |case, name, _| {
+            assert!(interpreter(case, 1, models::capped(case.seed).1).contains(name));
+            true
+        },
+        minimums: &[("proofs", OneIn(5)), ("counterexamples", OneIn(10))],
+    };
+    one_instance.run();
+
+    let all_sizes = Row {
+        prover: provers::cap,
+        oracles: &[("false", |case, _| interpreter(case, 1, 24))],
+        confirm: oracles::replays,
+        minimums: &[("proofs", OneIn(5))],
+        ..one_instance
+    };
+    all_sizes.run();
+}
+
+#[test]
+fn proofs_for_all_sizes_hold_on_instances() {
+    const SEARCH: Search = Search { sizes: 1..=3, max_states: 2_000, work: 11_000 };
+    let row = Row {
+        cases: valid(generate(seeds(30, 30), |seed| models::liveness(seed).0)),
+        prover: provers::live_products,
+        oracles: &[("false", |case, names| SEARCH.each_property(case, names))],
+        confirm: oracles::replays,
+        minimums: &[("whole", AtLeast(11)), ("projected", AtLeast(11)), ("open", AtLeast(21))],
+    };
+    row.run();
+}
+
+#[test]
+#[ignore = "few random liveness properties hold"]
+fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {
+    const SEARCH: Search = Search { sizes: 1..=3, max_states: 10_000, work: u64::MAX };
+    let row = Row {
+        cases: generate(seeds(100, 100), |seed| protocol(seed, Fragment::Whole).0),
+        prover: provers::ranking,
+        oracles: &[("false", |case, names| SEARCH.each_property(case, names))],
+        confirm: oracles::replays,
+        minimums: &[("proofs", AtLeast(10))],
+    };
+    row.run();
+}
+
+#[test]
+fn no_proof_with_counters_or_hints_is_refuted() {
+    let cases = generate(seeds(60, 150), |seed| protocol(seed, Fragment::Progress).0);
+    let row = Row {
+        cases: cases.into_iter().unique_by(|case| case.text.clone()).collect(),
+        prover: provers::progress,
+        oracles: &[("false", |case, _| {
+            // These instances have up to three components of each type.
+            let size = 2 + case.protocol().architecture.types.len();
+            exhaustive(&case.text, size, &["it", "fault"])
+        })],
+        confirm: oracles::replays,
+        minimums: &[
+            ("proofs", AtLeast(10)),
+            ("false", AtLeast(10)),
+            ("counter", AtLeast(2)),
+            ("history", AtLeast(2)),
+            ("least element", AtLeast(2)),
+            ("lemma", AtLeast(2)),
+            ("induction", AtLeast(2)),
+        ],
+    };
+    row.run();
+}
+
+#[test]
+fn no_ranking_with_unbounded_numbers_is_refuted() {
+    let row = Row {
+        cases: generate(seeds(20, 980), |seed| with_abstraction(seed)[0].clone()),
+        prover: |case| provers::certified(case, &["it"], SEARCHES, 5_000),
+        oracles: &[
+            ("false", |case, names| exhaustive(&case.text, 2, names)),
+            ("false beyond the bounds", |case, names| exhaustive(&with_abstraction(case.seed)[1], 2, names)),
+        ],
+        confirm: oracles::replays,
+        minimums: &[("set of numbers", OneIn(10)), ("false beyond the bounds", OneIn(10))],
+    };
+    row.run();
 }

@@ -8,16 +8,15 @@ use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
 use paramcheck_rewriting_automata::direct::live::LivenessOutcome;
 use paramcheck_rewriting_certificate::check::live::Claim;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
-use paramcheck_rewriting_protocol::model::{Protocol, Type};
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_rewriting_strategy::live::prove_claim;
 use paramcheck_rewriting_test_support::Context;
-use paramcheck_rewriting_test_support::random::protocol::Fragment;
-use paramcheck_rewriting_test_support::random::{Random, live, protocol as generate};
+use paramcheck_rewriting_test_support::random::{Random, live};
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
+use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 use pretty_assertions::assert_eq;
 
@@ -153,111 +152,7 @@ fn a_cycle_says_that_values_are_not_chosen_fairly() {
     }
 }
 
-/// Random fairness declarations and liveness properties for a protocol whose first type has states.
-fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
-    let system = &protocol.architecture;
-    let mut text = format!("fair {} *;\n", random.pick(&["weak", "strong"]));
-    let actions = protocol
-        .actions
-        .iter()
-        .filter(|action| action.arrow.is_none())
-        .map(|action| &action.name)
-        .collect_vec();
-    match actions[..] {
-        [first, second, ..] if random.chance(30) => {
-            text += &format!("fair {} {first} | {second};\n", random.pick(&["weak", "strong"]))
-        }
-        [.., last] if random.chance(40) => {
-            text += &format!("{} {last};\n", random.pick(&["unfair", "fair weak", "fair strong"]))
-        }
-        _ => {}
-    }
-    let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
-    for (port, _) in interactions.flat_map(|own| &own.participants).unique_by(|(port, _)| *port) {
-        if random.chance(40) {
-            text += &format!("fair {} each {};\n", random.pick(&["weak", "strong"]), system.ports[*port]);
-        }
-    }
-    let (id, ty) = system.types.enumerate().next().unwrap();
-    let name = &ty.name;
-    let states = ty.states.iter().map(|state| &state.name).collect_vec();
-    let mut atoms = states.iter().map(|state| format!("c.state == {state}")).collect_vec();
-    for variable in protocol.variables.iter().filter(|own| own.indices.is_empty() && own.ty == Type::BOOL) {
-        let read = variable.owner.map_or(Some(""), |owner| (owner == id).then_some("c."));
-        atoms.extend(
-            read.into_iter()
-                .flat_map(|owner| ["", "!"].map(|sign| format!("{sign}{owner}{}", variable.name))),
-        );
-    }
-    let [s, t] = [0, 1].map(|_| format!("{name}.{}", random.pick(&states)));
-    let [a, b, c] = [0, 1, 2].map(|_| random.pick(&atoms).clone());
-    let forms = [
-        "terminates".to_owned(),
-        format!("{s} ~> {t}"),
-        format!("{t} ~> some {s}"),
-        format!("eventually some {t}"),
-        format!("possible {t}"),
-        format!("forall c in {name}: {a} ~> ({b} | {c})"),
-        format!("forall c in {name}: {b} ~> ({a} & {c})"),
-        format!("forall d in {name}: d.state == {} ~> (exists c in {name}: {b})", states[0]),
-        format!("(forall c in {name}: {a}) ~> (exists c in {name}: {c})"),
-        format!("(exists c in {name}: {c}) ~> (forall c in {name}: {b})"),
-    ];
-    text + &forms.iter().enumerate().map(|(number, form)| format!("live l{number} = {form};\n")).join("")
-}
-
-/// The prover runs without the search for counterexamples that usually precedes it. Every other protocol omits some
-/// variables.
-#[test]
-fn proofs_for_all_sizes_hold_on_instances() {
-    let mut whole = 0;
-    let mut projected = 0;
-    let mut open = 0;
-    let budget = Budget::unlimited();
-    for seed in seeds(30, 30) {
-        let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
-        let (text, protocol) = generate::protocol(seed, fragment);
-        let random = &mut Random::new(!seed);
-        let text = match seed % 3 {
-            // These models take the prover several times as long.
-            0 if is_long() => generate::protocol(seed, Fragment::Whole).0,
-            _ => format!("{text}\n{}", liveness_of(&protocol, random)),
-        };
-        let _context = Context(seed, &text);
-        let Some(protocol) = paramcheck_rewriting_protocol::lower::load(&text).protocol else { continue };
-        let states =
-            protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
-        for (name, goal) in
-            states.chain(protocol.responses.iter().map(|own| (&own.name, LiveGoal::Response(own))))
-        {
-            let mut omitted = LiveProduct::omissible(&protocol, goal, &budget).unwrap();
-            omitted.retain(|_| seed % 2 == 1 && random.chance(if goal.is_possibility() { 20 } else { 80 }));
-            let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget.with_work(20)) else {
-                continue;
-            };
-            if !is_proved(&protocol, &product) {
-                open += 1;
-                continue;
-            }
-            *if omitted.is_empty() { &mut whole } else { &mut projected } += 1;
-            let Ok(mut model) = sized(&*load(&source(&text)), 1..=3) else { continue };
-            let selected =
-                paramcheck_driver::select(&mut *model, &[Request { text: name.clone(), kind: None }])
-                    .properties;
-            let options = Options { max_states: Some(2_000), ..Options::default() };
-            for result in check_with_defaults(&*model, &selected, &options, &budget.with_work(11_000))
-                .into_iter()
-                .flatten()
-                .filter(|result| result.property.name == *name)
-            {
-                assert_ne!(result.verdict(), Verdict::Violated, "{name}, without {omitted:?}");
-            }
-        }
-    }
-    assert_enough!(whole > 10 && projected > 10 && open > 20, "{whole}, {projected}, {open}");
-}
-
-fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
+pub(super) fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
     let granted = &product.fairness(&protocol.fairness);
     let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };

@@ -1,5 +1,7 @@
 //! Lowering keeps the meaning that the interpreter gives to the syntax tree, for random models and for the corpus.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering, Replay};
@@ -8,7 +10,7 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_test_support::lowering::with_lowering;
 use paramcheck_rewriting_test_support::random;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
-use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
+use paramcheck_rewriting_unfolding::enumerate::{smallest_tree, trees};
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
@@ -382,5 +384,26 @@ fn the_bounds_of_an_instance_may_limit_a_parameter() {
     for declared in ["param W;", "param W; assume W >= 2;", "param W, K; assume K <= 9;"] {
         let text = format!("{declared} var x, y: nat = 0; action go() when x - y < W {{ x += 1; }}");
         assert!(compare(&text, &text, 30).unwrap().is_ok(), "{declared}");
+    }
+}
+
+/// The counts come from an independent implementation.
+#[test]
+fn the_interpreter_finds_the_known_numbers_of_states() {
+    for (path, size, bounds, states) in [
+        ("tests/cases/rewriting/unbounded/ticket.rws", 3, &[4][..], 179),
+        ("tests/cases/rewriting/unbounded/bakery.rws", 2, &[3], 165),
+        ("examples/variables/lamport-mutex.rws", 2, &[3, 3], 188),
+        ("examples/variables/raft.rws", 2, &[2, 2], 425),
+        ("tests/cases/rewriting/unbounded/raft-messages.rws", 2, &[2, 1], 249),
+    ] {
+        let text = corpus::read(path).text;
+        let found = with_lowering(&text, &text, |lowering| {
+            let system = &lowering.protocol.architecture;
+            let tree = system.with_bounds(trees(&system.without_bounds(), size).next().unwrap(), bounds);
+            Lowering { properties: BTreeMap::new(), ..*lowering }.explore(&tree, states, &Budget::unlimited())
+        });
+        let found = found.flatten().unwrap();
+        assert_eq!((found.states, found.is_complete), (states, true), "{path}");
     }
 }

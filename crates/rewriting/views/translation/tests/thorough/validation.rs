@@ -11,6 +11,7 @@ use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::validation::{validate, validator};
 use paramcheck_rewriting_test_support::{Context, random};
 use paramcheck_rewriting_translation::product::TrivialProduct;
+use paramcheck_rewriting_translation::validation::{Properties, Safety, Validator};
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 /// The work limit for building one product, in budget checks.
@@ -133,4 +134,33 @@ fn the_trivial_products_of_random_systems_are_valid() {
         }
     }
     assert_enough!(instances >= 100, "{instances}");
+}
+
+/// Induction along links never asks about a formula that a small instance satisfies, but a forger could.
+#[test]
+fn the_abstractions_of_random_models_hold_in_sampled_states() {
+    for seed in seeds(30, 970) {
+        let text = random::links::text(seed);
+        let _context = Context(seed, &text);
+        let protocol = load(&text).protocol.unwrap();
+
+        let declared = protocol.properties.iter();
+        let safety = declared
+            .map(|own| Safety::without_products(&own.name, SafetyGoal::Condition(&own.error)))
+            .collect();
+        let properties =
+            Properties { safety, liveness: Vec::new(), monitored: Vec::new(), fairness: &protocol.fairness };
+        Validator::new(20, &Budget::unlimited()).protocol(&protocol, &properties).unwrap();
+    }
+}
+
+#[test]
+fn the_theory_includes_every_choice_of_a_set() {
+    let mut compared = 0;
+    for seed in seeds(12, 50) {
+        let protocol = load(&random::ranges::chosen_sets(seed)).protocol.unwrap();
+        compared +=
+            usize::from(validate(&protocol, &mut Random::new(seed), 1).translations.contains("the theory"));
+    }
+    assert_enough!(compared >= 8, "{compared}");
 }
