@@ -9,6 +9,7 @@ pub mod models;
 pub mod picture;
 pub mod process;
 pub mod program;
+pub mod random;
 mod records;
 pub mod scale;
 pub mod searches;

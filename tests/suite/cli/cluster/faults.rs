@@ -8,6 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use paramcheck_test_support::process::Process;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -80,7 +81,7 @@ fn disturbed(
     let hosts = Hosts::new(3);
     let mut children = hosts.start_all(&resuming(call, folder));
     until(|| kept(folder, process, level).is_some());
-    sleep(Duration::from_micros(rand::random_range(0..2000)));
+    sleep(Duration::from_micros(Random::new(u64::from(children[process].id())).below(2000) as u64));
     kill_process(Pid::from_child(&children[process]), signal).unwrap();
     (children.remove(process), children)
 }
@@ -97,9 +98,10 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
 
 #[test]
 fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
+    let mut random = Random::new(std::process::id().into());
     for attempt in 0..scale::count(1, 12) as usize {
         let folder = folder("cluster-killed");
-        let moment = (attempt % 3, rand::random_range(0..=8));
+        let moment = (attempt % 3, random.below(9));
         let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
         for run in wait(others) {
             // The kill may have come too late.

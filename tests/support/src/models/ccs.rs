@@ -1,11 +1,10 @@
 //! Generates random processes and choreographies that are valid and small enough to explore.
 
-use rand::rngs::SmallRng;
-use rand::{RngExt, SeedableRng};
+use crate::random::Random;
 
 /// A source of random texts.
 pub struct Generator {
-    random: SmallRng,
+    random: Random,
     /// The number of constants that processes may refer to in tail position.
     constants: usize,
 }
@@ -15,11 +14,11 @@ const ACTIONS: [&str; 3] = ["a", "b", "c"];
 impl Generator {
     /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
-        Generator { random: SmallRng::seed_from_u64(seed), constants: 0 }
+        Generator { random: Random::new(seed), constants: 0 }
     }
 
     fn below(&mut self, bound: usize) -> usize {
-        self.random.random_range(0..bound)
+        self.random.below(bound)
     }
 
     fn action(&mut self) -> String {
@@ -31,7 +30,7 @@ impl Generator {
     }
 
     fn names(&mut self) -> String {
-        let all = ACTIONS.iter().filter(|_| self.random.random_bool(0.4)).copied();
+        let all = ACTIONS.iter().filter(|_| self.random.chance(40)).copied();
         all.collect::<Vec<_>>().join(", ")
     }
 

@@ -3,44 +3,24 @@
 
 use std::fmt::Write as _;
 
-/// A pseudorandom number generator (SplitMix64).
-pub struct Chance(u64);
+use crate::random::Random;
 
-impl Chance {
-    /// Creates a generator from a seed.
-    pub fn new(seed: u64) -> Self {
-        Chance(seed.wrapping_mul(0x2545_f491_4f6c_dd1d))
-    }
-
-    /// Returns a number in `0..of`.
-    pub fn below(&mut self, of: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % of
-    }
-
-    fn is(&mut self, one_of: u64) -> bool {
-        self.below(one_of) == 0
-    }
-
-    fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
-        all[self.below(all.len() as u64) as usize]
-    }
+/// Returns the generator for the choices of `seed`.
+pub fn choices(seed: u64) -> Random {
+    Random::new(seed.wrapping_mul(0x2545_f491_4f6c_dd1d))
 }
 
 /// A generated agent type.
 struct Kind {
     name: &'static str,
-    agents: u64,
+    agents: usize,
     has_stigmergy: bool,
 }
 
 struct Writer {
-    chance: Chance,
+    random: Random,
     kinds: Vec<Kind>,
-    agents: u64,
+    agents: usize,
     /// The index of the agent type being generated.
     own: usize,
     locals: Vec<String>,
@@ -53,29 +33,29 @@ struct Writer {
 
 /// Returns the system for `seed`. Every fourth seed yields a system with symmetric agents.
 pub fn system(seed: u64) -> String {
-    let mut chance = Chance::new(seed);
+    let mut random = choices(seed);
     let is_anonymous = seed % 4 == 3;
-    let has_second = !chance.is(3);
-    let more = u64::from(is_anonymous);
+    let has_second = !random.one_in(3);
+    let more = usize::from(is_anonymous);
     let mut kinds =
-        vec![Kind { name: "A", agents: 1 + more + chance.below(2), has_stigmergy: !chance.is(4) }];
+        vec![Kind { name: "A", agents: 1 + more + random.below(2), has_stigmergy: !random.one_in(4) }];
     if has_second {
-        let has_stigmergy = chance.is(2);
-        kinds.push(Kind { name: "B", agents: 1 + chance.below(2), has_stigmergy });
+        let has_stigmergy = random.one_in(2);
+        kinds.push(Kind { name: "B", agents: 1 + random.below(2), has_stigmergy });
     }
     let agents = kinds.iter().map(|kind| kind.agents).sum();
-    let has_faults = chance.is(8);
+    let has_faults = random.one_in(8);
     let locals = Vec::new();
-    Writer { chance, kinds, agents, own: 0, locals, picked: None, has_faults, is_anonymous }.system()
+    Writer { random, kinds, agents, own: 0, locals, picked: None, has_faults, is_anonymous }.system()
 }
 
 impl Writer {
-    fn is(&mut self, one_of: u64) -> bool {
-        self.chance.is(one_of)
+    fn is(&mut self, one_of: usize) -> bool {
+        self.random.one_in(one_of)
     }
 
     fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
-        self.chance.pick(all)
+        all[self.random.below(all.len())]
     }
 
     fn system(&mut self) -> String {
@@ -110,7 +90,7 @@ impl Writer {
         for number in 0..3 {
             let opens = self.property();
             let closes = self.property();
-            let within = match self.chance.below(3) {
+            let within = match self.random.below(3) {
                 0 => "thereIs".to_owned(),
                 1 => "always".to_owned(),
                 _ => format!("{} precedes", self.property()),
@@ -124,7 +104,7 @@ impl Writer {
     }
 
     fn init(&mut self) -> &'static str {
-        self.chance.pick(&["0", "1", "0..2", "[0, 2]", "undef", "0"])
+        self.pick(&["0", "1", "0..2", "[0, 2]", "undef", "0"])
     }
 
     fn link(&mut self) -> String {
@@ -137,8 +117,8 @@ impl Writer {
         if self.kinds.len() == 1 {
             atoms.extend(["x of c1 = x of c2", "x of c1 + y of c2 < 3"]);
         }
-        let first = self.chance.pick(&atoms).to_owned();
-        if self.is(4) { format!("({first}) or ({})", self.chance.pick(&atoms)) } else { first }
+        let first = self.pick(&atoms).to_owned();
+        if self.is(4) { format!("({first}) or ({})", self.pick(&atoms)) } else { first }
     }
 
     fn agent(&mut self) -> String {
@@ -156,7 +136,7 @@ impl Writer {
         if has_stigmergy {
             out += "  stigmergies = S\n";
         }
-        let behavior = match self.chance.below(5) {
+        let behavior = match self.random.below(5) {
             0 => self.process(2),
             1 | 2 => format!("{}; Behavior", self.process(2)),
             3 => {
@@ -170,7 +150,7 @@ impl Writer {
         let guard = self.condition(1);
         let first = self.action();
         let second = self.process(1);
-        let arrow = self.chance.pick(&["->", "=>"]);
+        let arrow = self.pick(&["->", "=>"]);
         let _ = writeln!(out, "  Loop = ({guard} {arrow} {first}; Loop) ++ ({second}; Behavior)");
         let _ = writeln!(out, "  Sub = {}", self.sub());
         out + "}\n"
@@ -179,7 +159,7 @@ impl Writer {
     fn sub(&mut self) -> String {
         let first = self.action();
         let second = self.action();
-        match self.chance.below(4) {
+        match self.random.below(4) {
             0 => first,
             1 => format!("{first}; {second}"),
             2 => format!("({first} || {second})"),
@@ -190,7 +170,7 @@ impl Writer {
     /// Generates a nonrecursive process. Composite processes are parenthesized.
     fn process(&mut self, depth: u32) -> String {
         if depth == 0 {
-            return match self.chance.below(12) {
+            return match self.random.below(12) {
                 0 => "Skip".to_owned(),
                 1 => "Sub".to_owned(),
                 2 if self.is(4) => "Nil".to_owned(),
@@ -199,7 +179,7 @@ impl Writer {
         }
         let first = self.process(depth - 1);
         let second = self.process(depth - 1);
-        match self.chance.below(9) {
+        match self.random.below(9) {
             0 | 1 => format!("({first}; {second})"),
             2 => format!("({first} ++ {second})"),
             3 | 4 => format!("({first} || {second})"),
@@ -212,7 +192,7 @@ impl Writer {
 
     fn action(&mut self) -> String {
         let has_stigmergy = self.kinds[self.own].has_stigmergy;
-        match self.chance.below(12) {
+        match self.random.below(12) {
             0 => format!("e <-- {}", self.number(2)),
             1 => format!("f[{}] <-- {}", self.index(), self.number(1)),
             2 => format!("x, y <- {}, {}", self.number(1), self.number(1)),
@@ -228,20 +208,20 @@ impl Writer {
 
     fn block(&mut self) -> String {
         let mut statements = Vec::new();
-        match self.chance.below(4) {
+        match self.random.below(4) {
             0 => {
                 statements.push(format!("l := {}", self.number(1)));
                 self.locals.push("l".to_owned());
             }
             1 => {
-                let kind = self.chance.pick(&["", " A"]);
-                let count = 1 + self.chance.below(2);
-                let condition = self.chance.pick(&["", " where x of 1 = x of 2", " where x of 2 > 0"]);
+                let kind = self.pick(&["", " A"]);
+                let count = 1 + self.random.below(2);
+                let condition = self.pick(&["", " where x of 1 = x of 2", " where x of 2 > 0"]);
                 statements.push(format!("q[] := pick {count}{kind}{condition}"));
-                self.picked = Some(format!("q[{}]", self.chance.below(count)));
+                self.picked = Some(format!("q[{}]", self.random.below(count)));
             }
             2 => {
-                statements.push(format!("l := count A a, x of a > {}", self.chance.below(2)));
+                statements.push(format!("l := count A a, x of a > {}", self.random.below(2)));
                 self.locals.push("l".to_owned());
             }
             _ => {
@@ -249,8 +229,8 @@ impl Writer {
                 self.locals.push("l".to_owned());
             }
         }
-        for _ in 0..1 + self.chance.below(2) {
-            let action = match self.chance.below(4) {
+        for _ in 0..1 + self.random.below(2) {
+            let action = match self.random.below(4) {
                 0 => format!("e <-- {}", self.number(1)),
                 1 if self.kinds[self.own].has_stigmergy => format!("s <~ {}", self.number(1)),
                 2 => format!("y <- {}", self.number(1)),
@@ -267,7 +247,7 @@ impl Writer {
         if self.has_faults && self.is(3) {
             return self.number(1);
         }
-        match self.chance.below(3) {
+        match self.random.below(3) {
             0 => "0".to_owned(),
             1 => "1".to_owned(),
             _ => format!("abs({} % 2)", self.number(0)),
@@ -281,7 +261,7 @@ impl Writer {
         }
         let first = self.number(depth - 1);
         let second = self.number(depth - 1);
-        match self.chance.below(14) {
+        match self.random.below(14) {
             0..=3 => format!("(({first} + {second}) % 3)"),
             4 => format!("min({first}, {second})"),
             5 => format!("max({first}, {second})"),
@@ -300,20 +280,20 @@ impl Writer {
 
     fn small(&mut self) -> String {
         let has_stigmergy = self.kinds[self.own].has_stigmergy;
-        if let Some(local) = self.locals.last().filter(|_| self.chance.is(2)) {
+        if let Some(local) = self.locals.last().filter(|_| self.random.one_in(2)) {
             return local.clone();
         }
-        match (self.chance.below(16), self.picked.clone()) {
+        match (self.random.below(16), self.picked.clone()) {
             (0 | 1, Some(picked)) => format!("(x of {picked})"),
-            (0..=2, _) => self.chance.below(3).to_string(),
+            (0..=2, _) => self.random.below(3).to_string(),
             (3, _) => "e".to_owned(),
-            (4, _) => format!("f[{}]", self.chance.below(2)),
+            (4, _) => format!("f[{}]", self.random.below(2)),
             (5, _) if !self.is_anonymous => "id % 2".to_owned(),
-            (6, _) if self.own == 0 => format!("z[{}]", self.chance.below(2)),
+            (6, _) if self.own == 0 => format!("z[{}]", self.random.below(2)),
             (7 | 8, _) if has_stigmergy => self.pick(&["s", "t", "u", "v[0]", "v[1]"]).to_owned(),
             (9, _) if !self.is_anonymous => {
                 let others = if self.has_faults { self.agents + 1 } else { self.agents };
-                let agent = self.chance.below(others);
+                let agent = self.random.below(others);
                 let all_have = self.kinds.iter().all(|kind| kind.has_stigmergy);
                 let name = if all_have { self.pick(&["x", "y", "s"]) } else { self.pick(&["x", "y"]) };
                 format!("({name} of {agent})")
@@ -329,7 +309,7 @@ impl Writer {
             return comparison;
         }
         let other = self.condition(depth - 1);
-        match self.chance.below(8) {
+        match self.random.below(8) {
             0 => format!("({comparison}) and ({other})"),
             1 => format!("({comparison}) or ({other})"),
             2 => format!("!({comparison})"),
@@ -342,15 +322,15 @@ impl Writer {
     fn comparison(&mut self) -> String {
         let first = self.number(0);
         let second = self.number(0);
-        format!("{first} {} {second}", self.chance.pick(&["=", "!=", "<", "<=", ">", ">="]))
+        format!("{first} {} {second}", self.pick(&["=", "!=", "<", "<=", ">", ">="]))
     }
 
     fn property(&mut self) -> String {
-        let kind = self.kinds[self.chance.below(self.kinds.len() as u64) as usize].name;
+        let kind = self.kinds[self.random.below(self.kinds.len())].name;
         let quantifier = self.pick(&["forall", "exists"]);
-        let constant = self.chance.below(3);
+        let constant = self.random.below(3);
         let operator = self.pick(&["=", "!=", "<", ">="]);
-        match self.chance.below(8) {
+        match self.random.below(8) {
             0 => format!("e {operator} {constant}"),
             1 => format!("f[0] {operator} e or e = {constant}"),
             2 => {

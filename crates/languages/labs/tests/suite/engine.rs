@@ -22,7 +22,7 @@ use crate::suite::support::Space;
 const MAX_STATES: usize = 1_500;
 
 fn rules(seed: u64) -> Rules {
-    let mut rng = random::Chance::new(seed ^ 0x5555);
+    let mut rng = random::choices(seed ^ 0x5555);
     let semantics = if rng.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
     let schedule = match rng.below(5) {
         0 => Schedule::StrictTurns,

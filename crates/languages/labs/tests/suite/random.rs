@@ -6,6 +6,7 @@ use paramcheck_labs::syntax::model::{Modality, Property, System};
 use paramcheck_labs::syntax::number::Width;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::models::labs as random;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_test_support::symbolic::method;
 use paramcheck_test_support::verdicts::is_rechecked;
@@ -13,10 +14,10 @@ use paramcheck_test_support::verdicts::is_rechecked;
 use crate::suite::support::{Specimen, closed_set, decide};
 
 fn rules(seed: u64) -> Rules {
-    let mut chance = random::Chance::new(seed ^ 0xaaaa);
-    let schedule = [Schedule::Free, Schedule::RoundRobin, Schedule::StrictTurns][chance.below(3) as usize];
+    let mut chance = random::choices(seed ^ 0xaaaa);
+    let schedule = [Schedule::Free, Schedule::RoundRobin, Schedule::StrictTurns][chance.below(3)];
     let fairness = match schedule {
-        Schedule::Free => [Fairness::None, Fairness::Weak, Fairness::Strong][chance.below(3) as usize],
+        Schedule::Free => [Fairness::None, Fairness::Weak, Fairness::Strong][chance.below(3)],
         Schedule::RoundRobin | Schedule::StrictTurns => Fairness::None,
     };
     let semantics = if chance.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
@@ -67,12 +68,12 @@ fn no_result_is_at_odds_with_its_recheck() {
 }
 
 /// A temporal formula over these conditions.
-fn temporal(chance: &mut random::Chance, atoms: &[&str], depth: usize) -> String {
+fn temporal(chance: &mut Random, atoms: &[&str], depth: usize) -> String {
     if depth == 0 {
-        return format!("({})", atoms[chance.below(atoms.len() as u64) as usize]);
+        return format!("({})", atoms[chance.below(atoms.len())]);
     }
     let operators = ["!", "X", "F", "G", "G F", "F G", "U", "R", "W", "&", "|", "->", "<->"];
-    let chosen = chance.below(operators.len() as u64) as usize;
+    let chosen = chance.below(operators.len());
     let left = if chosen < 6 { String::new() } else { temporal(chance, atoms, depth - 1) };
     format!("({left} {} {})", operators[chosen], temporal(chance, atoms, depth - 1))
 }
@@ -84,7 +85,7 @@ fn with_pairs(seed: u64) -> String {
     let atoms: Vec<&str> =
         checks.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).take(3).collect();
     let [p, q, r] = atoms[..] else { panic!("{checks}") };
-    let any = temporal(&mut random::Chance::new(seed), &atoms, 2 + seed as usize % 2);
+    let any = temporal(&mut random::choices(seed), &atoms, 2 + seed as usize % 2);
     let pairs = [
         (format!("always {p}"), format!("G ({p})")),
         (format!("eventually {q}"), format!("F ({q})")),

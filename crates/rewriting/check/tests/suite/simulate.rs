@@ -5,9 +5,8 @@ use paramcheck_driver::interpreter::{Effect, Interpreter};
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{End, Settings, Trace};
 use paramcheck_rewriting_test_support::random;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use rand::rngs::StdRng;
-use rand::{RngExt, SeedableRng};
 
 use super::replay::{case_text, instances, is_counterexample, model, replayed};
 
@@ -50,9 +49,9 @@ fn every_saved_trace_replays() {
     for (seed, text) in plain.chain(quantified) {
         for size in 1..5 {
             session(&text, size, seed, |interpreter| {
-                let mut random = StdRng::seed_from_u64(seed);
+                let mut random = Random::new(seed);
                 for _ in 0..20 {
-                    enter(interpreter, lines[random.random_range(0..lines.len())]);
+                    enter(interpreter, lines[random.below(lines.len())]);
                     // A run can be saved once its initial states are chosen.
                     while matches!(interpreter.execute_line("save x.json"), Effect::Show(_)) {
                         enter(interpreter, "1");

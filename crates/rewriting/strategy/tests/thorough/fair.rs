@@ -14,11 +14,11 @@ use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check, judge};
 use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system};
 use paramcheck_rewriting_successors::system::ProtocolSystem;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::{NetModel, random, system, with_instance};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 fn search(

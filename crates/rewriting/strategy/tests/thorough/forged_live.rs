@@ -11,10 +11,11 @@ use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
 use paramcheck_rewriting_rules::component::Transition;
 use paramcheck_rewriting_rules::live::{NamedLiveness, Strength, print};
-use paramcheck_rewriting_test_support::random::{Random, live as random};
+use paramcheck_rewriting_test_support::random::live as random;
 use paramcheck_rewriting_test_support::{NetModel, case, system};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use serde_json::{Value, json};
 

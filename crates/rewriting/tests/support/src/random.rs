@@ -6,10 +6,10 @@
 //! random. The possible types of each variable are computed, so that interactions mostly use existing ports.
 //! Most texts are valid, and the caller drops the rest. Systems are small enough for the naive reference
 //! implementation to handle most of them.
-//!
-//! No random number library is used, so that a seed always yields the same system.
 
 use std::fmt::Write as _;
+
+use paramcheck_test_support::random::Random;
 
 use crate::NetModel;
 
@@ -24,39 +24,6 @@ pub mod queues;
 pub mod ranges;
 pub mod structure;
 pub mod unbounded;
-
-/// A random number generator (splitmix64).
-pub struct Random(u64);
-
-impl Random {
-    /// Creates a generator from a seed.
-    pub fn new(seed: u64) -> Self {
-        Random(seed)
-    }
-
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
-    }
-
-    /// A number below `bound`.
-    pub fn below(&mut self, bound: usize) -> usize {
-        (self.next() % bound as u64) as usize
-    }
-
-    /// True in `percent` of the cases.
-    pub fn chance(&mut self, percent: usize) -> bool {
-        self.below(100) < percent
-    }
-
-    /// One of `items`.
-    pub fn pick<'a, T>(&mut self, items: &'a [T]) -> &'a T {
-        &items[self.below(items.len())]
-    }
-}
 
 /// A component type.
 struct Kind {

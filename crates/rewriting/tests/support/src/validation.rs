@@ -8,9 +8,8 @@ use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::count;
-
-use crate::random::Random;
 
 /// Creates a validator that samples more states in the long mode.
 pub fn validator(budget: &Budget) -> Validator<'_> {

@@ -225,7 +225,7 @@ fn bounded(
 }
 
 fn random_rules(seed: u64) -> Rules {
-    let mut chance = random::Chance::new(seed ^ 0x7777);
+    let mut chance = random::choices(seed ^ 0x7777);
     let semantics = if chance.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
     let schedule = match chance.below(5) {
         0 => Schedule::StrictTurns,

@@ -25,10 +25,9 @@ use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
 use paramcheck_rewriting_unfolding::net::{Marking, Net};
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
-use rand::rngs::StdRng;
-use rand::{RngExt, SeedableRng};
 
 /// Invariants are evaluated in instances with up to this many more components than the smallest.
 const BEYOND: usize = 2;
@@ -254,12 +253,12 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
         }
     };
     if marking_count(net) > MAX_LISTED {
-        let mut random = StdRng::seed_from_u64(17);
+        let mut random = Random::new(17);
         for _ in 0..SOME_MARKINGS {
             visit(
                 &net.components()
                     .iter()
-                    .map(|component| StateId::new(random.random_range(0..component.state_count)))
+                    .map(|component| StateId::new(random.below(component.state_count)))
                     .collect(),
             );
         }

@@ -11,13 +11,13 @@ use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_successors::nets::system::search::{Reduction, Until, explore_net};
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::{case, expected, oracle, random, system};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::ground::{Ground, ground, holds, witnesses};
 use paramcheck_rewriting_unfolding::unfold::{unfold, unfold_within};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 const CELL: &str = "component C { states a, b; init a; a -> b; b -p-> b; b -q-> b; }";

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_rules::rule::Ownership;
 use paramcheck_rewriting_rules::tree::smallest::{Cheapest, cost};
+use paramcheck_test_support::random::Random;
 
 use super::*;
 use crate::tests::{RuleParts, component, system, token_ring};
@@ -197,11 +198,8 @@ fn round_by_round(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
 #[test]
 fn the_cheapest_rules_are_those_found_round_by_round() {
     const ONE: &[(usize, &[usize], usize)] = &[(0, &[0], 0)];
-    let mut random = 1_u64;
-    let mut below = |bound: usize| {
-        random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        (random >> 33) as usize % bound
-    };
+    let mut random = Random::new(1);
+    let mut below = |bound| random.below(bound);
     let mut known = 0;
     let mut ties = 0;
     for _ in 0..500 {

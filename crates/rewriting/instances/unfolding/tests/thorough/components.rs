@@ -11,23 +11,21 @@ use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, evaluate};
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use rand::rngs::SmallRng;
-use rand::{RngExt, SeedableRng};
 
 mod brute;
 
 /// Generates `count` components in random states.
-fn some_components(system: &System, count: usize, rng: &mut SmallRng) -> Components {
+fn some_components(system: &System, count: usize, rng: &mut Random) -> Components {
     let places: Vec<_> = system
         .types
         .enumerate()
         .flat_map(|(id, component)| component.states.indices().map(move |state| (id, state)))
         .collect();
     // Use few distinct states, so that several components share one.
-    let some: Vec<_> =
-        (0..rng.random_range(1..=4)).map(|_| places[rng.random_range(0..places.len())]).collect();
-    (0..count).map(|_| some[rng.random_range(0..some.len())]).collect()
+    let some: Vec<_> = (0..rng.within(1..5)).map(|_| places[rng.below(places.len())]).collect();
+    (0..count).map(|_| some[rng.below(some.len())]).collect()
 }
 
 /// Asserts that brute force, grounding and the evaluation in searches agree on each list of components. Returns how
@@ -66,7 +64,7 @@ fn random_formulas_agree_with_brute_force() {
     let mut failed = 0;
     let mut changing = 0;
     for seed in seeds(40, 40) {
-        let mut rng = SmallRng::seed_from_u64(seed);
+        let mut rng = Random::new(seed);
         let (text, set_quantifiers) = random::formula(&mut rng);
         let most = [6, 5, 4, 3][set_quantifiers.min(3)];
         let all: Vec<Components> = (1..=most)
@@ -88,7 +86,7 @@ fn random_formulas_agree_with_brute_force() {
 fn printed_formulas_parse_again() {
     let system = system();
     for seed in 0..500 {
-        let (text, _) = random::formula(&mut SmallRng::seed_from_u64(2_000_000 + seed));
+        let (text, _) = random::formula(&mut Random::new(2_000_000 + seed));
         let (_, error) = read(&system, &text);
         let printed = print_formula(&system, &error.formula);
         let inside = printed.strip_prefix("wsks { ").and_then(|rest| rest.strip_suffix(" }")).unwrap();

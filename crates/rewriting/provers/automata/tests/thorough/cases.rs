@@ -12,11 +12,11 @@ use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_test_support as support;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::{NetModel, reaches};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;
 

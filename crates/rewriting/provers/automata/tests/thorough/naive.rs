@@ -8,12 +8,12 @@ use paramcheck_rewriting_automata::subsets::{all_invariants, in_all, in_all_inva
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::{case, errors, expected, oracle, product, random, reaches};
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 use self::reference::{NaiveResult, decide, decide_all};

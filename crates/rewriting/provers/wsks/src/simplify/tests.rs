@@ -1,7 +1,6 @@
 use std::collections::BTreeSet;
 
-use rand::rngs::SmallRng;
-use rand::{RngExt, SeedableRng};
+use paramcheck_test_support::random::Random;
 
 use super::graph::{Graph, Knowledge, Node, enter};
 use super::rules::Rule;
@@ -29,26 +28,26 @@ impl Pool {
         }
     }
 
-    fn term(&self, store: &mut Store, rng: &mut SmallRng) -> TermId {
-        let mut term = match rng.random_range(0..4) {
+    fn term(&self, store: &mut Store, rng: &mut Random) -> TermId {
+        let mut term = match rng.below(4) {
             0 => store.root(),
             _ => {
-                let node = self.nodes[rng.random_range(0..self.nodes.len())];
+                let node = self.nodes[rng.below(self.nodes.len())];
                 store.node(node)
             }
         };
-        while self.has_children && rng.random_range(0..3) == 0 {
-            term = store.child(term, rng.random_range(1..=2));
+        while self.has_children && rng.below(3) == 0 {
+            term = store.child(term, rng.within(1..3) as u8);
         }
         term
     }
 
     /// Built without the constructors' help: with constants, vacuous quantifiers and repetitions.
-    fn formula(&self, store: &mut Store, rng: &mut SmallRng, depth: usize) -> FormulaId {
-        let kind = if depth == 0 { rng.random_range(0..5) } else { rng.random_range(0..19) };
-        let set = |rng: &mut SmallRng| self.sets[rng.random_range(0..self.sets.len())];
+    fn formula(&self, store: &mut Store, rng: &mut Random, depth: usize) -> FormulaId {
+        let kind = if depth == 0 { rng.below(5) } else { rng.below(19) };
+        let set = |rng: &mut Random| self.sets[rng.below(self.sets.len())];
         let formula = match kind {
-            0 if rng.random_range(0..4) == 0 => Formula::True,
+            0 if rng.below(4) == 0 => Formula::True,
             0 | 1 => Formula::Member(self.term(store, rng), set(rng)),
             2 => Formula::Equal(self.term(store, rng), self.term(store, rng)),
             3 => Formula::SetEqual(set(rng), set(rng)),
@@ -56,15 +55,18 @@ impl Pool {
             5 => Formula::Not(self.formula(store, rng, depth - 1)),
             6..=11 => {
                 let mut parts: Vec<FormulaId> = Vec::new();
-                for _ in 0..rng.random_range(2..4) {
-                    let again = (!parts.is_empty() && rng.random_range(0..4) == 0).then(|| parts[0]);
+                for _ in 0..rng.within(2..4) {
+                    let again = (!parts.is_empty() && rng.below(4) == 0).then(|| parts[0]);
                     let part = match again {
                         // Conjuncts that have something to do with each other.
                         Some(part) => {
                             let other = self.formula(store, rng, depth - 1);
-                            let joined =
-                                if rng.random() { store.and([part, other]) } else { store.or([part, other]) };
-                            if rng.random() { joined } else { store.not(joined) }
+                            let joined = if rng.one_in(2) {
+                                store.and([part, other])
+                            } else {
+                                store.or([part, other])
+                            };
+                            if rng.one_in(2) { joined } else { store.not(joined) }
                         }
                         None => self.formula(store, rng, depth - 1),
                     };
@@ -84,7 +86,7 @@ impl Pool {
             13 => Formula::Iff([self.formula(store, rng, depth - 1), self.formula(store, rng, depth - 1)]),
             _ => {
                 let part = self.formula(store, rng, depth - 1);
-                let x = self.nodes[rng.random_range(0..self.nodes.len())];
+                let x = self.nodes[rng.below(self.nodes.len())];
                 match kind {
                     14 => Formula::ExistsNode(x, part),
                     15 => Formula::ForallNode(x, part),
@@ -97,14 +99,14 @@ impl Pool {
         store.insert(formula)
     }
 
-    fn valuation(&self, domain: &Domain, rng: &mut SmallRng) -> Valuation {
+    fn valuation(&self, domain: &Domain, rng: &mut Random) -> Valuation {
         let mut valuation = Valuation::default();
         for &x in &self.nodes {
-            let path = &domain.paths()[rng.random_range(0..domain.paths().len())];
+            let path = &domain.paths()[rng.below(domain.paths().len())];
             valuation.nodes.insert(x, path.clone());
         }
         for &x in &self.sets {
-            let inside: BTreeSet<_> = domain.paths().iter().filter(|_| rng.random()).cloned().collect();
+            let inside: BTreeSet<_> = domain.paths().iter().filter(|_| rng.one_in(2)).cloned().collect();
             valuation.sets.insert(x, inside);
         }
         valuation
@@ -136,7 +138,7 @@ fn check(rule: Rule, seeds: u64, at_least: usize) {
     let mut fired = 0;
     let mut values = [0, 0];
     for seed in 0..seeds {
-        let mut rng = SmallRng::seed_from_u64(seed);
+        let mut rng = Random::new(seed);
         let mut store = Store::new();
         let pool = Pool::new(&mut store, true);
         let formula = pool.formula(&mut store, &mut rng, 4);
@@ -228,7 +230,7 @@ fn simplification_keeps_the_meaning() {
     let mut changed = 0;
     let mut values = [0, 0];
     for seed in 0..300 {
-        let mut rng = SmallRng::seed_from_u64(seed);
+        let mut rng = Random::new(seed);
         let mut store = Store::new();
         let pool = Pool::new(&mut store, false);
         let formula = pool.formula(&mut store, &mut rng, 6);
@@ -253,7 +255,7 @@ fn simplification_keeps_the_meaning() {
 /// A formula that is large in one way: deep, wide, or shared.
 fn large(store: &mut Store, shape: usize, size: usize) -> FormulaId {
     let pool = Pool::new(store, true);
-    let mut rng = SmallRng::seed_from_u64(shape as u64);
+    let mut rng = Random::new(shape as u64);
     let mut formula = pool.formula(store, &mut rng, 2);
     match shape {
         0 => {
@@ -310,7 +312,7 @@ fn large_formulas_are_simplified_alike_each_time_and_stay_shared() {
 #[test]
 fn pieces_that_need_little_work_are_left_alone() {
     for seed in 0..200 {
-        let mut rng = SmallRng::seed_from_u64(seed);
+        let mut rng = Random::new(seed);
         let mut store = Store::new();
         let pool = Pool::new(&mut store, true);
         let formula = pool.formula(&mut store, &mut rng, 4);

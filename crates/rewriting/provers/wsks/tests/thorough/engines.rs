@@ -30,11 +30,10 @@ use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Worker};
 use paramcheck_rewriting_wsks::query::{Query, query};
 use paramcheck_rewriting_wsks::tracks::Witness;
 use paramcheck_rewriting_wsks::{emit, mona};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, every, is_long, seeds};
 use paramcheck_test_support::tools::Limits;
-use rand::SeedableRng;
-use rand::rngs::SmallRng;
 
 use crate::standalone;
 
@@ -332,7 +331,7 @@ fn engines_agree_on_random_formulas_over_components() {
     let kinds = [vec![InvariantKind::TRAP, InvariantKind::MUTEX], vec![InvariantKind::TRAP]];
     let mut queries = Vec::new();
     for seed in seeds(25, 25) {
-        let (text, sets) = components::random::formula(&mut SmallRng::seed_from_u64(3_000_000 + seed));
+        let (text, sets) = components::random::formula(&mut Random::new(3_000_000 + seed));
         let (_, error) = components::read(&system, &text);
         if sets <= 2 {
             queries.push((queries.len(), text, error));

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use paramcheck_rewriting_wsks::evaluate::{Domain, EvaluateError, Valuation, evaluate};
 use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Variable};
 use paramcheck_rewriting_wsks::tracks::NodePath;
+use paramcheck_test_support::random::Random;
 
 const STEPS: u64 = 1_000_000;
 
@@ -60,24 +61,23 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
 }
 
 /// A random formula over two variables of each order. The caller gives values to all four.
-fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaId {
-    use rand::RngExt;
+fn random(store: &mut Store, rng: &mut Random, depth: usize) -> FormulaId {
     let nodes: Vec<NodeVariable> = (0..2).map(paramcheck_base::index::Idx::new).collect();
     let sets: Vec<SetVariable> = (0..2).map(paramcheck_base::index::Idx::new).collect();
-    let x = nodes[rng.random_range(0..2)];
-    let s = sets[rng.random_range(0..2)];
-    let t = sets[rng.random_range(0..2)];
-    let term = |store: &mut Store, rng: &mut dyn rand::Rng| {
-        let mut term = match rng.random_range(0..3) {
+    let x = nodes[rng.below(2)];
+    let s = sets[rng.below(2)];
+    let t = sets[rng.below(2)];
+    let term = |store: &mut Store, rng: &mut Random| {
+        let mut term = match rng.below(3) {
             0 => store.root(),
             number => store.node(nodes[number - 1]),
         };
-        while rng.random_range(0..3) == 0 {
-            term = store.child(term, rng.random_range(1..=2));
+        while rng.below(3) == 0 {
+            term = store.child(term, rng.within(1..3) as u8);
         }
         term
     };
-    let kind = if depth == 0 { rng.random_range(0..4) } else { rng.random_range(2..14) };
+    let kind = if depth == 0 { rng.below(4) } else { rng.within(2..14) };
     match kind {
         0 | 2 => {
             let node = term(store, rng);
@@ -89,7 +89,7 @@ fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaI
             store.equal(left, right)
         }
         3 => {
-            if rng.random() {
+            if rng.one_in(2) {
                 store.subset(s, t)
             } else {
                 store.set_equal(s, t)
@@ -116,22 +116,21 @@ fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaI
 
 #[test]
 fn random_formulas_agree_with_the_definition() {
-    use rand::{RngExt, SeedableRng};
     let mut values = [0, 0];
     for seed in 0..400 {
-        let mut rng = rand::rngs::SmallRng::seed_from_u64(seed);
+        let mut rng = Random::new(seed);
         let mut store = Store::new();
         let nodes = [store.new_node("x"), store.new_node("y")];
         let sets = [store.new_set("X"), store.new_set("Y")];
         let formula = random(&mut store, &mut rng, 4);
-        let domain = Domain::complete(2, rng.random_range(0..2));
+        let domain = Domain::complete(2, rng.below(2));
         let mut valuation = Valuation::default();
         for x in nodes {
-            let path = &domain.paths()[rng.random_range(0..domain.paths().len())];
+            let path = &domain.paths()[rng.below(domain.paths().len())];
             valuation.nodes.insert(x, path.clone());
         }
         for x in sets {
-            let inside = domain.paths().iter().filter(|_| rng.random()).cloned().collect();
+            let inside = domain.paths().iter().filter(|_| rng.one_in(2)).cloned().collect();
             valuation.sets.insert(x, inside);
         }
         let expected = naive(&store, formula, &domain, &valuation);

@@ -20,10 +20,9 @@ use paramcheck_rewriting_wsks::evaluate::{Domain, Valuation, evaluate};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::tracks::{NodePath, Places};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
-use rand::rngs::SmallRng;
-use rand::{RngExt, SeedableRng};
 
 use crate::flow::Flow;
 
@@ -101,9 +100,9 @@ impl<'a> Subject<'a> {
         Valuation::from(&self.encoder.tracks.encode(self.system, &self.tree, &by_node))
     }
 
-    fn random_marking(&self, rng: &mut SmallRng) -> Marking {
+    fn random_marking(&self, rng: &mut Random) -> Marking {
         let components = self.net.components().iter();
-        components.map(|component| StateId::new(rng.random_range(0..component.state_count))).collect()
+        components.map(|component| StateId::new(rng.below(component.state_count))).collect()
     }
 
     /// Extends `valuation` so that `tuple` encodes the places in `set`.
@@ -142,15 +141,15 @@ impl<'a> Subject<'a> {
     }
 
     /// A random set of places, repaired transition by transition so that it is often of the given kind.
-    fn random_set(&self, kind: InvariantKind, rng: &mut SmallRng) -> Vec<bool> {
-        let density = rng.random_range(0.1..0.9);
-        let mut set: Vec<bool> = (0..self.net.place_count()).map(|_| rng.random_bool(density)).collect();
-        for _ in 0..rng.random_range(0..60) {
+    fn random_set(&self, kind: InvariantKind, rng: &mut Random) -> Vec<bool> {
+        let density = rng.within(10..90);
+        let mut set: Vec<bool> = (0..self.net.place_count()).map(|_| rng.chance(density)).collect();
+        for _ in 0..rng.below(60) {
             let broken = self.flow(&set).iter().position(|&(pre, post)| !kind.admits_transition(pre, post));
             let Some(broken) = broken else { break };
             let moves = &self.net.transitions().as_slice()[broken].moves;
-            let m = moves[rng.random_range(0..moves.len())];
-            let place = self.net.place(m.component, if rng.random() { m.from } else { m.to }).index();
+            let m = moves[rng.below(moves.len())];
+            let place = self.net.place(m.component, if rng.one_in(2) { m.from } else { m.to }).index();
             set[place] = !set[place];
         }
         set
@@ -162,12 +161,12 @@ fn for_subjects(
     folders: &[&str],
     components: usize,
     trees: usize,
-    mut check: impl FnMut(&str, Subject<'_>, SmallRng),
+    mut check: impl FnMut(&str, Subject<'_>, Random),
 ) {
     for (name, system) in every(6, 3, affordable(folders)) {
         let normal = normalize(&system);
         for (number, tree) in small_trees(&normal.system, components, trees).into_iter().enumerate() {
-            let rng = SmallRng::seed_from_u64(number as u64);
+            let rng = Random::new(number as u64);
             check(&name, Subject::new(&normal, tree), rng);
         }
     }
@@ -183,8 +182,8 @@ fn rtree_holds_of_rewriting_trees_only() {
         // Give a node a different rule, no rule, or two rules.
         let labels = subject.encoder.tracks.labels.clone();
         for _ in 0..20 {
-            let node = rng.random_range(0..subject.tree.nodes.len());
-            let (rule, set) = labels[rng.random_range(0..labels.len())];
+            let node = rng.below(subject.tree.nodes.len());
+            let (rule, set) = labels[rng.below(labels.len())];
             let mut changed = right.clone();
             let is_inside = changed.sets.entry(set).or_default().contains(&subject.paths[node]);
             if is_inside {
@@ -222,8 +221,8 @@ fn mark_holds_of_markings_only() {
             assert!(subject.holds(choices, &valuation), "{name}");
             // Flipping one membership gives a valuation that encodes no marking.
             let tracks: Vec<_> = subject.encoder.tracks.marking.iter().flatten().copied().collect();
-            let track = tracks[rng.random_range(0..tracks.len())];
-            let path = subject.paths[rng.random_range(0..subject.paths.len())].clone();
+            let track = tracks[rng.below(tracks.len())];
+            let path = subject.paths[rng.below(subject.paths.len())].clone();
             let mut changed = valuation.clone();
             let nodes = changed.sets.entry(track).or_default();
             if !nodes.remove(&path) {
@@ -277,7 +276,7 @@ fn invariants_are_those_of_the_net() {
             if places > 8 {
                 continue;
             }
-            let mut rng = SmallRng::seed_from_u64(places as u64);
+            let mut rng = Random::new(places as u64);
             let sets: Vec<Vec<bool>> = (0..1_u32 << places)
                 .map(|bits| (0..places).map(|place| bits >> place & 1 == 1).collect())
                 .collect();
@@ -336,7 +335,7 @@ fn formulas_over_components_are_what_is_evaluated() {
     let mut counts = [0, 0];
     let mut open = 0;
     for seed in seeds(15, 15) {
-        let mut rng = SmallRng::seed_from_u64(4_000_000 + seed);
+        let mut rng = Random::new(4_000_000 + seed);
         let (text, _) = components::random::formula(&mut rng);
         let (_, error) = components::read(&system, &text);
         for tree in &trees {
@@ -370,7 +369,7 @@ fn the_papers_flow_formula_defines_the_transitions() {
         let normal = normalize(&system);
         for tree in small_trees(&system, 2, count(1, 3) as usize) {
             let mut subject = Subject::new(&normal, tree);
-            let mut rng = SmallRng::seed_from_u64(7);
+            let mut rng = Random::new(7);
             let mut flow = Flow::new(&mut subject.encoder);
             let pre = flow.new_places("P");
             let post = flow.new_places("Q");
@@ -396,7 +395,7 @@ fn the_papers_flow_formula_defines_the_transitions() {
                     assert_eq!(subject.holds(formula, &valuation), is_transition, "{name}: {candidate:?}");
                     counts[usize::from(is_transition)] += 1;
                     let side = if change % 2 == 0 { &mut candidate.0 } else { &mut candidate.1 };
-                    let place = rng.random_range(0..places);
+                    let place = rng.below(places);
                     side[place] = !side[place];
                 }
             }

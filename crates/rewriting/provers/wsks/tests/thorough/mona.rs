@@ -14,6 +14,7 @@ use paramcheck_rewriting_wsks::mona::{
     Decision, Means, MonaResult, Query, Undecided, Value, Witness, Worker, decide,
 };
 use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::seeds;
 
 use crate::standalone;
@@ -171,18 +172,6 @@ fn constants_need_no_child() {
 }
 
 // ---- random formulas against the stand-alone program ----
-
-/// A small random number generator (xorshift). Failures report the seed.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 16) as usize % bound
-    }
-}
 
 struct Pool {
     nodes: Vec<NodeVariable>,
@@ -385,7 +374,7 @@ fn is_satisfiable(program: &str) -> bool {
 fn random_formulas_are_decided_as_the_stand_alone_program_does() {
     let mut satisfiable = [0, 0];
     for seed in seeds(60, 60) {
-        let mut random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        let mut random = Random::new(seed);
         let successors = 1 + (seed % 2) as u8;
         let mut store = Store::new();
         let pool = Pool {

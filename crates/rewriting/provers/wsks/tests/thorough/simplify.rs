@@ -11,9 +11,8 @@ use paramcheck_rewriting_wsks::print::mathematics;
 use paramcheck_rewriting_wsks::query::query;
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
 use paramcheck_rewriting_wsks::simplify::{Effort, simplify};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, count, is_long};
-use rand::rngs::SmallRng;
-use rand::{RngExt, SeedableRng};
 
 fn result(store: &Store, formula: FormulaId, successors: u8) -> MonaResult {
     let means = Means {
@@ -29,26 +28,26 @@ struct Pool {
     sets: Vec<SetVariable>,
 }
 
-fn term(pool: &Pool, store: &mut Store, rng: &mut SmallRng) -> TermId {
-    let mut term = match rng.random_range(0..4) {
+fn term(pool: &Pool, store: &mut Store, rng: &mut Random) -> TermId {
+    let mut term = match rng.below(4) {
         0 => store.root(),
         _ => {
-            let node = pool.nodes[rng.random_range(0..pool.nodes.len())];
+            let node = pool.nodes[rng.below(pool.nodes.len())];
             store.node(node)
         }
     };
     // On words, second children do not exist.
-    while rng.random_range(0..3) == 0 {
-        term = store.child(term, rng.random_range(1..=2));
+    while rng.below(3) == 0 {
+        term = store.child(term, rng.within(1..3) as u8);
     }
     term
 }
 
 /// A random formula. Its quantifiers often bind a conjunction that equates the variable with something.
-fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> FormulaId {
-    let x = pool.nodes[rng.random_range(0..pool.nodes.len())];
-    let set = pool.sets[rng.random_range(0..pool.sets.len())];
-    let kind = if depth == 0 { rng.random_range(0..4) } else { rng.random_range(0..15) };
+fn formula(pool: &Pool, store: &mut Store, rng: &mut Random, depth: usize) -> FormulaId {
+    let x = pool.nodes[rng.below(pool.nodes.len())];
+    let set = pool.sets[rng.below(pool.sets.len())];
+    let kind = if depth == 0 { rng.below(4) } else { rng.below(15) };
     match kind {
         0 | 1 => {
             let node = term(pool, store, rng);
@@ -66,21 +65,21 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> 
         }
         5..=8 => {
             let parts: Vec<FormulaId> =
-                (0..rng.random_range(2..4)).map(|_| formula(pool, store, rng, depth - 1)).collect();
+                (0..rng.within(2..4)).map(|_| formula(pool, store, rng, depth - 1)).collect();
             if kind < 7 { store.and(parts) } else { store.or(parts) }
         }
         _ => {
             let mut parts = vec![formula(pool, store, rng, depth - 1)];
             let is_set = kind >= 13;
-            if rng.random() {
+            if rng.one_in(2) {
                 let equal = if is_set {
-                    store.insert(Formula::SetEqual(set, pool.sets[rng.random_range(0..pool.sets.len())]))
+                    store.insert(Formula::SetEqual(set, pool.sets[rng.below(pool.sets.len())]))
                 } else {
                     let left = store.node(x);
                     let right = term(pool, store, rng);
                     store.equal(left, right)
                 };
-                parts.insert(rng.random_range(0..2), equal);
+                parts.insert(rng.below(2), equal);
             }
             let body = store.and(parts);
             store.insert(match kind {
@@ -100,7 +99,7 @@ fn simplified_formulas_mean_the_same() {
     for rules in all {
         let mut changed = 0;
         for seed in 0..2_000_u64 {
-            let mut rng = SmallRng::seed_from_u64(seed);
+            let mut rng = Random::new(seed);
             let successors = 1 + (seed % 2) as u8;
             let mut store = Store::new();
             let pool = Pool {

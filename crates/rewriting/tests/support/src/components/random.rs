@@ -1,13 +1,12 @@
 //! Random formulas over the components of the tests' system.
 
-use rand::RngExt;
-use rand::rngs::SmallRng;
+use paramcheck_test_support::random::Random;
 
 /// Variables in scope: name, and whether it is a set.
 type Scope = Vec<(&'static str, bool)>;
 
 /// Returns a random formula and the maximum nesting depth of its set quantifiers.
-pub fn formula(rng: &mut SmallRng) -> (String, usize) {
+pub fn formula(rng: &mut Random) -> (String, usize) {
     let mut generator = Generator { rng, deepest: 0 };
     let text = generator.formula(&mut Vec::new(), 5, 0);
     let deepest = generator.deepest;
@@ -15,18 +14,18 @@ pub fn formula(rng: &mut SmallRng) -> (String, usize) {
 }
 
 struct Generator<'a> {
-    rng: &'a mut SmallRng,
+    rng: &'a mut Random,
     deepest: usize,
 }
 
 impl Generator<'_> {
     fn pick<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.rng.random_range(0..of.len())]
+        of[self.rng.below(of.len())]
     }
 
     fn formula(&mut self, scope: &mut Scope, depth: usize, sets: usize) -> String {
         let is_closed = scope.is_empty();
-        let choice = if depth == 0 { 0 } else { self.rng.random_range(0..if is_closed { 9 } else { 16 }) };
+        let choice = if depth == 0 { 0 } else { self.rng.below(if is_closed { 9 } else { 16 }) };
         match choice {
             0 if !is_closed || depth == 0 => self.atom(scope),
             1 => format!("!({})", self.formula(scope, depth - 1, sets)),
@@ -46,8 +45,8 @@ impl Generator<'_> {
     }
 
     fn quantified(&mut self, scope: &mut Scope, depth: usize, sets: usize) -> String {
-        let is_set = sets < 3 && self.rng.random_bool(0.35);
-        let word = match (is_set, self.rng.random_bool(0.5)) {
+        let is_set = sets < 3 && self.rng.chance(35);
+        let word = match (is_set, self.rng.chance(50)) {
             (false, true) => "ex1",
             (false, false) => "all1",
             (true, true) => "ex2",
@@ -60,7 +59,7 @@ impl Generator<'_> {
             &["x", "y", "z", "x", "y", "z", "X", "One"]
         };
         let mut bound = vec![self.pick(names)];
-        if self.rng.random_bool(0.3) {
+        if self.rng.chance(30) {
             let second = self.pick(names);
             if second != bound[0] && (!is_set || sets < 2) {
                 bound.push(second);
@@ -88,7 +87,7 @@ impl Generator<'_> {
 
     fn set(&mut self, scope: &Scope) -> String {
         let variables = Self::visible(scope, true);
-        if !variables.is_empty() && self.rng.random_bool(0.6) {
+        if !variables.is_empty() && self.rng.chance(60) {
             return self.pick(&variables).to_owned();
         }
         let constants = ["s", "t", "u", "A", "B", "One", "A.s", "B.s", "B.w", "One.only"];
@@ -103,7 +102,7 @@ impl Generator<'_> {
 
     fn atom(&mut self, scope: &Scope) -> String {
         let components = Self::visible(scope, false);
-        let kind = self.rng.random_range(0..10);
+        let kind = self.rng.below(10);
         if components.is_empty() || kind == 0 {
             let left = self.set(scope);
             let right = self.set(scope);

@@ -17,10 +17,13 @@ pub fn system(seed: u64) -> (String, NetModel) {
         let text = match seed % 6 {
             0 => return net(seed),
             1 | 3 | 5 => protocol(&mut random),
-            2 => {
-                write_system(Random::new(random.next()), &kinds, &random_grammar(&mut random, &kinds), false)
-            }
-            _ => write_system(Random::new(random.next()), &kinds, &known_shape(&mut random, &kinds), false),
+            2 => write_system(
+                Random::new(random.number()),
+                &kinds,
+                &random_grammar(&mut random, &kinds),
+                false,
+            ),
+            _ => write_system(Random::new(random.number()), &kinds, &known_shape(&mut random, &kinds), false),
         };
         if let Some(system) = NetModel::load(&text) {
             return (text, system);

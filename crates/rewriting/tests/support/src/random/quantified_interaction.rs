@@ -14,7 +14,7 @@ use crate::NetModel;
 pub fn system(seed: u64) -> (String, NetModel) {
     let mut seeds = Random::new(seed);
     loop {
-        let text = attempt(Random::new(seeds.next()));
+        let text = attempt(Random::new(seeds.number()));
         let Some(system) = NetModel::load(&text) else { continue };
         let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
         if rules.flat_map(|rule| &rule.interactions).any(|one| one.is_quantified()) {

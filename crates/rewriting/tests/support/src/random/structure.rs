@@ -16,7 +16,7 @@ use crate::NetModel;
 pub fn system(seed: u64) -> (String, NetModel) {
     let mut random = Random::new(seed ^ 0x5712_0c70);
     loop {
-        let inner = random.next();
+        let inner = random.number();
         let plain =
             if seed % 3 == 2 { Some(quantified_interaction::system(inner)) } else { super::system(inner) };
         let Some((text, plain)) = plain else { continue };

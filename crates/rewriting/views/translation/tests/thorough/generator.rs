@@ -20,10 +20,11 @@ use paramcheck_rewriting_syntax::ast::{
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Limit, protocol};
-use paramcheck_rewriting_test_support::random::{Random, idioms, unbounded};
+use paramcheck_rewriting_test_support::random::{idioms, unbounded};
 use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 trait Node {

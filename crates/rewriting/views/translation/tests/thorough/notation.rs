@@ -9,10 +9,10 @@ use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Spelling, valid_template};
 use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_rewriting_test_support::{Context, nets};
+use paramcheck_test_support::random::Random;
 
 /// The same variables, with and without records and sets.
 const DECLARATIONS: [&str; 2] = [

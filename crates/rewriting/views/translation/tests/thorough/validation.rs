@@ -6,12 +6,12 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_test_support as support;
 use paramcheck_rewriting_test_support::counted::cases;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::validation::{validate, validator};
 use paramcheck_rewriting_test_support::{Context, random};
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_translation::validation::{Properties, Safety, Validator};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 /// The work limit for building one product, in budget checks.

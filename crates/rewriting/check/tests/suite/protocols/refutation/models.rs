@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::model::{Protocol, Type};
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::is_long;
 
 /// Returns a random protocol without its liveness properties, whose proofs have their own tests.

@@ -7,17 +7,15 @@ use paramcheck_explicit::system::{State, Wide};
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_test_support::random::Random;
 
 use crate::nets::system::petri::MarkingLayout;
 use crate::nets::tests::counters;
 
 /// A pseudorandom number generator.
 fn numbers() -> impl FnMut(usize) -> usize {
-    let mut state = 1_u64;
-    move |bound| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 33) as usize % bound
-    }
+    let mut random = Random::new(1);
+    move |bound| random.below(bound)
 }
 
 const NETS: [&[usize]; 5] =

@@ -9,7 +9,7 @@ use paramcheck_rewriting_certificate::data::{Certificate, Values};
 use paramcheck_rewriting_rules::component::Transition;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_test_support as support;
-use paramcheck_rewriting_test_support::random::Random;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, every};
 
 use super::{is_reached, proof};

@@ -25,8 +25,8 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::{RewritingTree, TreeMarking};
 use paramcheck_rewriting_test_support as support;
 use paramcheck_rewriting_test_support::random;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_unfolding::enumerate::trees;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use super::outcome;

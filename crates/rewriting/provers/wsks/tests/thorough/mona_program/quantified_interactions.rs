@@ -9,7 +9,6 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_test_support as support;
 use paramcheck_rewriting_test_support::random;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::net::{Move, Net};
 use paramcheck_rewriting_unfolding::unfold::unfold;
@@ -18,6 +17,7 @@ use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::print;
 use paramcheck_rewriting_wsks::tracks::Places;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{count, is_sampled, seeds};
 use paramcheck_test_support::tools::Limits;
 

@@ -7,11 +7,11 @@ use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_test_support as support;
 use paramcheck_rewriting_test_support::random;
-use paramcheck_rewriting_test_support::random::Random;
 use paramcheck_rewriting_unfolding::marking::{Marking, evaluate};
 use paramcheck_rewriting_unfolding::net::{Component, Net};
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::normalize::normalize;
+use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{count, is_sampled, seeds};
 
 use super::quantified_interactions::Instance;

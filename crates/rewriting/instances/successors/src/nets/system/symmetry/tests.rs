@@ -3,6 +3,7 @@
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_unfolding::enumerate::trees;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_test_support::random::Random;
 
 use super::*;
 use crate::nets::system::petri::MarkingLayout;
@@ -113,11 +114,8 @@ fn an_orbit_has_one_representative() {
              + give(a) enter(y) + give(b) enter(v)>
             (Leaf(u), Hub(a), Leaf(x), Leaf(w), Hub(h), Leaf(z), Hub(b), Leaf(v), Leaf(y));"
     );
-    let mut seed = 1_u64;
-    let mut number = |bound: usize| {
-        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (seed >> 33) as usize % bound
-    };
+    let mut random = Random::new(1);
+    let mut number = |bound| random.below(bound);
     for (text, size, groups) in [(CHAINS, 9, 3), (two_levels.as_str(), 22, 3), (tangled.as_str(), 9, 2)] {
         let system = load(text).system.expect("a system");
         let net = unfold(&system, &trees(&system, size).next().expect("an instance"));
