@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, clippy::expect_used, clippy::unwrap_used, reason = "this is test code")]
 
 pub mod corpus;
+pub mod damaged;
 pub mod dialogue;
 pub mod differential;
 pub mod models;
