@@ -8,7 +8,7 @@ import type { Verdict } from "../../src/api";
 import { ROOT, SCRATCH } from "./program";
 
 /** A timeout that only serves to end a hanging test. */
-export const TIMEOUT_MS = 1000 * Number(process.env.PARAMCHECK_PATIENCE ?? 120);
+export const TIMEOUT_MS = 120_000;
 
 export const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).first();
 export const slider = (page: Page, name: string) => page.getByRole("slider", { name });

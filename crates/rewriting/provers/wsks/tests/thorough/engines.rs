@@ -249,11 +249,9 @@ fn engines_agree_on_all_models() {
     let models = corpus();
     let cases = models.iter().flat_map(|(name, system)| cases(name, system, &choices()));
     // The strides are coprime to the number of choices, so every choice is sampled.
-    let is_exhaustive = std::env::var_os("PARAMCHECK_ALONE").is_some();
-    let cases: Vec<_> =
-        if is_exhaustive { cases.enumerate().collect() } else { every(163, 7, cases).enumerate().collect() };
+    let cases: Vec<_> = every(163, 7, cases).enumerate().collect();
     let tally = for_each(&cases, |(number, case), tally| {
-        compare(case, is_exhaustive || is_long() && number % 9 == 0, FOR_MODELS, tally);
+        compare(case, is_long() && number % 9 == 0, FOR_MODELS, tally);
     });
     assert!(
         tally.open.iter().all(|open| TOO_LARGE.iter().any(|known| open.starts_with(known))),
