@@ -5,10 +5,13 @@
 
 use std::ops::{Deref, DerefMut};
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
-use std::sync::mpsc::{self, RecvTimeoutError, Sender};
-use std::thread::{self, JoinHandle};
+use std::sync::mpsc;
+use std::sync::mpsc::{RecvTimeoutError, Sender};
+use std::thread::JoinHandle;
 use std::time::Duration;
-use std::{fs, io};
+use std::{fs, io, thread};
+
+use crate::scale::is_long;
 
 /// The lifetime of a process, far beyond what any test needs on a loaded machine.
 const DEADLINE: Duration = Duration::from_secs(5 * 60);
@@ -31,8 +34,7 @@ pub trait Watched {
 
 impl Watched for Command {
     fn spawn_watched(&mut self) -> io::Result<Process> {
-        let is_long = std::env::var_os("PARAMCHECK_LONG").is_some();
-        Process::spawn(self, if is_long { LONG_DEADLINE } else { DEADLINE })
+        Process::spawn(self, if is_long() { LONG_DEADLINE } else { DEADLINE })
     }
 
     fn output_watched(&mut self) -> io::Result<Output> {

@@ -2,6 +2,9 @@
 //!
 //! A test always tries the same *fixed* cases, on which its thresholds must hold. The long mode adds *fresh* cases,
 //! from another seed each day.
+//!
+//! [`seeds`] selects random cases, and [`every`] samples a list. A test with recorded verifier output samples the corpus
+//! with [`is_sampled`] instead, so that a new model does not invalidate its records.
 
 use paramcheck_base::random::Random;
 

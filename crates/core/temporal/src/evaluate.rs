@@ -6,9 +6,6 @@
 use crate::formula::{Atom, Binary, Formula, Modality, Unary};
 use crate::letter::{Letter, holds};
 
-#[cfg(test)]
-mod tests;
-
 /// An ultimately periodic word, in which the letter at `back` follows the last letter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Word {

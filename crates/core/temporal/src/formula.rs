@@ -21,8 +21,6 @@
 
 pub mod parser;
 mod print;
-#[cfg(test)]
-mod tests;
 
 use std::cell::RefCell;
 use std::convert::Infallible;

@@ -24,10 +24,3 @@ pub mod evaluate;
 pub mod formula;
 pub mod letter;
 pub mod system;
-
-#[cfg(test)]
-extern crate self as paramcheck_temporal;
-#[cfg(test)]
-#[allow(dead_code, reason = "it is shared with the tests of `explore`")]
-#[path = "../tests/support/random.rs"]
-mod random;

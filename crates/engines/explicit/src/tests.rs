@@ -2,8 +2,6 @@
 
 mod counter;
 mod explicit;
-#[path = "../../../core/temporal/tests/support/random.rs"]
-pub(crate) mod formulas;
 mod nusmv;
 mod random;
 pub(crate) mod tiny;

@@ -5,6 +5,7 @@ use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula};
 use paramcheck_temporal::letter::words;
 use paramcheck_temporal::system::Kind;
+use paramcheck_test_support::models::formulas as random;
 use pretty_assertions::assert_eq;
 
 use super::{Automaton, Rejected, tableau};
@@ -13,7 +14,6 @@ use crate::labeled::{Labeled, Step, Strength};
 use crate::ltl::ltl;
 use crate::result::{Limits, SearchResult};
 use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
-use crate::tests::formulas as random;
 use crate::tests::tiny::successors;
 
 fn p(atom: u32) -> Formula<Atom> {

@@ -11,10 +11,11 @@ use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::holds;
+use paramcheck_test_support::models::formulas::{ATOMS, formula};
 use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::scale::seeds;
 
 use super::explicit::{Graph, Node};
-use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
 use crate::labeled::Strength;
 use crate::ltl::ltl;
@@ -104,7 +105,7 @@ fn engine_and_nusmv_agree() {
     std::fs::create_dir_all(&folder).unwrap();
     let mut violated = 0;
     let mut count = 0;
-    for seed in seeds(20) {
+    for seed in seeds(20, 60) {
         let mut random = Random::new(seed);
         let fairness = if random.below(2) == 0 { Strength::Unfair } else { Strength::Weak };
         let system = Tiny::random(&mut random, 6, &[fairness]);

@@ -9,11 +9,13 @@ use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::lasso;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::Fairness;
+use paramcheck_test_support::models::formulas::{ATOMS, formula};
+use paramcheck_test_support::scale::seeds;
 
-use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
 use crate::closed::closed_set;
-use crate::labeled::Strength::{self, Strong, Unfair, Weak};
+use crate::labeled::Strength;
+use crate::labeled::Strength::{Strong, Unfair, Weak};
 use crate::ltl::ltl;
 use crate::monitor::Avoids;
 use crate::product::Product;
@@ -61,7 +63,7 @@ fn with_assumptions(random: &mut Random) -> Formula<Atom> {
 fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
     let budget = Budget::unlimited();
     let mut verdicts = [0, 0];
-    for seed in seeds(1_000) {
+    for seed in seeds(1_000, 3_000) {
         let mut random = Random::new(seed);
         let system = Tiny::random(&mut random, 6, strengths);
         let formula = formula(&mut random);
@@ -114,7 +116,7 @@ fn ltl_under_mixed_fairness_and_assumptions() {
 fn faults_and_limits_give_no_false_verdict() {
     let budget = Budget::unlimited();
     let mut counts = [0; 3];
-    for seed in seeds(1_500) {
+    for seed in seeds(1_500, 4_500) {
         let mut random = Random::new(seed);
         let whole = Tiny::random(&mut random, 6, &[Unfair, Weak, Strong]);
         let mut formula = if seed % 3 == 0 { with_assumptions(&mut random) } else { formula(&mut random, 3) };
@@ -168,7 +170,7 @@ fn levels(system: &Tiny, from: &[usize], ends: u64) -> Vec<Vec<usize>> {
 #[test]
 fn closed_sets_are_found_by_a_shortest_run() {
     let budget = Budget::unlimited();
-    for seed in seeds(1_000) {
+    for seed in seeds(1_000, 3_000) {
         let mut random = Random::new(seed);
         let system = Tiny::random(&mut random, 8, &[Weak]);
         let ends = random.below(2);

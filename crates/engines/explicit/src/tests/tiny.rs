@@ -6,8 +6,8 @@ use paramcheck_base::random::Random;
 use paramcheck_temporal::evaluate::{Prefix, Word};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;
+use paramcheck_test_support::models::formulas::ATOMS;
 
-use super::formulas::ATOMS;
 use crate::labeled::{AtomKind, Labeled, Step, Strength};
 use crate::result::Run;
 use crate::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};

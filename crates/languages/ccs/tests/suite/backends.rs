@@ -19,7 +19,7 @@ use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
 use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::{count, every, is_sampled, seeds};
+use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::verdicts::{id, reference};
 
 use crate::suite::support::{BARREN, barren, scheduled};
@@ -165,7 +165,7 @@ fn each_fairness_level_proves_more_than_the_one_below() {
 #[ignore = "runs Spin and NuSMV"]
 fn all_agree_where_nothing_can_happen() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
-    for text in BARREN.into_iter().step_by(count(3, 1) as usize) {
+    for text in every(3, 1, BARREN) {
         for backend in backends {
             compare(backend, text, &barren(text), Ccs);
         }

@@ -18,7 +18,7 @@ use paramcheck_test_support::program::results::assert_verdict;
 use paramcheck_test_support::program::standalone::run_standalone;
 use paramcheck_test_support::program::{Subject, examples};
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::{count, is_sampled};
+use paramcheck_test_support::scale::{every, is_sampled};
 use paramcheck_test_support::tools::Limits;
 
 use crate::suite::support::{BARREN, barren};
@@ -82,7 +82,7 @@ fn systems_without_choices_run_too() {
             queries: model.checks.iter().filter_map(query_of_check).collect(),
         }
     };
-    let subjects: Vec<Subject> = BARREN.into_iter().step_by(count(4, 1) as usize).map(subject).collect();
+    let subjects: Vec<Subject> = every(4, 1, BARREN).map(subject).collect();
     // Five properties and the trivial query, two schedules, and two seeds.
     assert_eq!(run_standalone(&subjects, 2, 5), subjects.len() * 6 * 2 * 2);
 }

@@ -1,10 +1,10 @@
 use paramcheck_base::random::Random;
 use paramcheck_temporal::evaluate::Word;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality};
+use paramcheck_test_support::models::formulas as random;
 use pretty_assertions::assert_eq;
 
 use super::{Arena, Node, NormalId, always, never};
-use crate::tests::formulas as random;
 
 /// The formula that a number stands for.
 fn written(arena: &Arena, id: NormalId) -> Formula<Atom> {

@@ -1,7 +1,8 @@
-use paramcheck_base::random::Random;
+//! The values of formulas on prefixes and on words.
 
-use super::{Prefix, Word};
-use crate::random;
+use paramcheck_base::random::Random;
+use paramcheck_temporal::evaluate::{Prefix, Word};
+use paramcheck_test_support::models::formulas;
 
 #[test]
 fn no_continuation_changes_the_value_of_a_prefix() {
@@ -9,7 +10,7 @@ fn no_continuation_changes_the_value_of_a_prefix() {
     let mut open = 0;
     for seed in 0..5000 {
         let mut random = Random::new(seed);
-        let formula = random::formula(&mut random, 1 + seed % 4);
+        let formula = formulas::formula(&mut random, 1 + seed % 4);
         let known = 1 + random.below(4) as usize;
         let mut letter = |mask: u64| vec![random.number() & mask];
         let letters: Vec<Vec<u64>> = (0..known).map(|_| letter(0b11_1111)).collect();

@@ -1,13 +1,14 @@
+//! Parsing and printing of formulas.
+
 use paramcheck_base::random::Random;
+use paramcheck_temporal::formula::parser::{MAX_DEPTH, Notation, formula};
+use paramcheck_temporal::formula::{Binary, Formula, Modality, Unary};
+use paramcheck_test_support::models::formulas;
 use paramcheck_text::diagnostic::CodeInfo;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::reading::{Codes, Input, ParseResult, Spelled, TokenKind, Vocabulary, read};
 use paramcheck_text::source::SourceFile;
 use pretty_assertions::assert_eq;
-
-use super::parser::{MAX_DEPTH, Notation, formula};
-use super::{Binary, Formula, Modality, Unary};
-use crate::random;
 
 /// A test language whose atoms are names and parenthesized comparisons of numbers, such as `(1 = 2)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,7 +206,7 @@ fn formulas_are_written_with_the_parentheses_they_need() {
 fn printing_and_parsing_round_trip() {
     let mut sizes = 0;
     for seed in 0..3000 {
-        let formula = random::formula(&mut Random::new(seed), 1 + seed % 6);
+        let formula = formulas::formula(&mut Random::new(seed), 1 + seed % 6);
         let named = formula
             .try_map(&mut |atom| Ok::<_, ()>(Formula::Atom(format!("p{}", atom.0))), &mut |atom| {
                 Ok(format!("p{}", atom.0))

@@ -1,15 +1,14 @@
-//! Random formulas and seeds.
+//! Random temporal formulas.
 
 use paramcheck_base::random::Random;
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::system::Kind;
 
 /// The atoms of all random systems.
-pub(crate) const ATOMS: [Kind; 6] =
-    [Kind::State, Kind::State, Kind::Step, Kind::Last, Kind::Step, Kind::State];
+pub const ATOMS: [Kind; 6] = [Kind::State, Kind::State, Kind::Step, Kind::Last, Kind::Step, Kind::State];
 
 /// Generates a random formula over [`ATOMS`].
-pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
+pub fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
     let atom = |random: &mut Random| Formula::Atom(Atom(random.below(ATOMS.len() as u64) as u32));
     if depth == 0 || random.below(6) == 0 {
         return match random.below(12) {
@@ -40,13 +39,4 @@ pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
             Formula::Observation(modality, observation, inner(random))
         }
     }
-}
-
-/// Returns `fixed` seeds, and three times as many fresh ones in the long mode. The switches are those of
-/// `tests/support/src/scale.rs`, whose crate depends on this one.
-pub(crate) fn seeds(fixed: u64) -> impl Iterator<Item = u64> {
-    let number = |name| std::env::var(name).ok().and_then(|text| text.parse().ok());
-    let first = number("PARAMCHECK_SEED").unwrap_or(fixed);
-    let fresh = if std::env::var_os("PARAMCHECK_LONG").is_some() { 3 * fixed } else { 0 };
-    (0..fixed).chain(first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(fresh))
 }

@@ -1,0 +1,6 @@
+//! The tests of temporal formulas.
+
+#![cfg(test)]
+
+mod evaluate;
+mod formula;
