@@ -5,6 +5,8 @@
 
 mod agree;
 mod crosscheck;
+mod differential;
+mod export;
 mod fair;
 mod forged;
 mod forged_live;
@@ -12,5 +14,6 @@ mod last_resort;
 mod liveness;
 mod runs;
 mod shared;
+mod symmetry;
 mod terms;
 mod verdicts;

@@ -52,3 +52,11 @@ impl Case {
         })
     }
 }
+
+/// The smallest size above 1 at which a case has all its violations and, if possible, at least ten states.
+pub fn interesting_size(case: &Case) -> usize {
+    let violated = case.properties.values().filter_map(|expected| expected.size);
+    let least = violated.fold(2, usize::max);
+    let sizes = || case.states.iter().filter(|(size, _)| **size >= least);
+    sizes().find(|(_, states)| **states >= 10).or(sizes().next()).map_or(least, |(size, _)| *size)
+}
