@@ -5,8 +5,6 @@
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 
-#[path = "../crates/rewriting/evidence/certificate/src/bin/paramcheck-certify/main.rs"]
-mod certify;
 #[cfg(test)]
 mod common;
 mod toy;

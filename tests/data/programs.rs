@@ -17,7 +17,7 @@ pub(super) static TOY: LazyLock<PathBuf> = LazyLock::new(|| link_as("toy"));
 /// Returns the `main` of the program under whose name this one was started, if any.
 pub(crate) fn requested() -> Option<fn() -> ExitCode> {
     match env::current_exe().unwrap().file_stem()?.to_str()? {
-        "paramcheck-certify" => Some(crate::certify::main),
+        "paramcheck-certify" => Some(paramcheck_rewriting_certificate::program::main),
         "toy" => Some(crate::toy::main),
         _ => None,
     }

@@ -45,6 +45,14 @@ fn files_have_module_docs() {
 }
 
 #[test]
+fn no_module_is_included_by_path() {
+    for (name, text) in files() {
+        let has_path = text.lines().any(|line| line.trim_start().starts_with("#[path"));
+        assert!(!has_path, "{name}: share the module through a crate");
+    }
+}
+
+#[test]
 fn tests_start_processes_with_a_deadline() {
     let calls = ["spawn", "output", "status"].map(|method| format!(".{method}()"));
     for (name, text) in files() {

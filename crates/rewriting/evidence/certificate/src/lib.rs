@@ -37,5 +37,6 @@ pub mod check;
 mod claim;
 pub mod data;
 pub mod premise;
+pub mod program;
 
 pub use claim::{Claim, NoClaim, Subject, certify, claimed_property};

@@ -13,10 +13,8 @@ use std::process::ExitCode;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_certificate::{Claim, NoClaim, Subject, certify, claimed_property};
-use paramcheck_rewriting_protocol::lower::Lowered;
-use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::lower::slice::Slice;
+use paramcheck_rewriting_protocol::lower::{Lowered, lower};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Definition, Definitions, Goal, Kind};
 use paramcheck_rewriting_rules::live::{Strength, print};
@@ -27,6 +25,8 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::printable::escape;
 use paramcheck_text::source::SourceFile;
+
+use crate::{Claim, NoClaim, Subject, certify, claimed_property};
 
 const HELP: &str = "\
 Checks that a certificate proves a property of a model
@@ -65,8 +65,8 @@ struct Model {
     slice: Option<Slice>,
 }
 
-/// Runs the program. The tests of the main program compile this file as a module.
-pub(crate) fn main() -> ExitCode {
+/// Runs the program. It is in the library so that the tests of the main program can run it too.
+pub fn main() -> ExitCode {
     let words = std::env::args_os().skip(1).collect_vec();
     let result = match words.as_slice() {
         [flag] if flag == "--help" => Ok((ACCEPTED, HELP.to_owned())),
