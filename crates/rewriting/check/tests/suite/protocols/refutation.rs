@@ -142,6 +142,9 @@ fn numbers(text: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: u
     let mut cases = generate(seeds, text);
     cases.retain(|case| lower::load(&case.text).protocol.is_some());
 
+    // Each of the two rows supplies half of them.
+    let counterexamples = ("counterexamples", AtLeast(minimum.div_ceil(2)));
+
     let all_sizes = Row {
         cases,
         prover: provers::numbers,
@@ -151,7 +154,7 @@ fn numbers(text: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: u
             ("false with two components", |case, _| interpreter(case, 2, DEFAULT_BOUND)),
         ],
         confirm: oracles::is_interpreted,
-        minimums: &[("models", AtLeast(minimum)), ("proofs", AtLeast(minimum))],
+        minimums: &[("models", AtLeast(minimum)), ("proofs", AtLeast(minimum)), counterexamples],
     };
     all_sizes.run();
 
@@ -163,7 +166,7 @@ fn numbers(text: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: u
             violated.remove("everywhere");
             violated
         })],
-        minimums: &[("proofs", AtLeast(minimum)), ("counterexamples", AtLeast(minimum))],
+        minimums: &[("proofs", AtLeast(minimum)), counterexamples],
         ..all_sizes
     };
     one_instance.run();
