@@ -83,10 +83,12 @@ where
     };
     // The current search path: each node with the number of its successors visited so far.
     let mut path: Vec<(usize, usize)> = Vec::new();
+
     for root in 0..count {
         if search.number[root] != UNSEEN {
             continue;
         }
+
         search.enter(root);
         path.push((root, 0));
         while let Some((node, position)) = path.last_mut() {
@@ -99,6 +101,7 @@ where
                 }
                 continue;
             };
+
             *position += 1;
             let next = next as usize;
             if search.number[next] == UNSEEN {

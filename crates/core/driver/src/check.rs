@@ -107,6 +107,7 @@ pub fn check(
         warnings: Vec::new(),
     };
     let mut run = Run { model, options, budget, engines, results };
+
     let mut groups = groups(model, properties)?;
     // All processes of a cluster must run the same searches in the same order, so timing must not affect the
     // order.
@@ -115,6 +116,7 @@ pub fn check(
             groups = run.run_slices(groups, Duration::from_millis(length))?;
         }
     }
+
     run.share_time(&groups)?;
     run.report_runtime_error()
 }
@@ -324,11 +326,13 @@ impl Run<'_, '_> {
         else {
             return self.decide(group, &budget);
         };
+
         let joint = budget.within(end.saturating_duration_since(Instant::now()).mul_f64(JOINT_FRACTION));
         let results = self.decide(group, &joint)?;
         if joint.check() != Err(Stop::Time) && !results.iter().any(|(_, decided)| has_timed_out(decided)) {
             return Ok(results);
         }
+
         let mut pending = Vec::new();
         for (id, decided) in results {
             if may_need_time(&decided) {
@@ -337,6 +341,8 @@ impl Run<'_, '_> {
                 self.results.finish(id, decided);
             }
         }
+
+        // The joint search has run out of time, so each open property gets a search of its own.
         let starved = pending.iter().map(|(id, _)| *id).filter(|id| requested.contains(id)).collect_vec();
         for (position, &id) in starved.iter().enumerate().take_while(|_| budget.check().is_ok()) {
             let alone = [&[id], implied.as_slice()].concat();

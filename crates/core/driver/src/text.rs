@@ -67,6 +67,7 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
     if style.quiet {
         return format!("  {}\n", verdict_line(result, style.color));
     }
+
     let labeled = |label: &str, text: &str| labeled(label, text, style);
     let mut text = wrapped_verdict(result, style);
     if style.verbose {
@@ -80,6 +81,7 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
                 &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
         }
     }
+
     text.extend(
         result
             .trace()
@@ -88,6 +90,7 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
     );
     text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
     text += &details(&result.details, style);
+
     let mut commands = 0;
     for advice in &result.advice {
         commands += usize::from(!advice.command.is_empty());
@@ -290,6 +293,7 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
             count => paragraph(&format!("{shown}\n({})", omitted(count, "line")), style),
         }
     };
+
     let invariants = || (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants);
     let mut text = String::new();
     for (number, invariant) in invariants() {
@@ -299,6 +303,7 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
         }
         text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"), style);
     }
+
     if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
         text += &labeled("note", &omitted(count, "invariant"), style);
     }
@@ -306,6 +311,7 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
         let legend = format!("the instance is {instance}, and [c s] is 1 if component c is in state s");
         text += &labeled("examples", &legend, style);
     }
+
     for because in invariants().map(|(_, invariant)| &invariant.because).unique() {
         let numbers = invariants().filter(|(_, invariant)| invariant.because == *because);
         let numbers = numbers.map(|(number, _)| number).collect_vec();

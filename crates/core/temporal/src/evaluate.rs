@@ -32,6 +32,7 @@ impl Word {
     fn values(&self, formula: &Formula<Atom>) -> Vec<bool> {
         let count = self.letters.len();
         let each = |value: &dyn Fn(usize) -> bool| (0..count).map(value).collect::<Vec<bool>>();
+
         match formula {
             Formula::True => vec![true; count],
             Formula::False => vec![false; count],
@@ -61,6 +62,7 @@ impl Word {
             }
             Formula::Unary(Unary::Finally, inner) => self.until(&vec![true; count], &self.values(inner)),
             Formula::Unary(Unary::Globally, inner) => self.forever(&self.values(inner)),
+
             Formula::Binary(operator, left, right) => {
                 let left = self.values(left);
                 let right = self.values(right);
@@ -78,6 +80,7 @@ impl Word {
                     }
                 }
             }
+
             Formula::Observation(modality, observation, inner) => {
                 let inner = self.values(inner);
                 let observed = |at: usize| self.is_step[at] && holds(&self.letters[at], *observation);
@@ -131,6 +134,7 @@ impl Prefix {
     fn values(&self, formula: &Formula<Atom>) -> Values {
         let count = self.letters.len();
         let each = |value: &dyn Fn(usize) -> Option<bool>| (0..count).map(value).collect::<Values>();
+
         match formula {
             Formula::True => vec![Some(true); count],
             Formula::False => vec![Some(false); count],
@@ -159,6 +163,7 @@ impl Prefix {
             Formula::Unary(Unary::Globally, inner) => {
                 not(until(&vec![Some(true); count], &not(self.values(inner))))
             }
+
             Formula::Binary(operator, left, right) => {
                 let left = self.values(left);
                 let right = self.values(right);
@@ -173,6 +178,7 @@ impl Prefix {
                     Binary::Release => not(until(&not(left), &not(right))),
                 }
             }
+
             Formula::Observation(modality, observation, inner) => {
                 let next = shifted(&self.values(inner));
                 match modality {

@@ -132,16 +132,19 @@ pub(super) fn decide(
         let is_about_faults = property.inclusion == Inclusion::IfViolated;
         tasks.push(Task { id, is_about_faults, result: None, attempts: Vec::new(), elapsed: Duration::ZERO });
     }
+
     // Whether a symbolic engine supports one of the open properties, or has not been tried yet.
     let mut is_supported = true;
     take_turns::<_, _, Failure>(table, |turn| {
         if !is_supported && turn.work.is_some() {
             return Ok(ControlFlow::Continue(()));
         }
+
         // Every engine must get the chance to report a runtime error.
         let mut due = tasks.iter_mut().filter(|task| task.is_open() || task.is_about_faults).collect_vec();
         let ids = due.iter().map(|task| task.id).collect_vec();
         let found = run(turn.method, &turn.options(options, model.agents()), &ids)?;
+
         if turn.method == Method::Diagrams {
             let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
             is_supported =
@@ -150,6 +153,7 @@ pub(super) fn decide(
         for (task, new) in due.iter_mut().zip(found) {
             task.update(turn, new);
         }
+
         if !due.iter().any(|task| task.is_open()) {
             return Ok(ControlFlow::Break(()));
         }

@@ -38,6 +38,7 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
     let count = trace.steps.len();
     let mut text =
         margins.wrap("initial state:") + &state(variables, &trace.initial, is_full, margins.indented(2));
+
     let digits = count.to_string().len();
     let omitted =
         if is_full || count <= 2 * SHOWN_STEPS + 1 { 0..0 } else { SHOWN_STEPS..count - SHOWN_STEPS };
@@ -58,6 +59,7 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
             text += &margins.wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")));
         }
     }
+
     if count > 1 && !is_full && !matches!(trace.end, End::Loop { .. }) {
         text += &final_state(trace, &values, margins);
     }

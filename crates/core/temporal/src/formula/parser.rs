@@ -186,12 +186,14 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
         let help = format!("operators and parentheses may be nested at most {MAX_DEPTH} levels deep");
         return input.fail(input.diagnose(N::TOO_DEEP, "the formula is nested too deeply", "").help(help));
     }
+
     if let (rest, Some(binder)) = N::quantifier(input)? {
         let bind = move |body: Operand<N::Atom>, span| {
             seen.operand(Formula::Atom(binder(body.formula, body.span)), span, body.depth + 1)
         };
         return Ok((rest, Start::Binder(Box::new(bind))));
     }
+
     let first = input.peek().span;
     if let Some((modality, inside)) = opening(input) {
         let (rest, observation) = N::observation(inside)?;
@@ -200,6 +202,7 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
         let observe = move |inner| Formula::Observation(modality, observation, Box::new(inner));
         return Ok((last.advance(), seen.prefix(observe)));
     }
+
     let unary = |unary| seen.prefix(move |inner| Formula::Unary(unary, Box::new(inner)));
     let found = match input.word() {
         "(" if !N::begins_atom(input) => Start::Open(

@@ -117,6 +117,7 @@ impl<A: fmt::Display> Formula<A> {
             write!(f, " {sign} ")?;
             right.write(f, own.tighter(), position)
         };
+
         match self {
             Formula::True => f.write_str("true"),
             Formula::False => f.write_str("false"),

@@ -40,6 +40,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     let mut labels: Vec<(Span, &str)> =
         diagnostic.labels.iter().map(|label| (clamped(text, label.span), label.text.as_str())).collect();
     let mut window = lines_around(text, &labels);
+
     let is_cut = line::split(slice(text, window)).any(|line| line.len() > MAX_LINE_LENGTH);
     let mut before = "";
     let mut after = "";
@@ -50,6 +51,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
         before = if window.start > line.start { ELLIPSIS } else { "" };
         after = if window.end < line.end { ELLIPSIS } else { "" };
     }
+
     let start = labels.first().map_or(0, |(span, _)| span.start);
     let annotations = labels.iter().enumerate().map(|(position, (span, label))| {
         let kind = if position == 0 { AnnotationKind::Primary } else { AnnotationKind::Context };
@@ -63,6 +65,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
         .path(name.as_str())
         .line_start(file.line_column(window.start).0)
         .annotations(annotations);
+
     let level = match severity {
         Severity::Error => Level::ERROR,
         Severity::Warning => Level::WARNING,
@@ -78,6 +81,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     if !is_cut {
         return rendered;
     }
+
     // Count the column from the start of the line, not from the start of the excerpt.
     let (line, column) = file.line_column(start);
     let place = format!("{name}:{line}:");

@@ -79,6 +79,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
     // Whether an unmatched `*/` may still follow. This avoids scanning the rest of the text repeatedly.
     let mut may_nest = V::COMMENTS != Comments::Parentheses;
     let mut quotes = Groups::default();
+
     while !rest.is_empty() {
         let start = text.len() - rest.len();
         if let Some(found) = quoted::<V>(text, start) {
@@ -92,6 +93,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
             starts_line = false;
             continue;
         }
+
         let next = match language.irregular(rest, lexed.tokens.last().map(|token| token.kind)) {
             Some(Irregular::Word(length)) => Ok((&rest[length..], name_or_keyword(&rest[..length]))),
             Some(Irregular::Comment(length)) => {
@@ -104,11 +106,13 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
         let span = Span::new(start, text.len() - after.len());
         rest = after;
         let source = text.get(span.start..span.end).unwrap_or("");
+
         let kind = match piece {
             Piece::Space => {
                 starts_line |= source.contains(BREAKS);
                 continue;
             }
+
             Piece::Comment { is_line, is_closed } => {
                 let mut end = if is_line { start + source.trim_end().len() } else { span.end };
                 if !is_line && is_closed && may_nest {
@@ -130,6 +134,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
                 }
                 continue;
             }
+
             Piece::ForeignComment { is_closed } => {
                 let end = start + source.trim_end().len();
                 lexed.report(|| foreign_comment::<V>(Span::new(start, end)));
@@ -137,6 +142,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
                 lexed.is_cut_short |= !is_closed;
                 continue;
             }
+
             Piece::Token(_) if source.len() > MAX_TOKEN_BYTES => {
                 lexed.report(|| too_long(span));
                 TokenKind::Junk
@@ -151,9 +157,11 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
                 TokenKind::Junk
             }
         };
+
         lexed.tokens.push(Token { kind, span, starts_line });
         starts_line = false;
     }
+
     let end = Span::new(text.len(), text.len());
     lexed.tokens.push(Token { kind: TokenKind::End, span: end, starts_line });
     quotes.report::<V>(text, &mut lexed.diagnostics);

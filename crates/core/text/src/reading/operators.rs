@@ -208,6 +208,7 @@ fn after_operand<'a, 'f, V: Vocabulary, T>(
             (input, operand) = pending.close(input, operand)?;
             continue;
         }
+
         let (rest, found) = next(input, pending, &operand.1)?;
         let least = match found {
             Next::Left(level, _) => level,
@@ -215,6 +216,7 @@ fn after_operand<'a, 'f, V: Vocabulary, T>(
             Next::End | Next::Postfix(_) => u8::MAX,
         };
         let (start, left) = pending.reduce(input, operand, |node| node.level() >= Some(least))?.1;
+
         let node = match (found, pending.0.last_mut()) {
             (Next::List(level, _), Some((_, Node::List(other, operands, _)))) if level == *other => {
                 operands.push(left);
@@ -239,6 +241,7 @@ fn after_operand<'a, 'f, V: Vocabulary, T>(
                 continue;
             }
         };
+
         let sign = rest.span_from(input.peek().span);
         pending.0.push((Operator { start, sign, position: input.position() }, node));
         return Ok((rest, None));

@@ -85,6 +85,7 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
     let can_be_blocked = |step: &&StepId| {
         printer.theory.steps[**step].guard.subformulas().any(|part| matches!(part, Formula::Forall(..)))
     };
+
     match obstacle {
         Obstacle::Blocked(steps) if steps.iter().any(|step| can_be_blocked(&step)) => {
             let names = steps

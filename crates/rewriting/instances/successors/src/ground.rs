@@ -199,8 +199,11 @@ impl Grounder<'_> {
             };
             self.bind(parameter.id, value);
         }
+
         let mut step = Labeled::new(origin, arguments);
         let guard = self.term(&action.body.guard)?;
+
+        // A fault in the guard is a step of its own.
         if guard.fault != FALSE {
             let command = Command {
                 fault: TRUE,
@@ -209,10 +212,12 @@ impl Grounder<'_> {
             };
             commands.push(Labeled { label: step.label.clone(), command });
         }
+
         step.require(all([guard.value, not(guard.fault)]));
         if step.command.guard.contains(&FALSE) {
             return Ok(());
         }
+
         let (effects, fault) = self.block(&action.body.block, &TRUE)?;
         step.command.effects.extend(effects);
         step.add_fault(fault);
@@ -230,6 +235,7 @@ impl Grounder<'_> {
         step.command.choices = std::mem::take(&mut self.choices);
         let participants = step.label.participants.clone();
         step.label.transitions = vec![None; participants.len()];
+
         let mut parts = vec![step];
         for (at, (Participant { component, port }, chosen)) in
             participants.into_iter().zip(chosen).enumerate()
@@ -238,6 +244,7 @@ impl Grounder<'_> {
             if !instance.protocol.is_divided(ty, port) {
                 continue;
             }
+
             let transitions = (0..).zip(instance.protocol.transitions_on(ty, port)).collect_vec();
             if parts.len() * transitions.len() > MAX_PARTS {
                 return Err(NotBuilt::TooLarge("actions"));
@@ -249,6 +256,7 @@ impl Grounder<'_> {
             };
             parts = parts.into_iter().cartesian_product(transitions).map(divide).collect();
         }
+
         commands.extend(parts.into_iter().filter(|part| !part.command.guard.contains(&FALSE)));
         Ok(())
     }
@@ -262,6 +270,7 @@ impl Grounder<'_> {
         let mut positions = Vec::new();
         let instance = self.instance;
         step.label.participants = participants.to_vec();
+
         for &Participant { component, port } in participants {
             let transitions =
                 instance.protocol.transitions_on(instance.type_of(component), port).collect_vec();
@@ -269,6 +278,7 @@ impl Grounder<'_> {
                 1 => number(0),
                 count => self.choose(Values::Range(0, count as i64 - 1), TRUE),
             };
+
             let mut ready = Vec::new();
             for (position, (_, transition)) in transitions.into_iter().enumerate() {
                 let Body { guard, block } = &transition.body;
@@ -280,6 +290,7 @@ impl Grounder<'_> {
                 step.add_fault(all([is_chosen.clone(), any([guard.fault, fault])]));
                 step.command.effects.extend(conditional(is_chosen, effects, Vec::new()));
             }
+
             step.require(any(ready));
             positions.push(chosen);
         }
@@ -295,6 +306,7 @@ impl Grounder<'_> {
         let instance = self.instance;
         let mut effects = Vec::new();
         let mut faults = Vec::new();
+
         // The type of a counter in an instance already has its bounds.
         for statement in block.iter().filter(|statement| !statement.is_counter_check()) {
             match statement {
@@ -311,6 +323,7 @@ impl Grounder<'_> {
                             Term::total(self.choose(values_of(instance, ty), path))
                         }
                     };
+
                     let (address, fault) = self.address(place)?;
                     faults.extend([fault, value.fault]);
                     let set = &mut |grounder: &mut Self, slot| {
@@ -318,6 +331,7 @@ impl Grounder<'_> {
                     };
                     effects.extend(self.select(place, &address, set, conditional)?.into_iter().flatten());
                 }
+
                 Statement::Fail(..) => faults.push(TRUE),
                 Statement::Let(local, value) => {
                     let Term { value, fault } = self.term(value)?;
@@ -327,6 +341,7 @@ impl Grounder<'_> {
                     self.bind(local.id, value);
                     faults.push(fault);
                 }
+
                 Statement::If(condition, then, otherwise) => {
                     let Term { value, fault } = self.term(condition)?;
                     faults.push(fault);
@@ -339,10 +354,12 @@ impl Grounder<'_> {
                         faults.push(all([condition, fault]));
                         Ok(effects)
                     };
+
                     let then = branch(then, value.clone())?;
                     let otherwise = branch(otherwise, not(value.clone()))?;
                     effects.extend(conditional(value, then, otherwise));
                 }
+
                 Statement::For(local, body) => {
                     for value in instance.values(&local.ty) {
                         self.charge(1)?;

@@ -37,6 +37,7 @@ impl FairAction {
     pub fn of(system: &System, net: &Net, fairness: &Fairness, step: &NetTransition) -> FairAction {
         let type_of = |own: &Move| net.components()[own.component].component_type;
         let written = |own: &Move| fairness.written(type_of(own), own.transition);
+
         let Some(id) = step.interaction else {
             let component = step.moves[0].component;
             let statement = written(&step.moves[0]);
@@ -45,6 +46,7 @@ impl FairAction {
             let steps = union.unwrap_or(Steps::Internal { component, statement });
             return FairAction { strength: fairness.of([subject]), steps };
         };
+
         let interaction = &system.rules[step.rule].interactions[id];
         if let Some(case) = fairness.cases.get(&(step.rule, id)) {
             let picked = case.parameters.iter().zip(&step.moves[interaction.participants.len()..]);
@@ -57,6 +59,7 @@ impl FairAction {
             };
             return FairAction { strength: fairness.of([Subject::Action(case.action)]), steps };
         }
+
         let named = |variable| {
             &step.moves[interaction.participants.iter().take_while(|own| own.1 != variable).count()]
         };

@@ -310,6 +310,7 @@ impl<'a> Trees<'a> {
         let Some(choice) = &frame.choice else { return false };
         let rule = &system.rules[choice.rule];
         let remaining = frame.remaining.saturating_sub(choice.initial.len());
+
         let mut rest = frame.rest;
         let mut children = rule.predicate_atoms();
         if let Some(first) = children.next() {
@@ -320,6 +321,7 @@ impl<'a> Trees<'a> {
                     None => return false,
                 },
             };
+
             let later: Vec<_> = children.map(|call| call.predicate).collect();
             for predicate in later.into_iter().rev() {
                 let after = rest.map_or(&self.nothing, |rest| &self.pending[rest].sizes);
@@ -330,6 +332,7 @@ impl<'a> Trees<'a> {
             self.open(first.predicate, Some(top), remaining, rest, chain);
             return false;
         }
+
         match rest.map(|rest| &self.pending[rest]) {
             None => true,
             Some(&Pending { predicate, parent, next, .. }) => {
@@ -356,22 +359,27 @@ impl<'a> Trees<'a> {
             chain.passed.push(rule.head);
             (chain.begin, chain.since) = (top, top);
         }
+
         let key = (frame.predicate, chain.arguments);
         let is_met = std::mem::replace(&mut frame.is_met, true);
         let met = self.met.entry(key.clone()).or_default();
         if !is_met {
             met.push(top);
         }
+
         let contributes =
             !(rule.interactions.is_empty() && rule.patterns.is_empty() && rule.links.is_empty());
         // Check whether this chain has already applied the rule to these arguments.
         let mut earlier = met.iter().rev().skip(1).take_while(|&&frame| frame >= chain.begin);
         let chosen = |frame: usize| self.frames[frame].choice.as_ref().map(|choice| choice.rule);
         let is_new = contributes && !earlier.any(|&frame| chosen(frame) == Some(id));
+
+        // Number the variables that the rule introduces, to compare the callee's arguments with earlier ones.
         let mut bound = key.1;
         let fresh = chain.fresh + rule.variables.len() - rule.parameter_count;
         bound.extend(chain.fresh..fresh);
         let arguments: Vec<usize> = call.arguments.iter().map(|v| bound[v.index()]).collect();
+
         let since = if is_new { top + 1 } else { chain.since };
         let reached = (call.predicate, arguments);
         if self.met.get(&reached).and_then(|frames| frames.last()).is_some_and(|&last| last >= since) {

@@ -45,6 +45,7 @@ fn print_tree(system: &System, tree: &RewritingTree) -> String {
         Node(usize),
         Text(&'static str),
     }
+
     let mut items = vec![Item::Node(0)];
     while let Some(item) = items.pop() {
         let mut position = match item {
@@ -54,6 +55,8 @@ fn print_tree(system: &System, tree: &RewritingTree) -> String {
             }
             Item::Node(position) => position,
         };
+
+        // A chain of equal nodes is written once, with an exponent.
         let Some(mut node) = tree.nodes.get(position) else { continue };
         let mut repetitions = 1;
         while let [child] = node.children[..] {
@@ -66,6 +69,7 @@ fn print_tree(system: &System, tree: &RewritingTree) -> String {
                 _ => break,
             }
         }
+
         print_node(system, node, &mut text);
         if repetitions > 1 {
             let _ = write!(text, "^{repetitions}");

@@ -52,6 +52,7 @@ pub fn check_tree(system: &System, tree: &RewritingTree) -> Result<(), TreeError
     if tree.nodes.is_empty() {
         return Err(TreeError::Empty);
     }
+
     let mut expected = vec![None; tree.nodes.len()];
     expected[0] = Some(system.root);
     for (position, node) in tree.nodes.iter().enumerate() {
@@ -64,6 +65,7 @@ pub fn check_tree(system: &System, tree: &RewritingTree) -> Result<(), TreeError
         {
             return Err(TreeError::Initial(position));
         }
+
         if node.children.len() != rule.predicate_atoms().count() {
             return Err(TreeError::Children(position));
         }
@@ -207,6 +209,7 @@ impl Layout {
             slots: vec![IndexVec::new(); count],
             filled: IndexVec::new(),
         };
+
         let mut numbers = vec![0_usize; system.types.len()];
         let mut open = if count == 0 { Vec::new() } else { vec![0] };
         while let Some(position) = open.pop() {
@@ -215,10 +218,13 @@ impl Layout {
             let rule = &system.rules[node.rule];
             layout.preorder.push(position);
             layout.first_of_node[position] = layout.components.len();
+
+            // The parent has supplied the slots of the parameters.
             let mut slots = std::mem::take(&mut layout.slots[position]);
             while slots.len() < rule.variables.len() {
                 slots.push(layout.filled.push(None));
             }
+
             let mut atoms = 0;
             let mut calls = 0;
             for atom in &rule.atoms {
@@ -245,6 +251,7 @@ impl Layout {
                     }
                 }
             }
+
             layout.slots[position] = slots;
             open.extend(node.children.iter().rev());
         }
@@ -346,6 +353,7 @@ impl Layout {
             }
             combinations = longer;
         }
+
         for moves in combinations {
             // No component takes part, so nothing can happen.
             if !moves.is_empty() {

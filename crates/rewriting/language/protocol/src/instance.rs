@@ -300,6 +300,7 @@ impl<'a> Instance<'a> {
             }
             _ => initial.clone(),
         };
+
         let dimensions = self.protocol.variables[variable]
             .indices
             .iter()

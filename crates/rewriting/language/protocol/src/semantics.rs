@@ -388,6 +388,7 @@ impl<'a> Interpreter<'a> {
                 steps.len() > MAX_STEPS || steps.len().saturating_mul(state.len()) > 64 * MAX_STEPS;
             if is_too_large { Err(Stop::Work) } else { Ok(()) }
         };
+
         let guard = |body: &Body, arguments: &[i64]| {
             faulty(Evaluator::new(self, state, arguments).holds(&body.guard))
         };
@@ -396,6 +397,7 @@ impl<'a> Interpreter<'a> {
             Ok(false) => return Ok(()),
             Err(fault) => return add(&[], Err(fault)),
         }
+
         // A transition whose guard has a fault counts as ready, so that the fault appears once its partners are.
         let mut ready = Vec::new();
         for &participant in participants {
@@ -414,6 +416,7 @@ impl<'a> Interpreter<'a> {
         if ready.iter().map(Vec::len).fold(1, usize::saturating_mul) > MAX_STEPS {
             return Err(Stop::Work);
         }
+
         for moves in ready.into_iter().multi_cartesian_product() {
             let writes = match faulty(self.writes(attempt, &moves))? {
                 Ok(writes) => writes,
@@ -422,6 +425,7 @@ impl<'a> Interpreter<'a> {
                     continue;
                 }
             };
+
             // The last assignment to each slot takes effect.
             let mut target = state.clone();
             let mut open = Vec::new();
@@ -431,11 +435,14 @@ impl<'a> Interpreter<'a> {
                     None => open.insert(0, slot),
                 }
             }
+
             if let Some(guide) = guide {
                 self.imitate(guide, &open, known, &mut target)?;
                 add(&moves, Ok(target))?;
                 continue;
             }
+
+            // Each value of the slots that are assigned `any` yields a step.
             let types = open.iter().map(|slot| self.instance.slot_type(*slot)).collect_vec();
             self.choose(&types, known, &mut |values, _| {
                 open.iter().zip(values).for_each(|(slot, value)| target[*slot] = *value);

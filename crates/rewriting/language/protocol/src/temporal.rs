@@ -148,6 +148,7 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
             };
             (unit, fairness.of([Subject::Action(id.index())]))
         }
+
         Origin::Interaction(id) => {
             let own = &instance.interactions[id];
             let rule = instance.net.tree().nodes[own.node].rule;
@@ -158,6 +159,7 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
             };
             let class =
                 fairness.class(system, (rule, own.written), |variable| instance.type_of(named(variable)));
+
             let count = written.participants.len() + written.picked().count();
             let unit = match class.union {
                 Some((union, variable)) => Unit::Union(union, named(variable), Some(own.node)),

@@ -163,6 +163,7 @@ fn component_item(item: &ComponentItem, source: Source<'_>) -> Doc {
         (start, construct(start, &pieces, source))
     };
     let printer = |span: &Span| Printer::new(source, span.start);
+
     let (start, doc) = match item {
         ComponentItem::States(names) => listed(Construct::filled("states", pieces::name_pieces(names))),
         ComponentItem::Init(set) => listed(Construct::filled("init", pieces::set_pieces(set))),
@@ -184,6 +185,7 @@ fn component_item(item: &ComponentItem, source: Source<'_>) -> Doc {
             (span.start, doc)
         }
     };
+
     on_new_line(start, doc, source)
 }
 

@@ -297,6 +297,7 @@ impl<'e> Learner<'e, '_> {
                         }
                         Err(Halt::Stopped(stop)) => return Err(stop),
                     };
+
                     if is_first {
                         query.without_sets = WithoutSets::Failing(found);
                         continue;
@@ -305,6 +306,7 @@ impl<'e> Learner<'e, '_> {
                     &checked
                 }
             };
+
             let potential_counterexample = self.learn(sets, kinds, failing)?;
             if let Some(Derivation { tree, marking, .. }) = potential_counterexample {
                 break QueryResult::PotentialCounterexample(tree, marking);
@@ -339,6 +341,7 @@ impl<'e> Learner<'e, '_> {
         let before = self.learned.len();
         let smallest = failing[0].tree.size();
         let mut last = None;
+
         for derivation in failing {
             self.budget.check()?;
             // A set learned from another marking may refute this one too.
@@ -346,6 +349,7 @@ impl<'e> Learner<'e, '_> {
                 last = Some(derivation);
                 continue;
             }
+
             let instance = match self.engine.memory.instance(system, &derivation.tree, &self.budget) {
                 Ok(instance) => instance,
                 Err(NotUnfolded::Stopped(stop)) => return Err(stop),
@@ -356,6 +360,7 @@ impl<'e> Learner<'e, '_> {
             let Some(marked) = marking::from_tree(net, &derivation.marking) else {
                 return Ok(Some(derivation.clone()));
             };
+
             let joins = derivation.joins(net);
             let mut refuted = None;
             let uniform =
@@ -380,6 +385,7 @@ impl<'e> Learner<'e, '_> {
                 }
                 continue;
             };
+
             // A stop after which the search resumes must not leave a set half learned.
             self.budget.spend(states.len() as u64)?;
             let unlimited = self.budget.with_work(u64::MAX);
@@ -391,6 +397,7 @@ impl<'e> Learner<'e, '_> {
             }
             last = Some(derivation);
         }
+
         // Every failure should yield a new state. If it does not, an unknown result is better than an
         // infinite loop.
         debug_assert!(self.learned.len() > before);

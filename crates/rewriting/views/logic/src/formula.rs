@@ -195,6 +195,7 @@ impl Formula {
                 (part, _) => flat.push(part),
             }
         }
+
         flat.sort_by_key(|part| match part {
             Formula::Same(..) => (0, None),
             Formula::Test(atom, _) => (1, Some((atom.field, atom.arguments.clone()))),
@@ -211,6 +212,7 @@ impl Formula {
             }
             _ => false,
         });
+
         match flat {
             mut parts if parts.len() == 1 => parts.swap_remove(0),
             parts if is_all => Formula::And(parts.into()),

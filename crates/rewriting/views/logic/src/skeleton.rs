@@ -236,6 +236,7 @@ impl<'a> Builder<'a> {
         };
         let truth = mask == TRUE;
         let components = arguments.iter().copied().collect::<Option<Vec<_>>>();
+
         match (&field.meaning, components.as_deref()) {
             (Meaning::Variable { initial, overrides }, Some(&[x, ..])) if !overrides.is_empty() => {
                 let local = &self.skeleton.local;

@@ -20,6 +20,7 @@ pub(in crate::language) fn parse_marking(system: &System, net: &Net, text: &str)
             let help = "write a list such as 'Phil#1=eat, Fork#2=busy'";
             invalid(format!("--marking: expected COMPONENT=STATE, found `{part}`"), help.to_owned())
         })?;
+
         let name = name.trim();
         let state = state.trim();
         let Some((id, component)) = net.components().enumerate().find(|(_, known)| known.name == name) else {
@@ -29,6 +30,7 @@ pub(in crate::language) fn parse_marking(system: &System, net: &Net, text: &str)
             );
             return Err(invalid(format!("--marking: the instance has no component `{name}`"), help));
         };
+
         let component_type = &system.types[component.component_type];
         marking[id] = component_type.state_named(state).ok_or_else(|| {
             let states = component_type.states.iter().map(|state| format!("`{}`", state.name)).join(", ");

@@ -32,6 +32,7 @@ pub(super) fn formulas(
     // Formulas that were split, each with the number of its disjuncts that were visited.
     let mut path: Vec<(ErrorFormula, usize)> = Vec::new();
     let mut next = Some(error.clone());
+
     loop {
         budget.check()?;
         if let Some(formula) = next {
@@ -45,6 +46,8 @@ pub(super) fn formulas(
                 return Err(Rejection::Case { index, problem: format!("the cases do not cover `{text}`") });
             }
         }
+
+        // Move on to the next disjunct of the innermost split.
         let Some((formula, visited)) = path.last_mut() else { break };
         next = disjunct(formula, *visited);
         *visited += 1;
@@ -52,6 +55,7 @@ pub(super) fn formulas(
             path.pop();
         }
     }
+
     if found.len() < listed.len() {
         let problem = "the cases before it already cover the error".to_owned();
         return Err(Rejection::Case { index: found.len(), problem });

@@ -256,6 +256,7 @@ impl<'a> Closure<'a> {
                 Plan::new(rule_id, &[], &table.variables, items, |v| is_parameter(v) || is_elsewhere(v));
             waiting.push(if plan.is_idle() { table } else { self.store.join(&everything, &table, &plan)? });
         }
+
         let mut result = everything;
         let mut occurrences = Occurrences::of(&waiting);
         let mut positions: Vec<usize> = (0..waiting.len()).collect();
@@ -271,6 +272,7 @@ impl<'a> Closure<'a> {
                     best = Some((cost, chosen));
                 }
             }
+
             let Some((_, chosen)) = best else { break };
             let table = waiting.remove(chosen);
             occurrences.remove(&table);
@@ -280,6 +282,7 @@ impl<'a> Closure<'a> {
                 let listed = self.resolved.sets.iter().filter(|set| set.predicate == rule.head);
                 plan.aim_at(rule.parameter_count, listed.map(|set| &set.shape));
             }
+
             positions.remove(chosen);
             let (before, after) = positions.split_at(chosen);
             plan.join.run =
@@ -397,6 +400,7 @@ impl<'a> Closure<'a> {
         let mut choices = self.choices(rule, instance.variable, component);
         // The component is created here, so its internal transitions must keep the invariant.
         choices.retain(|(kind, id)| self.query.keeps_internal(*kind, self.resolved.parts.get(*id)));
+
         let mut rows = RowList::new();
         let moving: FxHashSet<_> = definition.internal_transitions().map(|(_, t)| t.from).collect();
         for (state, current) in definition.states.enumerate() {
@@ -407,6 +411,7 @@ impl<'a> Closure<'a> {
             if !self.store.context.errors.is_possible(error) {
                 continue;
             }
+
             let entry_sets = instance.initial.iter().map(|initial| {
                 self.store.entry_set(choices.iter().filter_map(|&(kind, id)| {
                     let part = self.resolved.parts.get(id);

@@ -108,6 +108,7 @@ impl Formula {
             Visit(&'a ErrorFormula, bool),
             Emit(Operation),
         }
+
         let mut result = Formula::default();
         let mut tasks = vec![Task::Visit(formula, true)];
         while let Some(task) = tasks.pop() {
@@ -118,6 +119,7 @@ impl Formula {
                     continue;
                 }
             };
+
             let atom = match formula {
                 ErrorFormula::Deadlock => {
                     result.mentions_deadlock = true;
@@ -135,11 +137,13 @@ impl Formula {
                         result.groups.len() - 1
                     }))
                 }
+
                 // A greater term is closer to the error only if its formula occurs positively.
                 ErrorFormula::Structure(_) if !positive => {
                     return Err(Rejection::Unsupported { what: "a structural formula under a negation" });
                 }
                 ErrorFormula::Structure(structure) => Atom::Structure(result.structure_of(structure)),
+
                 ErrorFormula::Not(inner) => {
                     tasks.push(Task::Visit(inner, !positive));
                     continue;

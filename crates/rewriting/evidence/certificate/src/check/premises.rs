@@ -60,12 +60,14 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
     if arity != rule.parameter_count || rule.variables.len() < arity {
         return Some(format!("{} parameters instead of {arity}", rule.parameter_count));
     }
+
     let ownership = |predicate: PredicateId, position: usize| {
         system.predicates[predicate].parameters.get(position).map(|parameter| parameter.ownership)
     };
     for (id, variable) in rule.variables.enumerate() {
         let is_borrowed = id.index() < arity && ownership(rule.head, id.index()) == Some(Ownership::Borrowed);
         let mut owners = 0;
+
         // The types that can reach the variable, and the type lists that must allow them.
         let mut arriving: Vec<TypeId> = Vec::new();
         let mut allowed_types: Vec<&[TypeId]> = vec![&variable.types];
@@ -77,6 +79,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
                 allowed_types.push(types);
             }
         }
+
         for atom in &rule.atoms {
             match atom {
                 Atom::Instance(instance) if instance.variable == id => {
@@ -97,6 +100,8 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
                 }
             }
         }
+
+        // Exactly one atom creates the component, unless the rule borrows it.
         if owners != usize::from(!is_borrowed) {
             return Some(format!("the variable `{}` has {owners} owners", variable.name));
         }
@@ -106,6 +111,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
             return Some(format!("the proof does not allow for `{}` being a `{name}`", variable.name));
         }
     }
+
     let is_distinct =
         |variables: &[VariableId]| variables.iter().all(|v| positions(variables, *v).count() == 1);
     for call in rule.predicate_atoms() {
@@ -114,6 +120,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
             return Some(format!("the arguments of `{}` do not fit", callee.name));
         }
     }
+
     for (id, interaction) in rule.interactions.enumerate() {
         let variables: Vec<VariableId> = interaction.participants.iter().map(|(_, v)| *v).collect();
         if interaction.picked().count() > MAX_PICKED {

@@ -49,6 +49,7 @@ pub(super) fn extend<'a>(
         of_sets = Some(Summaries::new(query, &rules, budget)?);
         of_markings = Some(Summaries::new(query, if formula.has_deadlock() { &rules } else { &[] }, budget)?);
     }
+
     let sets = section.read_each("sets", resolved.sets.iter().zip(&proof.sets), |(set, listed)| {
         read(of_sets.as_mut(), Scale::Set(set.shape.kind), set.predicate, [&listed.interior, &listed.pending])
     })?;
@@ -61,6 +62,7 @@ pub(super) fn extend<'a>(
             [&listed.error.interior, &listed.error.pending],
         )
     })?;
+
     if let Some((of_sets, of_markings)) = of_sets.zip(of_markings) {
         extensions.sets.push(of_sets, sets);
         extensions.markings.push(of_markings, markings);
@@ -211,18 +213,22 @@ impl QuantifiedInteractions<'_> {
         // A named component may be an argument of several atoms: it counts in the first.
         let is_first =
             |variable| atoms.iter().position(|atom: &Atom| atom.variables().contains(&variable)) == atom;
+
         let factor = |task: &Task| {
             let key = atom.and_then(|atom| task.below[atom]);
             let mut values = key.map_or_else(|| vec![Value::NEUTRAL], |key| below[key].clone());
             for (variable, Bound { component, weigh }) in variables.iter().zip(bound) {
                 let offers = task.offers.get(variable).filter(|_| is_first(*variable));
                 let Some(offers) = offers else { continue };
+
                 let mut own = Vec::new();
                 for offer in offers {
                     let moves = self.system.types[*component].transitions_on(offer.port);
                     let weights = moves.filter_map(|(_, transition)| weigh(transition.from, transition.to));
                     own.extend(weights.map(|(pre, post)| Value { picked: offer.bit, pre, post }));
                 }
+
+                // A component may stay out of the step, unless the rule names it or `all` covers it.
                 let must = task.named.contains(variable)
                     || offers.iter().any(|offer| offer.binds(self.system, *component));
                 own.extend((!must).then_some(Value::NEUTRAL));

@@ -214,6 +214,7 @@ impl Plan {
         for variable in joined() {
             is_open[variable.index()] = true;
         }
+
         let is_joined = is_open.clone();
         let mut width = 0;
         let mut done = 0;
@@ -223,6 +224,7 @@ impl Plan {
                 width += 1;
             }
         };
+
         for (variables, _) in items {
             if variables.iter().all(|variable| is_joined.get(variable.index()) == Some(&true)) {
                 done += 1;
@@ -268,6 +270,7 @@ impl Store<'_> {
         for rows in partners.values_mut() {
             rows.sort_by_cached_key(|(_, entries)| entries.iter().min().copied());
         }
+
         let follows_enabling = self.context.query.follows_enabling();
         let items = plan
             .join
@@ -278,17 +281,20 @@ impl Store<'_> {
         let mut memory = Memory::default();
         let mut rows = Rows::default();
         let mut joined = Marking::default();
+
         for (Cell { marking, notes }, entries) in &left.rows {
             self.context.meter.tick()?;
             let key: Tuple<Place> = plan.shared.iter().map(|both| marking.places[both.left]).collect();
             for (partner, partner_entries) in partners.get(&key).into_iter().flatten() {
                 self.context.meter.tick()?;
+
                 joined.places.clear();
                 joined.places.extend_from_slice(&marking.places);
                 joined.places.extend(plan.new.iter().map(|position| partner.marking.places[*position]));
                 let sum = self.context.errors.add(marking.error, partner.marking.error);
                 let Some(error) = self.error_after(&items, &joined.places, sum) else { continue };
                 joined.error = error;
+
                 let notes = self.extensions.markings.join(
                     &mut self.context,
                     &plan.join,
@@ -296,6 +302,7 @@ impl Store<'_> {
                     [*notes, partner.notes],
                 )?;
                 let Some(notes) = notes else { continue };
+
                 let places = plan.keep.iter().map(|position| joined.places[*position]).collect();
                 let result = rows.entry(Cell { marking: Marking { places, error }, notes }).or_default();
                 for left in entries {

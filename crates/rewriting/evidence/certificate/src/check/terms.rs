@@ -317,6 +317,7 @@ impl Automaton {
         if let Some(known) = self.joins.get(&key) {
             return Ok(*known);
         }
+
         let left = self.nodes.get(key.0).clone();
         let right = self.nodes.get(key.1).clone();
         if let Subformula::Literal(atom, _) = &self.formula.subformulas[left.of] {
@@ -324,6 +325,7 @@ impl Automaton {
         }
         let parts = left.parts.iter().zip(&right.parts).map(|(left, right)| self.join(*left, *right, meter));
         let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
+
         let mut pairs = Vec::new();
         if let (Some(not_left), Some(not_right)) = (left.parts.first(), right.parts.first()) {
             // A component is on one side; a set has members on both.
@@ -336,6 +338,7 @@ impl Automaton {
         for (one, other) in of_set.chain(pairs) {
             here.insert(self.join(one, other, meter)?);
         }
+
         let term = self.compound(left.of, parts, here);
         self.joins.insert(key, term);
         Ok(term)

@@ -44,6 +44,7 @@ fn body(system: &System, rule: &Rule) -> Vec<String> {
         let role = if id.index() < rule.parameter_count { "parameter" } else { "new" };
         lines.push(format!("{role} {}: {}", variable.name, types(system, &variable.types)));
     }
+
     for (position, atom) in rule.atoms.iter().enumerate() {
         let head = match atom {
             Atom::Predicate(call) => system.predicates[call.predicate].name.clone(),
@@ -55,6 +56,7 @@ fn body(system: &System, rule: &Rule) -> Vec<String> {
         };
         lines.push(format!("atom {position}: {head}({})", list(atom.variables(), ", ", name)));
     }
+
     for (position, interaction) in rule.interactions.iter().enumerate() {
         let named =
             interaction.participants.iter().map(|(port, x)| format!("{}({})", system.ports[*port], name(x)));
@@ -62,6 +64,7 @@ fn body(system: &System, rule: &Rule) -> Vec<String> {
             named.chain(interaction.quantified.iter().map(|part| quantified(system, part))).collect();
         lines.push(format!("interaction {position}: {}", all.join(", ")));
     }
+
     for pattern in &rule.patterns {
         let place = |&(component, state): &(TypeId, StateId)| system.state_name(component, state);
         let conditions = list(&pattern.conditions, ", ", |(x, places)| {

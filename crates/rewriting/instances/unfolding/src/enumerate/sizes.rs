@@ -106,6 +106,7 @@ impl Sizes {
             calls.fold(SizeSet::zero(bound), |sum, call| sum.sum(&predicates[call.predicate]))
         };
         let created = |rule: RuleId| system.rules[rule].instance_atoms().count();
+
         let calls = Calls::new(system);
         let mut waits: IndexVec<RuleId, bool> = system.rules.iter().map(|_| false).collect();
         for members in &calls.components {
@@ -114,12 +115,14 @@ impl Sizes {
             for &rule in &waiting {
                 waits[rule] = true;
             }
+
             while let Some(id) = waiting.pop_front() {
                 step()?;
                 waits[id] = false;
                 if created(id) > bound {
                     continue;
                 }
+
                 let head = system.rules[id].head;
                 let sizes = children(&predicates, id);
                 if !predicates[head].add_shifted(&sizes, created(id)) {
@@ -132,6 +135,7 @@ impl Sizes {
                 }
             }
         }
+
         let mut rules = IndexVec::new();
         for rule in system.rules.indices() {
             step()?;

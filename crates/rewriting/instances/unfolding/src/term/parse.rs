@@ -138,6 +138,7 @@ impl<'a> Parser<'a> {
         let wanted = &system.predicates[atom.map_or(system.root, |atom| atom.predicate)];
         let rules = || rules_of(system, wanted);
         let expected = format!("a rule of `{}`", shortened(&wanted.name));
+
         let (mut span, name) = self.expect(TokenKind::Name, &expected, rules)?;
         let word = shortened(name);
         let named =
@@ -147,12 +148,14 @@ impl<'a> Parser<'a> {
             let help = nearest(system, name).map_or_else(rules, |near| format!("did you mean `{near}`?"));
             return Err(problem(message, span, "unknown predicate").help(help));
         };
+
         let mut number = None;
         if self.take(Symbol::Dot).is_some() {
             let what = format!("the number of a rule of `{word}`");
             let (place, digits) = self.expect(TokenKind::Number, &what, || rules_of(system, named))?;
             (span, number) = (span.to(place), Some(digits));
         }
+
         let error = |message, label: &str| Err(problem(message, span, label).help(rules()));
         if named.name != wanted.name {
             let label = format!("expected {expected}");
@@ -163,6 +166,7 @@ impl<'a> Parser<'a> {
             let message = format!("this child of `{above}` must be {expected}, not a rule of `{word}`");
             return error(message, &label).map_err(|found| found.label(parent.span, "parent rule"));
         }
+
         let Some(digits) = number else {
             return match wanted.rules[..] {
                 [rule] => Ok((rule, span)),
@@ -188,6 +192,7 @@ impl<'a> Parser<'a> {
         let Some(bracket) = self.take(Symbol::LeftBracket) else {
             return Ok(initial);
         };
+
         let there_are = match choices.len() {
             0 => "is no initial state",
             1 => "is one initial state",
@@ -197,6 +202,7 @@ impl<'a> Parser<'a> {
         if choices.is_empty() {
             return Err(problem(there_are, bracket, "remove the brackets"));
         }
+
         for (read, &(position, atom)) in choices.iter().enumerate() {
             if read > 0 && self.take(Symbol::Comma).is_none() {
                 let message = format!("{there_are}, {}", only(read));
@@ -215,6 +221,7 @@ impl<'a> Parser<'a> {
             };
             initial[position] = state;
         }
+
         if self.input.at(Symbol::Comma) {
             return Err(problem(there_are, self.here(), "expected `]`"));
         }

@@ -42,6 +42,7 @@ fn fault(protocol: &Protocol, formula: &Formula<Atom>) -> Formula<Atom> {
     if formula.atoms().iter().all(|atom| unsafe_condition(protocol, atom).is_none()) {
         return Formula::False;
     }
+
     let fault = |part: &Formula<Atom>| fault(protocol, part);
     let not = |part: &Formula<Atom>| part.clone().negated();
     // `later` counts only if the evaluation `goes_on` after `first`.
@@ -49,6 +50,7 @@ fn fault(protocol: &Protocol, formula: &Formula<Atom>) -> Formula<Atom> {
         Formula::Or(vec![fault(first), Formula::And(vec![goes_on, later])])
     };
     let until = |goes_on, fault| Formula::Binary(Binary::Until, Box::new(goes_on), Box::new(fault));
+
     match formula {
         Formula::Atom(Atom::Condition(condition)) => {
             // An atom is true if its condition holds or has a fault, and this condition never holds.
@@ -65,6 +67,7 @@ fn fault(protocol: &Protocol, formula: &Formula<Atom>) -> Formula<Atom> {
         }
         Formula::Implies(left, right) => sequence(left, Formula::clone(left), fault(right)),
         Formula::Iff(left, right) => Formula::Or(vec![fault(left), fault(right)]),
+
         Formula::Unary(Unary::Next, inner) => fault(inner).next(),
         Formula::Unary(Unary::Finally, inner) => until(not(inner), fault(inner)),
         Formula::Unary(Unary::Globally, inner) => until(Formula::clone(inner), fault(inner)),

@@ -81,6 +81,7 @@ fn resolve(model: &Model, protocol: &Protocol, properties: &Properties<'_>, user
             }
             (None, None) => {
                 let definitions = items!(model, Definition).map(|definition| definition.name.text.as_str());
+
                 let near = did_you_mean(&name.text, definitions.chain(properties.keys().copied()));
                 let message = format!("unknown definition or property `{}`", name.text);
                 let error = Diagnostic::new(&UNKNOWN_NAME, message, name.span, "not declared");

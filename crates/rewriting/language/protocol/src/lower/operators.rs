@@ -382,6 +382,7 @@ impl Scope<'_> {
                         &name.text,
                         system.predicates.iter().map(|predicate| predicate.name.as_str()),
                     );
+
                     let error = Diagnostic::new(
                         &errors::NO_PREDICATE,
                         format!("unknown predicate `{}`", name.text),
@@ -398,6 +399,7 @@ impl Scope<'_> {
                 unreachable!("only formulas have this relation")
             }
         };
+
         self.related(Relation::Tree(relation), arguments.into_iter(), span)
     }
 }

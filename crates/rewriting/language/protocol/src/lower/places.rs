@@ -140,6 +140,7 @@ impl<'a> Scope<'a> {
             Path::Stored(target) => target,
             Path::Computed(value) => return Ok(value),
         };
+
         let mut leaves = Vec::new();
         for Target { first: place, ty } in target.leaves() {
             let span = place.span;
@@ -147,6 +148,7 @@ impl<'a> Scope<'a> {
             if !leaves.is_empty() {
                 self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
             }
+
             leaves.push(match ty.clone() {
                 // The declared type may lack the value 0, and the types decide where a fault is possible.
                 DataType::Scalar(_) if self.protocol.counters.eliminated.contains(&place.variable) => {

@@ -290,6 +290,7 @@ impl<'a> Scope<'a> {
                 let unused = Value::assembled(ty, fields.collect());
                 self.choose_leaves(&at_least(position.clone(), 0), [&unused, &unused], ty, span)
             }
+
             Form::Stored(length) => {
                 let elements = self.elements(length);
                 let mut fields = Vec::new();
@@ -299,6 +300,7 @@ impl<'a> Scope<'a> {
                 }
                 Ok(Value::assembled(&elements.ty, fields).widened(ty))
             }
+
             Form::Append(front, added) => {
                 let mut element = self.cell(front, ty, position, span)?;
                 for (offset, value) in (0..).zip(added) {
@@ -309,6 +311,7 @@ impl<'a> Scope<'a> {
                 }
                 Ok(element)
             }
+
             Form::Take(whole, _) => self.cell(whole, ty, position, span),
             Form::Tail(whole) => self.cell(whole, ty, &plus(position.clone(), 1), span),
             Form::If(test, both) => {

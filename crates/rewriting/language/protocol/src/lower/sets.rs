@@ -185,6 +185,7 @@ impl<'a> Scope<'a> {
         let DataType::Set(joined) = self.joined(&left.ty(), &right.ty(), written.span)? else {
             unreachable!("both operands are sets")
         };
+
         let member =
             if operator == Arithmetic::Add || left.member.is_none() { joined } else { left.member.clone() };
         let both = Box::new([left, right]);

@@ -259,6 +259,7 @@ impl<'a> Scope<'a> {
                     );
                     return Err(error.help("give the step a parameter, and store that"));
                 }
+
                 counters::check_choice(self.protocol, &place, value.span)?;
                 statements.push(match ty {
                     DataType::Set(_) => self.fill(&place, None)?,

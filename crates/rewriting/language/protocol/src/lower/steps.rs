@@ -295,6 +295,7 @@ impl<'a> Lowerer<'a> {
                 (None, Some((Global::Variable(id), _))) => *id,
                 (None, _) => unreachable!("every shared variable has been declared"),
             };
+
             let Some(value) = &variables.initial else {
                 let example = example(declarations, &declarations.names.declared[&id])
                     .map(|value| format!("`= {value}`, or "))
@@ -307,6 +308,7 @@ impl<'a> Lowerer<'a> {
                 );
                 return Err(error.help(format!("add {example}`= any` for every value of the type")));
             };
+
             if declarations.counters.bounds.contains_key(&id) {
                 counters::initialize(self.protocol, &mut self.scope, id, value)?;
                 continue;
@@ -353,6 +355,7 @@ impl<'a> Lowerer<'a> {
             );
             Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "").help(help))
         };
+
         match (value, ty) {
             (Value::Scalar(value), DataType::Scalar(ty)) => {
                 self.scope.check_storable(value, ty)?;
@@ -372,6 +375,7 @@ impl<'a> Lowerer<'a> {
                     ),
                 }
             }
+
             (Value::Sequence(sequence), _) if matches!(sequence.form, sequences::Form::Empty) => {
                 Ok(Initial::Number(0))
             }
@@ -384,6 +388,7 @@ impl<'a> Lowerer<'a> {
                 );
                 Err(error.help("add an action that appends the first elements"))
             }
+
             (Value::Set(set), _) if set.member.is_none() => Ok(Initial::OneOf(vec![0])),
             (Value::Set(set), DataType::Set(Some(member)))
                 if set.is_whole(member)

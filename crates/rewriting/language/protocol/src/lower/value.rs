@@ -310,6 +310,7 @@ impl Scope<'_> {
         for (then, otherwise, (_, ty)) in itertools::izip!(then.leaves(ty), otherwise.leaves(ty), ty.leaves())
         {
             let condition = if leaves.is_empty() { condition.clone() } else { self.copy(condition, span)? };
+
             leaves.push(match (then.clone(), otherwise.clone(), ty.clone()) {
                 (Value::Scalar(then), Value::Scalar(otherwise), DataType::Scalar(ty)) => {
                     Expr { kind: ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span }.into()

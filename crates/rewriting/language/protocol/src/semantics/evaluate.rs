@@ -143,15 +143,18 @@ impl<'a> Evaluator<'a> {
         let interpreter = self.interpreter;
         let instance = self.interpreter.instance;
         interpreter.tick()?;
+
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
             ExprKind::Local(local) => self.locals[local.index()],
             ExprKind::Read(place) => {
                 Some(self.state[self.slot(place)?]).filter(|value| *value != UNSET).ok_or(Halt::Unset)?
             }
+
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
             ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
             ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
+
             ExprKind::Arithmetic(operator, both) => operator
                 .apply(self.value(&both[0])?, self.value(&both[1])?)
                 .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
@@ -161,6 +164,7 @@ impl<'a> Evaluator<'a> {
             }),
             ExprKind::Sum(local, body) => self.sum(local, body)?,
             ExprKind::Size(ty) => instance.size(*ty),
+
             ExprKind::If(parts) => {
                 let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
                 self.value(branch)?
@@ -168,6 +172,7 @@ impl<'a> Evaluator<'a> {
             ExprKind::Quantified(quantifier, local, body) => {
                 i64::from(self.quantified(*quantifier, local, body)?)
             }
+
             ExprKind::Member(both) => {
                 let members = instance.members_of(&both[0].ty, self.value(&both[0])?);
                 i64::from(members.contains(&self.value(&both[1])?))
@@ -178,6 +183,7 @@ impl<'a> Evaluator<'a> {
                 let components: Option<Vec<_>> = references.into_iter().map(component).collect();
                 i64::from(components.is_some_and(|components| instance.holds(*relation, &components)))
             }
+
             ExprKind::Count(places) => self.counted(places).len() as i64,
             ExprKind::Formula(formula) => {
                 let holds = evaluate(
@@ -223,6 +229,7 @@ impl<'a> Evaluator<'a> {
                 return Err(fault(place, format!("{name} is none")));
             }
         }
+
         let mut indices = Vec::new();
         for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
             let value = self.value(index)?;
@@ -241,6 +248,7 @@ impl<'a> Evaluator<'a> {
             }
             indices.push(value);
         }
+
         Ok(instance
             .slot(place.variable, owner, &indices)
             .unwrap_or_else(|| unreachable!("the indices are in their types")))
@@ -262,12 +270,14 @@ impl<'a> Evaluator<'a> {
                         if instance.protocol.natural(ty).is_some() {
                             return Err(fault(place, "the assigned value is negative".to_owned()));
                         }
+
                         let value = instance.value_name(&expression.ty, value);
                         let ty = instance.protocol.type_name(ty);
                         return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
                     }
                     writes.push(Write { slot, value: Some(value) });
                 }
+
                 Statement::Fail(span, problem) => {
                     return Err(Halt::Fault(Fault { span: *span, problem: (*problem).to_owned() }));
                 }
@@ -275,6 +285,7 @@ impl<'a> Evaluator<'a> {
                     let value = self.value(expression)?;
                     self.bind(local, value);
                 }
+
                 Statement::If(condition, then, otherwise) => {
                     let branch = if self.holds(condition)? { then } else { otherwise };
                     self.execute(branch, writes)?;
@@ -311,6 +322,7 @@ impl<'a> Evaluator<'a> {
     ) -> Result<(), Halt> {
         let instance = self.interpreter.instance;
         let name = |component: ComponentId| instance.net.components()[component].name.clone();
+
         match &condition.kind {
             ExprKind::Not(inner) => self.witnesses(inner, !truth, found)?,
             ExprKind::And(operands) | ExprKind::Or(operands) => {
@@ -324,6 +336,7 @@ impl<'a> Evaluator<'a> {
                     }
                 }
             }
+
             ExprKind::Quantified(quantifier, local, _) if truth == (*quantifier == Quantifier::Exists) => {
                 // A record has one quantifier for each field.
                 let (root, _) = split_path(&local.name);
@@ -341,6 +354,7 @@ impl<'a> Evaluator<'a> {
                 found.push(format!("{root} = {}", record_text(&fields)));
                 self.witnesses(rest, truth, found)?;
             }
+
             ExprKind::Compare(..) | ExprKind::Arithmetic(..) => {
                 for operand in
                     condition.operands().into_iter().filter(|operand| operand.ty != crate::model::Type::BOOL)
@@ -357,6 +371,7 @@ impl<'a> Evaluator<'a> {
                     }
                 }
             }
+
             ExprKind::Count(places) => found.extend(self.counted(places).into_iter().map(name)),
             ExprKind::Formula(ErrorFormula::Count(count)) => {
                 let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();

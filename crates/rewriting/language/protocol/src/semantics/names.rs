@@ -103,6 +103,7 @@ impl Instance<'_> {
                     .map(|(own, value)| self.value_name(&own.ty, *value));
                 let (names, values): (Vec<_>, Vec<_>) =
                     self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
+
                 let own = arguments
                     .first()
                     .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
@@ -110,6 +111,7 @@ impl Instance<'_> {
                     let sums = self.protocol.numbers.sums_of(&action.name).len();
                     return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));
                 };
+
                 let arrow = state.map_or(action.name.clone(), |state| {
                     let from = self.protocol.symbol(state[own]);
                     format!(
@@ -124,6 +126,7 @@ impl Instance<'_> {
                 let colon = if self.protocol.has_only_arrows() { ":" } else { "" };
                 format!("{}{colon} {arrow}{with}{}", values[0], others.format(", "))
             }
+
             Origin::Interaction(id) => {
                 let interaction = &self.interactions[id];
                 let rule = self.net.tree().nodes[interaction.node].rule;

@@ -289,6 +289,7 @@ impl Actions<'_> {
                 parts.iter().map(|(moves, _)| self.party(Role::Named(variable), moves, None)).collect(),
             );
         }
+
         let case = self.fairness.cases.get(&(rule, id));
         let mut picks = 0;
         for term in &interaction.quantified {
@@ -303,6 +304,7 @@ impl Actions<'_> {
                 choices.push(vec![self.party(Role::All(scope(&moves)), &moves, None)]);
                 continue;
             }
+
             let picked = |(moves, is_divided): (Moves, bool)| {
                 let parameter = case.map_or(is_divided.then_some(picks), |case| case.parameters[picks]);
                 self.party(Role::Some(scope(&moves)), &moves, parameter)
@@ -310,6 +312,7 @@ impl Actions<'_> {
             choices.push(self.parts(class, term.port, moves).into_iter().map(picked).collect_vec());
             picks += 1;
         }
+
         choices
             .into_iter()
             .multi_cartesian_product()

@@ -146,6 +146,7 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
     let at_least = |places: &[&Places], bound| {
         count(places.iter().copied().flatten().copied(), Comparison::AtLeast, bound)
     };
+
     let mut formulas = Vec::new();
     for exclusion in exclusions {
         match exclusion {
@@ -169,6 +170,7 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
                 formulas.push(ErrorFormula::And(
                     own.iter().map(|own| at_least(&[own], 1)).chain([at_most(0)]).collect(),
                 ));
+
                 let both =
                     own.iter().flatten().copied().filter(|place| outside.contains(place)).collect_vec();
                 formulas.extend(
@@ -267,6 +269,7 @@ impl Violation {
             };
             return system.rules[rule].variables[variable].types.iter().map(whole).collect();
         };
+
         let never = exclusions.iter().filter_map(|exclusion| match exclusion {
             Exclusion::Local { rule: own, conditions } if *own == rule && conditions.len() == 1 => {
                 Some(&conditions[0].1).filter(|_| conditions[0].0 == atom.variable)
@@ -274,6 +277,7 @@ impl Violation {
             _ => None,
         });
         let never = never.collect_vec();
+
         let own = &system.types[atom.component];
         let is_in = |places: &Places, state: StateId| places.binary_search(&(atom.component, state)).is_ok();
         let reach = |start: Vec<StateId>, avoided: &[&Places]| {
@@ -281,6 +285,7 @@ impl Violation {
             let successors = |state| own.transitions_from(state).map(|(_, next)| next.to).filter(is_open);
             reachable(start.into_iter().filter(is_open), successors).into_iter().sorted().collect_vec()
         };
+
         let reached = reach(atom.initial.clone(), &[]);
         let waiting = reached
             .iter()
@@ -288,6 +293,7 @@ impl Violation {
             .filter(|state| self.waiting.as_ref().is_some_and(|all| is_in(all, *state)));
         let starving = reach(waiting.collect(), &[&self.serving, &self.avoided]);
         let any = reach(if self.is_from_start { atom.initial.clone() } else { reached }, &[&self.avoided]);
+
         let domain = |states: Vec<StateId>, is_starving| {
             let places = states.into_iter().map(|state| (atom.component, state)).collect();
             Domain { component: atom.component, places, is_starving }
@@ -311,11 +317,13 @@ impl Violation {
             .into_iter()
             .map(ErrorFormula::negated)
             .collect_vec();
+
         let mut unfair = Vec::new();
         let mut needs_deadlock = false;
         let uncertain =
             fairness.uncertain.iter().filter_map(|&(ty, own)| system.types[ty].transitions[own].port);
         let uncertain: BTreeSet<PortId> = uncertain.collect();
+
         for (id, rule) in
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
         {
@@ -324,6 +332,7 @@ impl Violation {
                     derived.rules[id].patterns.push(Pattern { group, conditions });
                 }
             };
+
             for (own, interaction) in rule.interactions.enumerate() {
                 let (typings, is_all) = fair_typings(system, fairness, (id, own));
                 let named = interaction.participants.iter().map(|(port, _)| *port);
@@ -340,6 +349,7 @@ impl Violation {
                     mark(excused, interaction.participants.iter().zip(types).map(ready).collect());
                 }
             }
+
             for atom in rule.instance_atoms() {
                 for Domain { component: ty, places: inside, is_starving } in
                     self.domains(system, exclusions, id, atom.variable)
@@ -357,8 +367,10 @@ impl Violation {
                 }
             }
         }
+
         parts.push(ErrorFormula::Pattern(excused).negated());
         parts.extend(self.waiting.as_ref().map(|_| ErrorFormula::Pattern(starves)));
+
         // No pattern can say that a quantified interaction is enabled.
         let has_room = |&(rule, own): &(RuleId, InteractionId)| {
             system.rules[rule].interactions[own].quantified.len() < MAX_QUANTIFIED
@@ -418,6 +430,8 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
             .map(|(own, it)| Transition { port: port(own, it), ..it.clone() })
             .collect();
     }
+
+    // The unfair internal transitions now have a port, so each needs an interaction.
     for (id, rule) in system.rules.indices().collect_vec().into_iter().zip(system.rules.iter_mut()) {
         let atoms = rule
             .instance_atoms()
@@ -436,6 +450,8 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
     if unfair.is_empty() {
         return;
     }
+
+    // Every unfair interaction requires the switch to be on.
     let port = system.ports.push("(on)".to_owned());
     let [on, off] = [0, 1].map(StateId::new);
     for (rule, own) in unfair {
@@ -446,6 +462,7 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
             region,
         });
     }
+
     let component = system.types.push(ComponentType {
         name: "(Switch)".to_owned(),
         states: ["on", "off"]
@@ -458,6 +475,8 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
             .map(|(port, to)| Transition { from: on, port, to })
             .collect(),
     });
+
+    // A new root creates the switch beside the original root.
     let name = format!("({})", system.name());
     let variable = VariableId::new(0);
     let rule = system.rules.push(Rule {

@@ -38,6 +38,7 @@ impl Constants {
                 report.add(defined_twice(&errors::DUPLICATE_DEFINITION, &what, name.span, first.name.span));
             }
         }
+
         let mut constants = Constants::default();
         for item in &model.items {
             if let Item::Parameters(parameters) = item {
@@ -51,6 +52,7 @@ impl Constants {
         for name in overrides.keys().filter(|name| !known.contains(&name.as_str())) {
             report.add(no_such_constant(model, name, &known));
         }
+
         let uses = |name| {
             let names = declared[name].body.names().into_iter().map(|used| used.text.as_str());
             names.filter(|used| declared.contains_key(used))
@@ -62,6 +64,7 @@ impl Constants {
         if report.has_errors() {
             return Err(report.into_diagnostics());
         }
+
         for name in order {
             let body = &declared[name].body;
             let value =
@@ -89,6 +92,7 @@ impl Constants {
         let span = expression.span;
         let error =
             |message: &str, help: &str| Diagnostic::new(&errors::NOT_CONSTANT, message, span, "").help(help);
+
         let value = match &expression.kind {
             Kind::Number(number) => *number,
             Kind::Name(name) => self.get(&name.text).ok_or_else(|| {

@@ -91,6 +91,7 @@ impl<'a> Declarations<'a> {
                 errors.push(error);
                 continue;
             }
+
             let grouping = match item.each {
                 Some(_) => Grouping::Each,
                 None if item.members.len() > 1 => Grouping::Union(number),
@@ -103,9 +104,11 @@ impl<'a> Declarations<'a> {
                 merge(declared.entry(key).or_insert(new), new)
             }));
         }
+
         let otherwise = declared.remove(&None).map(|(own, _)| own).unwrap_or_default();
         let all = declared.into_iter().filter_map(|(key, (own, item))| Some(((key?, own), (key?, item))));
         let (mut named, entries): (BTreeMap<_, _>, _) = all.unzip();
+
         // The numbers of the unions do not depend on the order of the declarations.
         let unions = named
             .values()
@@ -145,6 +148,7 @@ impl<'a> Declarations<'a> {
                     .map(|own| own.port),
             );
         }
+
         for (subject, item) in self.entries.iter().filter(|(_, item)| item.each.is_some()) {
             if let Subject::Port(_, port) = subject
                 && covered.contains(port)
@@ -159,6 +163,7 @@ impl<'a> Declarations<'a> {
                 ));
             }
         }
+
         let has_unions = self.entries.values().any(|item| item.members.len() > 1);
         errors.extend(
             system.rules.indices().filter(|_| has_unions).filter_map(|rule| self.check_unions(system, rule)),

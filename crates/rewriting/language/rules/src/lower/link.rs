@@ -79,11 +79,13 @@ pub(super) fn expand_links<'a>(
         declarations,
         uses,
     };
+
     let on_cycle = |cycle: Vec<LinkId>| {
         let names: Vec<&Ident> = cycle.into_iter().map(|link| &links.declarations[link].name).collect();
         report_cycle("link", &errors::CYCLIC_LINK, &names, report);
     };
     let order = used_first(links.declarations.indices(), |link| links.uses[link].iter().copied(), on_cycle);
+
     let predicate_named = predicates_by_name(model);
     for id in order {
         links.expand(id, components, groups, &predicate_named, budget, report);
@@ -111,6 +113,7 @@ fn collect<'a>(
             ));
             continue;
         }
+
         if let Some(&(_, port)) = components.port_named.get(name.text.as_str()) {
             report.add(
                 Diagnostic::new(
@@ -141,6 +144,7 @@ pub fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
         if is_done.contains_key(&start) {
             continue;
         }
+
         is_done.insert(start, false);
         let mut path = vec![(start, uses(start))];
         while let Some((definition, waiting)) = path.last_mut() {
@@ -150,6 +154,7 @@ pub fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
                 path.pop();
                 continue;
             };
+
             match is_done.get(&next) {
                 Some(true) => {}
                 Some(false) => on_cycle(
@@ -247,6 +252,7 @@ impl<'a> Links<'a> {
                 None => {}
             }
         }
+
         for forbid in forbids {
             let Some(group) = resolver.groups.of(forbid) else { continue };
             for pattern in &forbid.patterns {

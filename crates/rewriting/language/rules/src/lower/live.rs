@@ -83,6 +83,7 @@ fn named(
         );
         return None;
     }
+
     let [from, to] = [&definition.from, &definition.to].map(|side| places(components, side, report));
     let from = from?;
     let to = to?;
@@ -93,6 +94,7 @@ fn named(
         report.add(never_served(&components.types[unserved].name, definition));
         return None;
     }
+
     let form = match definition.form {
         Form::Terminates => Liveness::Terminates,
         Form::Response => Liveness::Response { from, to },

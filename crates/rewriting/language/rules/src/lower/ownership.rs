@@ -97,6 +97,7 @@ fn infer_parameters(draft: &Draft, derivable: &Derivable) -> Parameters {
         draft.predicates.iter().map(|predicate| vec![Vec::new(); predicate.arity]).collect();
     let mut creating: VecDeque<Place> = VecDeque::new();
     let mut broken: VecDeque<Place> = VecDeque::new();
+
     for (id, rule) in draft.rules.enumerate() {
         let is_unfit = rule.parameter_count != draft.predicates[rule.head].arity
             || !derivable.is_productive[rule.head]
@@ -106,6 +107,7 @@ fn infer_parameters(draft: &Draft, derivable: &Derivable) -> Parameters {
                 broken.push_back((id, variable.index()));
             }
         }
+
         for atom in &rule.atoms {
             for (position, argument) in atom.arguments.iter().map(|argument| argument.index()).enumerate() {
                 match atom.target {
@@ -122,6 +124,7 @@ fn infer_parameters(draft: &Draft, derivable: &Derivable) -> Parameters {
             }
         }
     }
+
     Parameters {
         owned: propagate(draft, &passed, creating, none()),
         doubtful: propagate(draft, &passed, broken, none()),
@@ -188,6 +191,7 @@ fn check_rule(
         .map(|variable| if variable.is_bound { Creator::NoAtom } else { Creator::Hidden })
         .collect();
     let has_broken_atom = has_broken_atom(rule);
+
     let mut borrowing: IndexVec<VariableId, Vec<usize>> = rule.variables.iter().map(|_| Vec::new()).collect();
     for (position, atom) in rule.atoms.iter().enumerate() {
         for (place, &argument) in atom.arguments.iter().enumerate() {
@@ -204,6 +208,8 @@ fn check_rule(
             }
         }
     }
+
+    // An invalid atom may have been meant as the owner, and it has already been reported.
     for found in owner.iter_mut().filter(|found| has_broken_atom && matches!(found, Creator::NoAtom)) {
         *found = Creator::Hidden;
     }
@@ -232,6 +238,7 @@ fn created_twice(
         }
         _ => format!("{also}creates a component for `{name}`"),
     };
+
     report.add(
         Diagnostic::new(
             &errors::CREATED_TWICE,
@@ -293,11 +300,13 @@ fn check_mixed(
             let (Some(lacking), Some(creating)) = (*lacking, creating) else { continue };
             let variable = VariableId::new(position);
             let atom = owners.owner[creating].get(variable).copied().flatten();
+
             let lacking = &draft.rules[lacking];
             let creating = &draft.rules[creating];
             let name = &lacking.variables[variable].name.text;
             let other = &creating.variables[variable].name.text;
             let head = &predicate.head.text;
+
             let mut diagnostic = Diagnostic::new(
                 &errors::MIXED_OWNERSHIP,
                 format!("one rule of `{head}` creates a component for `{name}`, but another does not"),

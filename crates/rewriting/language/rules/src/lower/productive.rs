@@ -100,6 +100,7 @@ fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut 
     let mut waiting: rustc_hash::FxHashMap<PredicateId, Vec<usize>> = Default::default();
     let mut missing: Vec<(PredicateId, usize)> = Vec::new();
     let mut ready = Vec::new();
+
     for id in rules {
         let rule = &draft.rules[id];
         let mut count = 0;
@@ -112,6 +113,7 @@ fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut 
             ready.push(rule.head);
         }
     }
+
     while let Some(predicate) = ready.pop() {
         if is_marked[predicate] {
             continue;

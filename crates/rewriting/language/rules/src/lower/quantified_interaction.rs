@@ -82,6 +82,7 @@ fn covered_twice(
     if [first.quantifier, second.quantifier] != [Quantifier::All; 2] {
         return None;
     }
+
     let regions = [rule.place(first)?.region, rule.place(second)?.region];
     let meet_around = match &regions {
         [Region::Around { side, .. }, Region::Around { side: other, .. }] => {
@@ -92,6 +93,7 @@ fn covered_twice(
     if !meet_around && !(0..rule.atoms.len()).any(|atom| regions.iter().all(|region| region.covers(atom))) {
         return None;
     }
+
     let components = &draft.components;
     let has_both = |&id: &_| components.offers(id, first.port) && components.offers(id, second.port);
     let name = &components.types[components.types.indices().find(has_both)?].name;

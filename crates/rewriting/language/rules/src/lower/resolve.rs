@@ -148,6 +148,7 @@ impl<'a> Resolver<'_, 'a> {
         {
             return self.link_use(link, atom, scope, report).map(Resolved::Use);
         }
+
         let is_alone = interaction.single().is_some();
         let mut participants = Vec::new();
         for atom in &interaction.atoms {
@@ -157,6 +158,7 @@ impl<'a> Resolver<'_, 'a> {
                 participants.push(Participant { port, variable, span: atom.span, link: None });
             }
         }
+
         let places = participants.iter().map(|participant| (participant.variable, participant.span));
         let is_distinct = all_distinct(places, scope, "in the same interaction", report);
         let quantified = self.quantified(interaction, scope, report)?;
@@ -184,6 +186,7 @@ impl<'a> Resolver<'_, 'a> {
         if let Some(first) = pattern.quantified.first() {
             report.add(quantified::in_pattern(first));
         }
+
         let mut conditions = Vec::new();
         for atom in &pattern.atoms {
             let component = match &atom.qualifier {
@@ -201,6 +204,7 @@ impl<'a> Resolver<'_, 'a> {
                 conditions.push(Condition { component, state, variable, span: atom.span, link: None });
             }
         }
+
         let places = conditions.iter().map(|condition| (condition.variable, condition.span));
         let is_distinct = all_distinct(places, scope, "in the same pattern", report);
         let is_complete = conditions.len() == pattern.atoms.len() && !conditions.is_empty();
@@ -224,11 +228,13 @@ impl<'a> Resolver<'_, 'a> {
                 .help("the component type is inferred from the variable"),
             );
         }
+
         let port = self.components.port_named.get(name).map(|&(port, _)| port);
         if port.is_some() {
             // If a link has the same name, the clash has already been reported.
             return port;
         }
+
         if let Some(&link) = self.link_named.get(name) {
             report.add(
                 Diagnostic::new(
@@ -242,6 +248,7 @@ impl<'a> Resolver<'_, 'a> {
             );
             return None;
         }
+
         if !report.is_first(&errors::UNKNOWN_PORT, name) {
             return None;
         }
@@ -252,6 +259,7 @@ impl<'a> Resolver<'_, 'a> {
         } else {
             ("link", "no link has this name")
         };
+
         let ports = self.components.ports.iter().map(String::as_str);
         let links = self.links.iter().map(|link| link.name.text.as_str());
         let near = match what {
@@ -271,6 +279,7 @@ impl<'a> Resolver<'_, 'a> {
                 _ => listed("port", "ports", ports).or_else(|| listed("link", "links", links)),
             }
         });
+
         let diagnostic =
             Diagnostic::new(&errors::UNKNOWN_PORT, format!("unknown {what} `{name}`"), atom.name.span, label);
         report.add(with_help(diagnostic, help));
@@ -288,6 +297,7 @@ impl<'a> Resolver<'_, 'a> {
         let declaration = self.links[link];
         let arguments: Vec<VariableId> =
             atom.arguments.iter().map(|name| scope.use_variable(name, report)).collect();
+
         let expected = declaration.parameters.len();
         if arguments.len() != expected {
             report.add(
@@ -306,6 +316,7 @@ impl<'a> Resolver<'_, 'a> {
             );
             return None;
         }
+
         let is_valid = scope.are_bound(arguments.iter().copied());
         is_valid.then_some(LinkUse { link, arguments, span: atom.span })
     }

@@ -48,6 +48,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
             );
         }
     }
+
     if draft.predicates.is_empty() {
         report.add(
             Diagnostic::new(
@@ -60,12 +61,14 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
         );
         return;
     }
+
     let Some(declaration) = declaration else {
         let root = PredicateId::new(0);
         check_parameters(draft, root, None, report);
         draft.root = Some(root);
         return;
     };
+
     let name = &declaration.predicate;
     let Some(&root) = draft.predicate_named.get(name.text.as_str()) else {
         let (message, help) = if draft.components.type_named.contains_key(name.text.as_str()) {
@@ -85,6 +88,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
         report.add(with_help(diagnostic, help));
         return;
     };
+
     check_parameters(draft, root, Some(name.span), report);
     draft.root = Some(root);
 }

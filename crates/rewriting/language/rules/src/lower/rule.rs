@@ -38,9 +38,12 @@ pub(super) fn draft_rules<'a>(
             _ => None,
         })
     };
+
     for rule in rules() {
         draft.add_predicate(rule, report);
     }
+
+    // All predicates are known now, so a body can use one that is defined later.
     for rule in rules() {
         let Some(&head) = draft.predicate_named.get(rule.head.text.as_str()) else { continue };
         for (position, body) in rule.bodies.iter().enumerate() {
@@ -53,6 +56,7 @@ pub(super) fn draft_rules<'a>(
             for name in &body.fresh {
                 scope.bind(name, report);
             }
+
             let resolver = Resolver {
                 components: &draft.components,
                 groups: &draft.groups,
@@ -76,6 +80,7 @@ pub(super) fn draft_rules<'a>(
                     .help("add the components that it creates, such as `(Node(x))`"),
                 );
             }
+
             let id = draft.rules.push(RuleDraft {
                 head,
                 syntax: rule,
@@ -91,6 +96,7 @@ pub(super) fn draft_rules<'a>(
             draft.predicates[head].rules.push(id);
         }
     }
+
     draft.prune_groups();
     draft
 }
@@ -113,6 +119,7 @@ impl<'a> Draft<'a> {
                 .help("rename the predicate"),
             );
         }
+
         let arity = rule.parameters.len();
         let known = self.predicate_named[name.text.as_str()];
         if self.predicates.get(known).is_none() {
@@ -124,6 +131,7 @@ impl<'a> Draft<'a> {
             });
             return;
         }
+
         let predicate = &mut self.predicates[known];
         if predicate.arity != arity {
             predicate.other_arities.push(arity);
@@ -144,6 +152,7 @@ impl<'a> Draft<'a> {
         let target = self.target(atom, report);
         let arguments: Vec<VariableId> =
             atom.arguments.iter().map(|name| scope.use_variable(name, report)).collect();
+
         let expected = match target {
             Target::Instance(..) => Some(1),
             Target::Predicate(id) => Some(self.predicates[id].arity),
@@ -163,6 +172,7 @@ impl<'a> Draft<'a> {
                 report.add(self.wrong_arity(atom, &target, expected));
             }
         }
+
         let mut seen = FxHashMap::default();
         for (variable, name) in arguments.iter().zip(&atom.arguments) {
             if let Some(first) = seen.insert(*variable, name.span) {
@@ -213,6 +223,7 @@ impl<'a> Draft<'a> {
         if let Some(&component) = self.components.type_named.get(name) {
             return Target::Instance(component);
         }
+
         if let (Some(set), true) = (&atom.initial, self.predicate_named.contains_key(name)) {
             report.add(
                 Diagnostic::new(
@@ -227,6 +238,7 @@ impl<'a> Draft<'a> {
         if let Some(&predicate) = self.predicate_named.get(name) {
             return Target::Predicate(predicate);
         }
+
         if report.is_first(&errors::UNKNOWN_ATOM, name) {
             let known = self.components.type_named.keys().chain(self.predicate_named.keys());
             let help = report.did_you_mean(name, known.copied()).unwrap_or_else(|| {

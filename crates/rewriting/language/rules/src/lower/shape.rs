@@ -78,6 +78,7 @@ impl<'a> Builder<'a> {
             let help = "a shape generates all the rules, so remove one of the two";
             return Err(invalid(message, span, help).label(shape.span, "the shape is declared here"));
         }
+
         if shape.parts.len().max(shape.links.len()) > MAX_PARTS {
             let message = format!("a shape can have at most {MAX_PARTS} parts and {MAX_PARTS} links");
             return Err(invalid(message, shape.span, "use `many`, or describe this architecture with rules"));
@@ -92,6 +93,7 @@ impl<'a> Builder<'a> {
                 Diagnostic::new(&errors::UNKNOWN_ATOM, message, part.name.span, "not defined").help(help)
             );
         }
+
         let arity = |name: &'a Ident| match declared.iter().find(|link| link.name.text == name.text) {
             Some(link) => Ok((name, link.parameters.len())),
             None => {
@@ -123,6 +125,7 @@ impl<'a> Builder<'a> {
                 ));
             }
         }
+
         if !is_clique && self.links.iter().all(|(_, arity)| *arity != 2) {
             let message = format!("a {} needs a link with two parameters", topology.word());
             return Err(invalid(
@@ -131,6 +134,7 @@ impl<'a> Builder<'a> {
                 "declare `link next(x, y);`, and end the shape with `by next`",
             ));
         }
+
         let (message, help) = match (topology, parts.as_slice()) {
             (Topology::Tree, [root, nodes]) if !root.is_many && nodes.is_many => return Ok(()),
             (Topology::Tree, _) => {

@@ -83,6 +83,7 @@ pub(super) fn infer(draft: &Draft, derivable: &Derivable, owners: &Owners, repor
     let variables = draft.rules.iter().map(|rule| take(rule.variables.len())).collect();
     let mut types =
         Types { parameters, variables, found: vec![TypeSet::new(); count], is_doubtful: vec![false; count] };
+
     let (edges, mut waiting) = flow_graph(draft, derivable, owners, &types, count);
     let mut pairs = 0;
     while let Some((node, token)) = waiting.pop_front() {
@@ -95,6 +96,7 @@ pub(super) fn infer(draft: &Draft, derivable: &Derivable, owners: &Owners, repor
                 true
             }
         };
+
         if pairs > MAX_INFERENCE {
             report.add(Diagnostic::new(
                 &errors::TOO_LARGE,
@@ -126,15 +128,19 @@ fn flow_graph(
         let first = types.variables[id];
         let arity = draft.predicates[rule.head].arity;
         let has_broken_atom = has_broken_atom(rule);
+
         for (variable, syntax) in rule.variables.enumerate() {
             let node = first + variable.index();
             if !syntax.is_bound || has_broken_atom {
                 sources.push_back((node, None));
             }
+
             if variable.index() >= rule.parameter_count || variable.index() >= arity {
                 continue;
             }
             let parameter = types.parameters[rule.head] + variable.index();
+
+            // Types flow from the rule that creates a component to those that use it.
             if owners.parameters.is_owned(rule.head, variable.index()) {
                 edges[node].push(parameter);
             } else {
@@ -144,6 +150,7 @@ fn flow_graph(
                 sources.push_back((parameter, None));
             }
         }
+
         for atom in &rule.atoms {
             if let (Target::Predicate(callee), true) = (&atom.target, atom.is_broken) {
                 // The intended arguments could have any type.
@@ -264,10 +271,12 @@ fn check_state(
         let every = components.states_named.get(state).into_iter().flatten().copied();
         return every.filter(|(found, _)| component.is_none_or(|wanted| wanted == *found)).collect();
     }
+
     let fitting = candidates.keys().filter(|&&found| component.is_none_or(|wanted| wanted == found));
     let matches: Matches = fitting
         .filter_map(|&found| components.state_in.get(&(found, state)).map(|&id| (found, id)))
         .collect();
+
     if matches.is_empty() && types.is_certain(id, variable) {
         let name = &rule.variables[variable].name.text;
         let what = match component {

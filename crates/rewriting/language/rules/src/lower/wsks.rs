@@ -157,6 +157,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 is_broken = true;
                 continue;
             }
+
             self.warn_shadowed(name, outer);
             let Some(variable) = self.variable(self.scope.len(), name.span) else {
                 self.scope.truncate(outer);
@@ -164,6 +165,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
             };
             self.scope.push(Bound { name, order: quantified.quantifier.order, variable, is_used: false });
         }
+
         let count = self.scope.len() - outer;
         let mut part = self.formula(&quantified.body, depth + count);
         while self.scope.len() > outer
@@ -225,6 +227,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 let right = self.set(&atom.right);
                 Some(Resolved::Subset(left?, right?))
             }
+
             WsksRelation::Equal | WsksRelation::NotEqual => {
                 let left = self.name(&atom.left, None);
                 let order = left.as_ref().map(|meaning| match meaning {
@@ -332,6 +335,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
             let state = self.components.state_of(component, &name.name, self.report)?;
             return Some(self.states(&[(component, state)]));
         }
+
         let text = name.name.text.as_str();
         if let Some(bound) = self.scope.iter_mut().rev().find(|bound| bound.name.text == text) {
             bound.is_used = true;
@@ -340,6 +344,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 Order::Second => Meaning::Set(Members::Variable(bound.variable)),
             });
         }
+
         let components = self.components;
         let states = components.states_named.get(text);
         let component = components.type_named.get(text).copied();
@@ -373,6 +378,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         if !self.report.is_first(code, &name.text) {
             return;
         }
+
         let variables = self.scope.iter().filter(|bound| order.is_none_or(|order| bound.order == order));
         let variables = variables.map(|bound| bound.name.text.as_str());
         let components = self.components;
@@ -383,6 +389,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         } else {
             self.report.did_you_mean(&name.text, variables)
         };
+
         let diagnostic = if is_set {
             Diagnostic::new(
                 code,

@@ -60,6 +60,7 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
             queue.extend(cost(system, &best, id).map(|cost| Reverse((cost.cost(), id))));
         }
     }
+
     // For each predicate, the sweep and the rule at which its subtree would become known.
     let mut known: IndexVec<PredicateId, (u64, RuleId)> =
         system.predicates.iter().map(|_| (0, RuleId::new(0))).collect();
@@ -68,6 +69,7 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
         if best[predicate].is_some() {
             continue;
         }
+
         let costs = system.predicates[predicate].rules.iter().filter_map(|&id| cost(system, &best, id));
         let costs: Vec<Cheapest> = costs.collect();
         let Some(least) = costs.iter().map(|cost| cost.cost()).min() else { continue };
@@ -80,6 +82,7 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
         let chosen = costs.into_iter().filter(|cost| cost.cost() == least).min_by_key(|cost| when(cost.rule));
         known[predicate] = chosen.map_or((0, first), |chosen| when(chosen.rule));
         best[predicate] = chosen;
+
         for &user in &users[predicate] {
             missing[user] -= 1;
             if missing[user] == 0 {

@@ -35,6 +35,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
     let mut stage = Stage::Binders;
     let mut input = input;
     let mut has_atoms = false;
+
     loop {
         let (found, is_late) = match input.kind() {
             TokenKind::Keyword(Keyword::New) => (Stage::Binders, stage > Stage::Binders),
@@ -51,6 +52,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
         if is_late {
             input.report(out_of_order(input, found, stage));
         }
+
         input = match found {
             Stage::Binders => {
                 let (rest, fresh) = binders(input)?;
@@ -77,6 +79,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
         // The stage never decreases, even after a section that is out of order.
         stage = stage.max(found);
     }
+
     if !has_atoms {
         let is_body_end = matches!(
             input.kind(),
@@ -87,6 +90,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
         }
         input.report(no_atoms(input.gap(), "expected an atom such as `Node(x)`"));
     }
+
     body.span = input.span_from(start);
     Ok((input, body))
 }
@@ -173,6 +177,7 @@ fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             input = input.advance();
         }
     }
+
     if input.at(Symbol::Dot) {
         return Ok((input.advance(), fresh));
     }

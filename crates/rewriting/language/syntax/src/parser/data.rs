@@ -420,6 +420,7 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
     if !open.at(Symbol::LeftBracket) {
         return Ok((open, start));
     }
+
     let mut input = open.advance();
     loop {
         if input.is_ahead(1, Symbol::Equal) || input.is_ahead(1, Symbol::Assign) {
@@ -437,6 +438,7 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
             states.push(state);
             input = rest;
         }
+
         if input.kind() == TokenKind::Name && !input.peek().starts_line && start.states.is_none() {
             input.report_missing_comma("separate the names with commas");
         } else if !input.at(Symbol::Comma) {
@@ -447,6 +449,7 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
             break;
         }
     }
+
     start.states = start.states.or((!states.is_empty()).then_some(StateSet::Names(states)));
     Ok((input.close(open.peek().span, Symbol::RightBracket)?.0, start))
 }

@@ -195,6 +195,7 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
     let related = |relation, rest| (Level::Comparison, Infix::Binary(Operator::Related(relation)), rest);
     let arithmetic = |level, operator| (level, Infix::Binary(Operator::Arithmetic(operator)), rest);
     let word = if let TokenKind::Symbol(symbol) = input.kind() { symbol.spelling() } else { input.word() };
+
     Some(match word {
         "=>" => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
         "->" if !rest.is_at_end() => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
@@ -308,6 +309,7 @@ pub(super) fn begins_record(input: Input<'_>) -> bool {
 fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
     let start = input.peek().span;
     let rest = input.advance();
+
     let (rest, kind) = match input.word() {
         "!" | "~" | "not" if input.word() != "not" || is_word_not(input) => {
             if input.word() == "not" {

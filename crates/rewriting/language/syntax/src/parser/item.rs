@@ -36,6 +36,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
             with_hint(input, data::termination.map(Item::Final).parse(input))
         }
         TokenKind::Keyword(Keyword::System) => with_hint(input, system.map(Item::System).parse(input)),
+
         TokenKind::Name if is_component_with_other_word(input) => {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
@@ -43,6 +44,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         TokenKind::Name if data::is_declaration(input) => with_hint(input, data::declaration(input)),
         TokenKind::Name if live::is_item(input) => live::item(input).map(|(rest, item)| (rest, Some(item))),
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
+
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
             input.report(input.diagnose(&codes::UNMATCHED_BRACKET, "unmatched `}`", "no matching `{`"));
@@ -125,6 +127,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
     } else {
         cut(name("a name for the component type")).map(Some).parse(input)?
     };
+
     let begins_statement =
         matches!(input.kind(), TokenKind::Keyword(Keyword::States | Keyword::Init | Keyword::Final));
     let (mut input, open) = if begins_statement {
@@ -133,6 +136,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
     } else {
         cut(symbol(Symbol::LeftBrace, "`{`")).parse(input)?
     };
+
     let mut items = Vec::new();
     loop {
         let is_misused = input.is_ahead(1, Symbol::Dash) || input.is_ahead(1, Symbol::RightArrow);
@@ -148,6 +152,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
             });
             break;
         }
+
         if input.at(Symbol::Semicolon) {
             input = input.advance();
             continue;
@@ -160,6 +165,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
             Err(error) => recover_statement(input, hints::add(error, hints::in_component(input.word()))),
         };
     }
+
     let span = input.span_from(start);
     Ok((input, name.map(|name| Item::Component(Component { name, items, span }))))
 }
@@ -174,6 +180,7 @@ fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> 
         depth += usize::from(input.at(Symbol::LeftBrace));
         input = input.advance();
     }
+
     loop {
         let token = input.peek();
         if depth > 0 && input.at(Symbol::RightBrace) {
@@ -182,6 +189,7 @@ fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> 
             continue;
         }
         depth += usize::from(input.at(Symbol::LeftBrace));
+
         let begins_transition = token.kind == TokenKind::Name
             && token.starts_line
             && (input.is_ahead(1, Symbol::Dash) || input.is_ahead(1, Symbol::RightArrow));
@@ -191,6 +199,7 @@ fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> 
         if is_end || begins_transition || begins_statement {
             return input;
         }
+
         input = input.advance();
         if depth == 0 && token.kind == TokenKind::Symbol(Symbol::Semicolon) {
             return input;
@@ -205,6 +214,7 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
     } else {
         input.kind()
     };
+
     let (input, item) = match kind {
         TokenKind::Keyword(Keyword::States) => listed(input, names("a state").map(ComponentItem::States))?,
         TokenKind::Keyword(Keyword::Init) => listed(input, state_set.map(ComponentItem::Init))?,
@@ -227,6 +237,7 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
         }
         _ => return input.expected("`states`, `init`, `final`, `var`, a transition or `}`"),
     };
+
     let has_block =
         matches!(&item, ComponentItem::Transition(transition) if transition.behavior.block.is_some());
     Ok((if has_block { input } else { semicolon(input)?.0 }, item))
@@ -244,6 +255,7 @@ fn listed<'a>(
         (Symbol::LeftBracket, Symbol::RightBracket),
         (Symbol::LeftParen, Symbol::RightParen),
     ];
+
     let begin = statement.advance();
     let mut input = begin;
     if SIGNS.iter().any(|sign| input.at(*sign)) {
@@ -253,6 +265,7 @@ fn listed<'a>(
     if bracket.is_some() {
         input = input.advance();
     }
+
     if input.position() != begin.position() {
         let word = statement.word();
         let span = begin.peek().span.to(input.previous());
@@ -263,6 +276,7 @@ fn listed<'a>(
                 .help(format!("write a plain comma-separated list: `{word} {example};`")),
         );
     }
+
     let (input, item) = cut(list).parse(input)?;
     // An unclosed bracket is covered by the diagnostic above.
     let is_closed = bracket.is_some_and(|(_, close)| input.at(close) && !is_last_brace(input));
@@ -319,6 +333,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
     if input.at(Symbol::RightArrow) {
         return Ok((input.advance(), None));
     }
+
     if input.at(Symbol::Dash) && input.is_ahead(1, Symbol::RightArrow) {
         let span = next.span.to(input.peek_at(1).span);
         input.report(malformed("missing port between `-` and `->`", span, "expected `->` or `-port->`"));
@@ -338,12 +353,14 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         let message = format!("expected a transition arrow, found {}", input.found());
         return input.fail(malformed(message, next.span, "expected `->` or `-port->`"));
     }
+
     let (input, port) = cut(name("a port")).parse(input.advance())?;
     let span = next.span.to(input.peek().span);
     let label = format!("expected `-{}->`", port.text);
     if input.at(Symbol::RightArrow) {
         return Ok((input.advance(), Some(port)));
     }
+
     if input.at(Symbol::RightAngle) {
         input.report(malformed("malformed transition arrow", span, &label));
         return Ok((input.advance(), Some(port)));
@@ -353,6 +370,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         input.report(malformed("malformed transition arrow", span, &label));
         return Ok((input.advance().advance(), Some(port)));
     }
+
     let missing = malformed("missing arrow after the port", input.gap(), &label);
     if input.at(Symbol::LeftParen) || input.at(Symbol::Not) || input.at(Symbol::Optional) {
         let help = "ports carry no data and have no direction; move data with an action: \
@@ -372,6 +390,7 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
     let token = start.peek();
     let text = start.text_of(token);
     let lower = shortened(text).to_lowercase();
+
     let synonym = match lower.as_str() {
         "process" | "type" | "agent" | "template" => Some("component"),
         "property" | "bad" | "assert" => Some("error"),
@@ -389,6 +408,7 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         .min()
         .map(|(_, candidate)| candidate)
         .or(synonym.filter(|word| candidates.contains(word)));
+
     let diagnostic =
         Diagnostic::new(&codes::UNKNOWN_ITEM, format!("unknown {what} {}", start.found()), token.span, "");
     if let Some(help) =
@@ -433,6 +453,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
         let words = [&words[..], &["action", "invariant", "const"]].concat();
         return input.fail(unknown(item, "item", &words));
     };
+
     let (input, ()) = rule_arrow(input)?;
     let (mut input, first) = cut(body).parse(input)?;
     let mut bodies = vec![first];
@@ -452,6 +473,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
         bodies.push(next);
         input = rest;
     }
+
     let span = input.span_from(head.span);
     let (input, ()) = semicolon(input)?;
     Ok((input, Rule { head, parameters, bodies, span }))
@@ -464,6 +486,7 @@ fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
         Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected `<-`")
             .help("write `<-` between the head and the body of a rule")
     };
+
     match token.kind {
         TokenKind::Symbol(Symbol::LeftArrow) | TokenKind::Junk => Ok((input.advance(), ())),
         TokenKind::Symbol(Symbol::LeftAngle) if input.is_ahead(1, Symbol::Dash) => {

@@ -74,6 +74,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a name and `=`");
         return input.fail(diagnostic.help("add a name, as in `served = waits ~> holds`"));
     }
+
     let (input, name) = name("a name for the liveness property").parse(input)?;
     let (input, ()) = equals("a liveness property").parse(input)?;
     if let Some(diagnostic) = nested_arrow(input) {
@@ -84,6 +85,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
         let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
         return input.fail(no_form(input, help));
     }
+
     let (input, (from, form)) = match prefix(input) {
         Some((rest, form)) => (rest, (Vec::new(), form)),
         None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
@@ -99,6 +101,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
         return input
             .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
     }
+
     let (input, hints) = proof_hints(input)?;
     Ok((
         input,
@@ -173,6 +176,7 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
         return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T, r in U:`, can apply to both sides"));
     }
+
     let (input, from) = match begins_eventually(input) {
         true => (input.advance(), None),
         false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
@@ -182,6 +186,7 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     }
     let (input, to) = expression(input)?;
     let (input, hints) = proof_hints(input)?;
+
     Ok((
         input,
         Item::Response(ResponseDefinition {
@@ -255,6 +260,7 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let next = input.advance();
     let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line && !begins_hints(next))
         || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
+
     Some(match input.word() {
         "#" => {
             "this form takes states, not counts; write `some t` instead of `#t >= 1`, or use `CONDITION ~> CONDITION`"

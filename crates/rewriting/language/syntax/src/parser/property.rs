@@ -86,6 +86,7 @@ fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
     if let Some(right) = other_spelling(input) {
         return input.fail(wrong_connective(input, right));
     }
+
     let is_before_name = input.peek_at(1).kind == TokenKind::Name;
     match input.word() {
         "did" if is_before_name => {

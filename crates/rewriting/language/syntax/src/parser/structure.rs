@@ -76,6 +76,7 @@ pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, Structur
     let start = left.span();
     let word = input.word();
     let (subject, port) = with_port(input, left, word);
+
     let (rest, position) = match relation(input)? {
         (rest, Some(Relation::Meets(..))) => {
             let (rest, (other, other_port)) = second(rest, word)?;
@@ -102,6 +103,7 @@ pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, Structur
             (rest, Position::End(if word == "first" { Side::Left } else { Side::Right }, among))
         }
     };
+
     Ok((rest, StructuralAtom { subject, position, span: rest.span_from(start) }))
 }
 

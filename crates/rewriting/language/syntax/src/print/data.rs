@@ -152,6 +152,7 @@ impl<'a> Printer<'a> {
             Kind::Number(number) => vec![text(number.to_string())],
             Kind::Name(name) => vec![text(&name.text)],
             Kind::Count(term) => vec![text(format!("#{}", pieces::counted(term)))],
+
             Kind::Field(owner, name) => {
                 let field = format!(".{}", name.text);
                 vec![self.expression(owner, tail + field.len()), text(field)]
@@ -161,6 +162,7 @@ impl<'a> Printer<'a> {
             }
             Kind::Call(name, all) => vec![self.bracketed(format!("{}(", name.text), all, ")", tail)],
             Kind::Closure(name, all) => vec![self.bracketed(format!("{}+(", name.text), all, ")", tail)],
+
             Kind::In(operands) => {
                 vec![self.expression(&operands[0], 0), text(" in "), self.expression(&operands[1], tail)]
             }
@@ -171,6 +173,7 @@ impl<'a> Printer<'a> {
                 let inside = self.list(fields, tail + 1, |field| field.name.span.start, Self::field_value);
                 vec![text("{"), inside, text("}")]
             }
+
             Kind::Cardinality(binder, body) => {
                 vec![
                     text("count("),
@@ -189,6 +192,7 @@ impl<'a> Printer<'a> {
                 let others = pieces.map(|piece| self.filled(piece.at, tail, |_| text(piece.text)));
                 first.into_iter().chain(others).collect()
             }
+
             Kind::Parenthesized(inner) => vec![text("("), self.expression(inner, tail + 1), text(")")],
             Kind::Not(inner) => vec![text("!"), self.expression(inner, tail)],
             Kind::Negative(inner) => vec![text("-"), self.expression(inner, tail)],

@@ -189,6 +189,7 @@ impl<'a> Splitter<'a> {
         let shared = self.layout.shared;
         let protocol = self.layout.protocol;
         let mut initial = self.states(shared).collect_vec();
+
         // The start step comes first, so it needs only the initial states.
         let Cases { regular: start, faulty } =
             self.cases(Purpose::Start, "an `init` condition", |run| run.start())?;
@@ -205,6 +206,8 @@ impl<'a> Splitter<'a> {
             }
             _ => Some(start),
         };
+
+        // Steps can reach new local states, which have further cases.
         let total = |splitter: &Self| splitter.states.iter().map(IndexSet::len).sum::<usize>();
         loop {
             let before = total(self);
@@ -213,6 +216,7 @@ impl<'a> Splitter<'a> {
                 let subject = format!("the step `{}`", action.name);
                 actions.push(self.cases(Purpose::Step, &subject, |run| run.action(id))?);
             }
+
             let interactions = protocol.architecture.rules.iter().flat_map(|rule| &rule.interactions);
             let used: BTreeSet<PortId> = interactions
                 .flat_map(|own| {
@@ -225,6 +229,7 @@ impl<'a> Splitter<'a> {
             let ports = protocol.port_transitions.iter().map(|own| (own.arrow.owner, own.port));
             let ports = ports.filter(|(_, port)| used.contains(port)).unique();
             let ports = ports.map(|(ty, port)| self.port_parts(ty, port)).flatten_ok().try_collect()?;
+
             if total(self) > before {
                 continue;
             } else if self.tests_certainty || !needs_certainty || !self.layout.is_projection() {
@@ -294,6 +299,7 @@ impl<'a> Splitter<'a> {
             }
         };
         let everyone: IndexVec<TypeId, Group> = self.states.indices().map(rows).collect();
+
         let mut cases = Cases::default();
         let mut choices = Vec::<Range<usize>>::new();
         loop {
@@ -312,10 +318,13 @@ impl<'a> Splitter<'a> {
                 Err(Exit::Unknown) => unreachable!("conditions and statements absorb unknown values"),
                 Err(Exit::Failed(reason)) => return Err(reason),
             }
+
+            // Backtrack to the last choice that has another alternative.
             while choices.pop_if(|last| last.len() == 1).is_some() {}
             let Some(last) = choices.last_mut() else { break };
             last.start += 1;
         }
+
         Ok(Cases { regular: merged(cases.regular), faulty: merged(cases.faulty) })
     }
 }
@@ -364,9 +373,11 @@ impl Run<'_, '_> {
                 }
                 targets = self.splitter.intern(ty, layout.combinations(ty, values)?)?;
             }
+
             let position = usize::from(row.is_related && self.premises.anchor.is_some());
             moves[position].extend(targets.into_iter().map(|to| (row.from, to)));
         }
+
         let party = |is_related, moves| Party { ty, is_related, moves };
         let [unrelated, related] = moves;
         Ok(match self.premises.anchor.is_none() || unrelated == related {

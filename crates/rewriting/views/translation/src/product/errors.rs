@@ -360,6 +360,7 @@ impl Builder<'_> {
         let is_free = case.named[SHARED].moves == self.running();
         let counted =
             (0..case.named.len()).filter(|who| !linked.contains(who) && (*who != SHARED || !is_free));
+
         for ty in counted
             .map(|who| case.named[who].ty)
             .chain(case.rest.iter().map(|party| party.ty))
@@ -377,6 +378,7 @@ impl Builder<'_> {
             formulas.push(matching(&sets, &banned));
         }
         union.is_weakened |= case.premises.is_weakened;
+
         if linked.is_empty() {
             union.plain.push(all(formulas));
             return Ok(());
@@ -399,6 +401,7 @@ impl Builder<'_> {
             });
             moves.sorted().dedup().collect()
         };
+
         let is_written =
             |port: &PortId| self.splitter.layout.protocol.architecture.ports.get(*port).is_some();
         for (id, rule) in self.system.rules.enumerate() {
@@ -420,6 +423,7 @@ impl Builder<'_> {
                         all((culprit >= named.len())
                             .then(|| count(places(port, false), Comparison::AtLeast, 1)));
                     let conditions = named.iter().enumerate().map(condition).collect_vec();
+
                     union.is_weakened |= interaction.is_quantified();
                     if conditions.is_empty() {
                         union.plain.push(formula);

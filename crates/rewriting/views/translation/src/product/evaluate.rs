@@ -287,6 +287,7 @@ impl<'r, 'a> Run<'r, 'a> {
 
     fn value(&mut self, expression: &Expr) -> Running<i64> {
         self.splitter.spend(1)?;
+
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
             ExprKind::Local(local) => *self.locals.get(local).ok_or(Exit::Unknown)?,
@@ -305,6 +306,7 @@ impl<'r, 'a> Run<'r, 'a> {
                     None => self.read(who, Some(&cell))?,
                 }
             }
+
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
             ExprKind::And(operands) | ExprKind::Or(operands) => {
                 let decisive = matches!(expression.kind, ExprKind::Or(_));
@@ -315,6 +317,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 }
                 i64::from(!decisive)
             }
+
             ExprKind::Arithmetic(operator, both) => operator
                 .apply(self.value(&both[0])?, self.value(&both[1])?)
                 .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
@@ -323,6 +326,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
                 self.value(branch)?
             }
+
             ExprKind::Quantified(quantifier, local, body) => {
                 let decisive = *quantifier == Quantifier::Exists;
                 i64::from(self.exists(local, body, decisive)? == decisive)
@@ -331,6 +335,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 Some(arguments) => i64::from(self.related(*relation, &arguments)?),
                 None => 0,
             },
+
             ExprKind::Member(_) => unreachable!("a protocol that chooses sets has no layout"),
             ExprKind::Count(_) | ExprKind::Sum(..) | ExprKind::Size(_) => {
                 return Err(Exit::Unsupported("computes with counts"));
@@ -424,6 +429,7 @@ impl<'r, 'a> Run<'r, 'a> {
             }
             _ => return Err(Exit::Unsupported("uses `above`, `below` or the closure of a link")),
         };
+
         let anchor = self.premises.anchor.unwrap_or(Anchor { participant: x.min(y), relation });
         if anchor.relation != relation
             || ![x, y].contains(&anchor.participant)
@@ -437,6 +443,7 @@ impl<'r, 'a> Run<'r, 'a> {
         if self.premises.anchor.is_none() && !is_region(system, self.named[anchor.participant].ty, relation) {
             return Err(Exit::Unsupported("uses `within` with a predicate that is nested or optional"));
         }
+
         self.premises.anchor = Some(anchor);
         let other = if x == anchor.participant { y } else { x };
         let is_reversed = relation == TreeRelation::Left && other == y;
@@ -454,10 +461,13 @@ impl<'r, 'a> Run<'r, 'a> {
         for value in self.splitter.layout.values(&local.ty)? {
             sweep.is_found |= evaluate(self, value)?;
         }
+
         let Some(ty) = local.ty.component() else { return Ok(sweep) };
         if self.generic.is_some() {
             return Err(Exit::Unsupported("has nested quantifiers or loops"));
         }
+
+        // One generic component stands for each row of the rest in turn.
         let mut rows = Vec::new();
         let mut faulty = FxHashSet::default();
         for row in self.rest[ty].rows.clone() {
@@ -472,11 +482,13 @@ impl<'r, 'a> Run<'r, 'a> {
             sweep.witnesses.extend(result?.then_some(key));
             rows.extend(generic.into_iter().flat_map(|generic| generic.rows));
         }
+
         if !faulty.is_empty() && self.choose(2)? == 0 {
             self.name_witness(ty, |row| faulty.contains(&(row.from, row.is_related)))?;
             return Err(Exit::Fault);
         }
         self.rest[ty].rows = rows;
+
         // The body may name further components. For them it repeats the assignments that they had as part of the rest.
         let mut who = 0;
         while who < self.named.len() {
@@ -524,10 +536,12 @@ impl<'r, 'a> Run<'r, 'a> {
             is_plain &= part.kind.variable().is_none_or(|id| self.splitter.layout.kept.contains(&id));
         });
         self.splitter.spend(size)?;
+
         let is_error = self.purpose == Purpose::Error;
         match &condition.kind {
             _ if is_plain => require(self.holds(condition)? == truth),
             ExprKind::Not(inner) => self.satisfy(inner, !truth),
+
             ExprKind::And(operands) | ExprKind::Or(operands) => {
                 if truth == matches!(condition.kind, ExprKind::And(_)) {
                     return operands.iter().try_for_each(|operand| self.satisfy(operand, truth));
@@ -538,6 +552,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 earlier.iter().try_for_each(|operand| self.satisfy(operand, !truth))?;
                 self.satisfy(&operands[decisive], truth)
             }
+
             ExprKind::Quantified(quantifier, local, body)
                 if truth == (*quantifier == Quantifier::Exists) && (is_error || !can_fault) =>
             {
@@ -545,6 +560,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 self.locals.insert(local.id, value);
                 self.satisfy(body, truth)
             }
+
             ExprKind::Related(relation, arguments) => {
                 let Some(arguments) = self.components(arguments)? else { return require(!truth) };
                 if let (Relation::Link(link), true, None) = (relation, truth, &self.premises.link) {
@@ -556,6 +572,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 }
                 Ok(())
             }
+
             ExprKind::Compare(comparison @ (Comparison::Equal | Comparison::NotEqual), both)
                 if compared_sort(condition).is_some()
                     && (is_error

@@ -212,11 +212,13 @@ impl<'a> Layout<'a> {
             Domain::Sort(_) if value == NONE => "none".to_owned(),
             _ => value.to_string(),
         };
+
         let parts = self.cells[ty].iter().zip(valuation).filter_map(|(cell, &value)| {
             let Cell::Element(id, indices) = cell else { return (value == 0).then(|| "(start)".to_owned()) };
             let variable = &self.protocol.variables[*id];
             let types = variable.indices.iter().filter(|ty| ty.component().is_none());
             let indices = types.zip(indices).map(|(ty, index)| format!("[{}]", show(ty, *index))).join("");
+
             if variable.ty.component().is_some() {
                 let (is_equal, other) =
                     if ty == self.shared { (value == 0, "none") } else { (value != 0, "self") };

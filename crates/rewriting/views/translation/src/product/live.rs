@@ -315,6 +315,7 @@ impl Builder<'_> {
         (premises.link.is_none() && !premises.is_weakened).then_some(())?;
         let bound = named.iter().positions(|party| !self.is_free(party)).collect_vec();
         let others = starving + 1..named.len();
+
         match (&bound[..], others.len(), &rest[..], &premises.formulas[..]) {
             ([], 0, [], [(ErrorFormula::Count(Count { weights, comparison, bound }), true)])
                 if matches!((comparison, bound), (Comparison::AtLeast, 1) | (Comparison::Greater, 0)) =>

@@ -150,11 +150,13 @@ impl<'a> Builder<'a> {
             ports: IndexMap::default(),
             combinations: 0,
         };
+
         behavior.ports.iter().for_each(|own| {
             builder.add_moves(own.ty, own.port, &own.moves, |from| own.ready.contains(&from))
         });
         protocol.architecture.rules.indices().try_for_each(|rule| builder.adapt_rule(rule, behavior))?;
         builder.add_root(behavior);
+
         if builder.splitter.keeps_arguments {
             builder.add_actions(behavior)?;
         } else {
@@ -163,6 +165,7 @@ impl<'a> Builder<'a> {
                 cases.regular.iter().try_for_each(|case| builder.add_case(&action.name, case, None))?;
             }
         }
+
         let unused = builder.system.types.indices().filter(|ty| builder.system.types[*ty].states.is_empty());
         unused.collect_vec().into_iter().for_each(|ty| _ = builder.unreachable_state(ty));
         Ok(builder)
@@ -197,6 +200,8 @@ impl<'a> Builder<'a> {
         let protocol = self.splitter.layout.protocol;
         self.origins.push(Origin { actions: Vec::new(), is_whole: false, parameters: 0 });
         behavior.start.iter().flatten().try_for_each(|case| self.add_case("init", case, Some(0)))?;
+
+        // Cases form one action if they are in the same union, or have the same step and arguments.
         let mut groups: IndexMap<_, Vec<_>, FxBuildHasher> = IndexMap::default();
         for (id, cases) in protocol.actions.indices().zip(&behavior.actions) {
             let union = protocol.fairness.union_of(Subject::Action(id.index()));
@@ -205,6 +210,7 @@ impl<'a> Builder<'a> {
                 groups.entry(key).or_default().push((id, case));
             }
         }
+
         for (key, cases) in groups {
             let parameters = key.map_or_else(|(_, arguments)| arguments.iter().unique().count(), |_| 1);
             let placed = cases
@@ -302,6 +308,7 @@ impl<'a> Builder<'a> {
         let variable = Variable { name, types: vec![layout.shared] };
         rule.variables = [variable].into_iter().chain(written.variables.iter().cloned()).collect();
         rule.parameter_count += 1;
+
         for atom in &mut rule.atoms {
             match atom {
                 Atom::Instance(atom) => {
@@ -314,6 +321,7 @@ impl<'a> Builder<'a> {
                 }
             }
         }
+
         rule.links.clear();
         for interaction in rule.interactions.iter_mut() {
             interaction.participants.iter_mut().for_each(|(_, variable)| *variable = shifted(*variable));
@@ -330,12 +338,14 @@ impl<'a> Builder<'a> {
             }
             self.count_combinations(interaction)?;
         }
+
         for (variable, places) in rule.patterns.iter_mut().flat_map(|pattern| &mut pattern.conditions) {
             *variable = shifted(*variable);
             *places = places.iter().flat_map(|place| self.copies(*place)).sorted().collect();
             self.splitter.spend(places.len())?;
         }
         rule.patterns.retain(|pattern| pattern.conditions.iter().all(|(_, places)| !places.is_empty()));
+
         self.system.rules[id] = rule;
         Ok(())
     }
@@ -346,6 +356,7 @@ impl<'a> Builder<'a> {
         for predicate in system.predicates.iter_mut() {
             predicate.parameters.insert(0, Parameter { ownership: Ownership::Borrowed, types: vec![shared] });
         }
+
         let name = fresh(format!("{}Product", system.name()), system.predicates.iter().map(|own| &own.name));
         let head = PredicateId::new(system.predicates.len());
         let rule = system.rules.push(Rule {

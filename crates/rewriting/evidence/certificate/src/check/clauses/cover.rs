@@ -53,6 +53,7 @@ impl Renamings<'_> {
                 Err(truth) => truth,
             }
         });
+
         match clause.sorts.get(level) {
             _ if !is_possible => {}
             None if self.open.is_empty() => return Ok(true),
@@ -72,6 +73,7 @@ impl Renamings<'_> {
                 }
             }
         }
+
         self.open.truncate(before);
         Ok(false)
     }

@@ -202,6 +202,7 @@ impl Tableau<'_> {
                 done.push(branch);
                 continue;
             };
+
             let then = |mut branch: Branch, formula: &Formula, names: &Names| {
                 branch.open.push((formula.clone(), Rc::clone(names)));
                 branch
@@ -223,6 +224,7 @@ impl Tableau<'_> {
                     let possible = parts.iter().filter(|part| self.truth(&branch, part, &names).is_none());
                     open.extend(possible.map(|part| then(branch.clone(), part, &names)));
                 }
+
                 (_, Formula::Exists(name, sort, body)) => {
                     open.extend(
                         self.choose(branch, *sort)?
@@ -230,6 +232,7 @@ impl Tableau<'_> {
                             .map(|(own, branch)| then(branch, body, &bind(&names, *name, own))),
                     );
                 }
+
                 (_, Formula::Target(name, atom, body)) => {
                     let sort = self.theory.fields[atom.field]
                         .range
@@ -244,6 +247,7 @@ impl Tableau<'_> {
                         }
                     }
                 }
+
                 (_, Formula::Forall(..)) => {
                     branch.universals.push((formula, names, 0));
                     open.push(branch);

@@ -79,6 +79,7 @@ impl<'c> Chooser<'c> {
     ) -> Result<Self, Rejection> {
         let slots = junction.variables.iter().copied().zip(types.iter().copied()).collect_vec();
         let laws = laws(&mut Deriver { query, store, rule: junction.rule, slots: &slots }, junction, types)?;
+
         let needs = query
             .features
             .iter()
@@ -90,6 +91,7 @@ impl<'c> Chooser<'c> {
         if junction.is_leaf && !junction.units.is_empty() {
             allowed[0].difference_with(&query.actions().moves_on(&[None]));
         }
+
         let mut intern = |allowed: &[Set]| {
             let slots = allowed
                 .iter()
@@ -99,6 +101,7 @@ impl<'c> Chooser<'c> {
         };
         let mut to_come = vec![intern(&allowed)];
         let outside = kept.iter().map(|slot| to_come[0][*slot]).collect();
+
         for (parties, _) in laws.iter().flat_map(|own| &own.steps).rev() {
             for party in parties {
                 party.variable().into_iter().for_each(|it| allowed[junction.slot(it)] |= &party.moves);

@@ -153,6 +153,7 @@ fn unite(
     let types = parts.iter().map(|part| part.component).collect_vec();
     // A slot with two different parts makes the list too long.
     let Some(chooser) = choosers.get(&types) else { return Ok(None) };
+
     for parties in chooser.steps() {
         // Only the weights that a transition takes and gives matter.
         let mut sums = BTreeSet::from([(0, 0)]);
@@ -172,6 +173,7 @@ fn unite(
             return Ok(None);
         }
     }
+
     let slots = junction.slots(&junction.result).into_iter().map(|slot| parts[slot].clone()).collect();
     let initial = left.kind.add_initial(left.initial, right.map_or(0, |right| right.initial));
     Ok(Some(Set { kind: left.kind, slots, initial }))

@@ -42,6 +42,7 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
     let root = system.root.index();
     let rule = system.predicates[system.root].rules[0];
     let whole = Deriver { query, store: &mut store, rule, slots: &[] }.whole();
+
     // All laws come first, because they determine which features are counted up to two.
     let mut all = Vec::new();
     for junction in &grammar.junctions {
@@ -55,6 +56,8 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
         }
         all.push((junction, choosers));
     }
+
+    // Start from the listed configurations. Those of the root must not describe a violating run.
     let mut checker = Checker { query, store, tables: sets.iter().map(|_| Table::new()).collect(), sets };
     for (configuration, (symbol, outline, claims)) in configurations.into_iter().enumerate() {
         if symbol == root && checker.is_limit(&outline, &whole) && !claims.refutes(&checker.sets[root]) {
@@ -63,6 +66,8 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
         let kin = checker.store.slots.kin(&outline.slots);
         checker.tables[symbol].entry(kin).or_default().push((outline, Rc::new(claims)));
     }
+
+    // The tables must be closed under every junction.
     for (junction, choosers) in &all {
         if junction.is_leaf {
             checker.guess(junction)?;
@@ -158,6 +163,7 @@ impl Checker<'_> {
         let symbol = junction.result.symbol;
         let rule = &self.query.system.rules[junction.rule];
         let unions = Unions::of(query, junction, choosers, &self.sets)?;
+
         let mut parts = Vec::new();
         for part in &junction.parts {
             let mut rows = self.tables[part.symbol].values().flatten().cloned().collect_vec();
@@ -166,11 +172,13 @@ impl Checker<'_> {
             }
             parts.push(rows);
         }
+
         let positions = junction.parts.iter().flat_map(|part| junction.slots(part)).collect_vec();
         let creators =
             junction.result.variables.iter().map(|it| query.system.creator(rule, *it)).collect_vec();
         let mut known = FxHashMap::default();
         let mut followed = FxHashMap::default();
+
         for rows in parts.iter().multi_cartesian_product() {
             query.spend(junction.variables.len())?;
             let given = rows.iter().flat_map(|row| &row.0.slots).zip(&positions);
@@ -178,6 +186,7 @@ impl Checker<'_> {
             let types = slots.iter().map(|own| self.store.slots.get(*own).component).collect_vec();
             // A borrowing predicate may have assumed a type that this rule never passes.
             let Some(chooser) = choosers.get(&types) else { continue };
+
             if !known.contains_key(&slots) {
                 known.insert(slots.clone(), chooser.choices(&mut self.store, &slots)?);
                 hold(known.len(), slots.len())?;
@@ -188,6 +197,7 @@ impl Checker<'_> {
                 hold(followed.len(), claims.size() / 4)?;
                 followed.insert(key.clone(), Rc::new(claims));
             }
+
             let mut below = Outline::default();
             let claims = &followed[&key];
             rows.iter().for_each(|row| below.add(&row.0));

@@ -211,6 +211,7 @@ impl Slots {
         if let Some(known) = self.profiles.get(&number) {
             return Ok(Rc::clone(known));
         }
+
         let mut found = Vec::<u128>::new();
         let needs = self.get(number).possible_needs(query);
         // Each entry has decided the needs, and then the atoms, before its position.
@@ -224,6 +225,7 @@ impl Slots {
                 open.push((slot, position + 1, needed));
                 continue;
             }
+
             for (at, feature) in (needs.len()..).zip(&query.features).filter(|(at, _)| *at >= position) {
                 if let Feature::Atom { test: Test::Within, places, .. } = feature
                     && cycles
@@ -233,6 +235,7 @@ impl Slots {
                     open.push((slot.clone().passing(Test::Within, places), at + 1, needed));
                 }
             }
+
             let most = if query.witness.is_some() { usize::MAX } else { 1 };
             for cycle in &cycles {
                 for witness in cycle.visited.intersection(&slot.witness).take(most) {

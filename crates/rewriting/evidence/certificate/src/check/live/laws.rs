@@ -182,6 +182,7 @@ impl Deriver<'_> {
         if is_excluded(SOURCE) || is_excluded(TARGET) {
             return Ok(Law::Or(Vec::new()));
         }
+
         // A type whose transitions are all self-loops only has to visit one of their states.
         let moving = parties.iter().map(|party| {
             let by_type =
@@ -190,10 +191,12 @@ impl Deriver<'_> {
                 .moves(by_type.filter(|edges| !edges.iter().all(|edge| numbering.is_loop(*edge))).flatten())
         });
         let moving = moving.collect_vec();
+
         let closed = query.witness.iter().flat_map(|witness| &witness.closed);
         let opened = closed.rfold(0, |bits, set| bits << 1 | u32::from(self.opens(parties, set)));
         let mut laws = vec![flags(Flags { has_steps: true, opened, ..Flags::default() })];
         laws.push(self.taking_part(parties, &moving, SOURCE, Test::Meets));
+
         for (party, _) in
             parties.iter().zip(&moving).filter(|(it, own)| it.parameter.is_some() || !own.is_clear())
         {
@@ -204,6 +207,7 @@ impl Deriver<'_> {
                 );
             }
         }
+
         if query.witness.is_some() {
             let [before, after] =
                 [Moment::Before, Moment::After].map(|it| self.priority(it, parties).unwrap_or(1));
@@ -290,6 +294,7 @@ impl Deriver<'_> {
                 .collect(),
             false => vec![party.clone()],
         };
+
         // An exclusion has no transitions, so it never fires.
         for parties in
             members.iter().filter(|parties| parties.iter().all(|it| it.is_all() || !it.moves.is_clear()))
@@ -300,6 +305,7 @@ impl Deriver<'_> {
                 hold(steps.len(), parties.len())?;
             }
         }
+
         // Where a pick is a parameter, the action of a component that takes none of its transitions is idle.
         let parameters =
             members.iter().copied().flatten().filter_map(|party| Some((party.parameter?, &party.moves)));
@@ -309,6 +315,7 @@ impl Deriver<'_> {
                 members.iter().filter(|parties| parties.iter().any(|it| it.parameter == Some(parameter)));
             busy.extend(own.map(|parties| self.idle(parties, *strength, Some((parameter, &takes)))));
         }
+
         let idle = match strength {
             Strength::Weak if busy.is_empty() => self.disabled_at_once(&members)?,
             _ => Law::And(members.iter().map(|parties| self.idle(parties, *strength, None)).collect()),

@@ -93,12 +93,14 @@ impl Store {
             query.is_as_good(weaker.once, own.once)
                 && query.is_as_good(weaker.twice & self.doubles, own.twice & self.doubles)
         };
+
         // The greatest rank in the whole limit must be odd.
         let is_ranked = match (own.flags.rank % 2, weaker.flags.rank % 2) {
             (0, 0) => weaker.flags.rank <= own.flags.rank,
             (1, 1) => weaker.flags.rank >= own.flags.rank,
             (parity, _) => parity == 0,
         };
+
         let is_offer = |number: &u32| query.is_need(self.requirements.get(*number).feature);
         let follows = |number: &u32| {
             let weaker = self.requirements.get(*number);
@@ -112,6 +114,7 @@ impl Store {
                     }
             })
         };
+
         own.groups.iter().zip(&weaker.groups).all(counts)
             && is_ranked
             && own.flags.waits <= weaker.flags.waits

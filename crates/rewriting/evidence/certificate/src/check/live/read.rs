@@ -153,6 +153,7 @@ impl<'a> Reader<'a> {
             (Some(given), false) => (self.fairness(claim.granted, given)?, claim.granted.clone()),
             _ => return Err(malformed("fairness", "it must be absent for `possible` and present otherwise")),
         };
+
         let witness = Section::Main
             .read_each("witness", witness, |own| {
                 require(own.closed.len() <= u32::BITS as usize, "too many sets are closed")
@@ -169,6 +170,7 @@ impl<'a> Reader<'a> {
         if features.len() > u128::BITS as usize || !features.iter().all_unique() {
             return Err(malformed("features", "there are too many, or one is repeated"));
         }
+
         let is_asset = |own: &_| matches!(own, Feature::Atom { is_negated: false, .. });
         Ok(Query {
             system: claim.system,
@@ -196,12 +198,14 @@ impl<'a> Reader<'a> {
             require(set.slots.len() == grammar.contexts[symbol].len(), "the number of slots is wrong")?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
         })?;
+
         // A leaf has the sets of its bare component.
         for leaf in grammar.junctions.iter().filter(|junction| junction.is_leaf) {
             for set in sets[leaf.parts[0].symbol].iter().cloned().collect_vec() {
                 sets[leaf.result.symbol].intern(set);
             }
         }
+
         let configurations =
             Section::Main.read_each("configurations", &self.certificate.configurations, |given| {
                 let predicate = self.names.predicate(&given.predicate)?;

@@ -134,6 +134,7 @@ pub(super) fn after(atom: &Atom, mut open: Open, event: &Event) -> Known {
         (Event::End(..), At::Node | At::Atom(_)) => At::Below,
         _ => at,
     });
+
     match (relation, event) {
         // All that is below x has been seen.
         (Relation::Above, Event::End(..)) if open.x != At::Elsewhere => return Known::Decided(false),

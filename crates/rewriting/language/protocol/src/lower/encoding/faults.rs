@@ -22,6 +22,7 @@ impl Encoder<'_> {
                     let variable = &self.protocol.variables[place.variable];
                     let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
                     let types = owner.iter().chain(&variable.indices).chain([&variable.ty]);
+
                     for (operand, ty) in place.operands().chain(value).zip(types) {
                         tests.extend(self.evaluation_test(operand)?);
                         tests.extend(self.type_test(operand, ty, place.span)?);
@@ -32,6 +33,7 @@ impl Encoder<'_> {
                     let encoded = self.expression(test)?;
                     let then = self.assuming(test, true, |encoder| encoder.fault_tests(then))?;
                     let otherwise = self.assuming(test, false, |encoder| encoder.fault_tests(otherwise))?;
+
                     if build::is(&encoded, true) {
                         tests.extend(then);
                     } else if then.is_empty() && otherwise.is_empty() {

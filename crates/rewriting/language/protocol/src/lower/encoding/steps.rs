@@ -227,6 +227,7 @@ impl Encoder<'_> {
     ) -> Lowering<()> {
         for statement in block {
             statement.expressions().into_iter().for_each(|expression| self.reserve_names(expression));
+
             match statement {
                 Statement::Assign { place, value } => {
                     for operand in place.operands_mut().chain(value) {

@@ -138,6 +138,7 @@ impl Terms {
                 Subformula::Quantified(_, variable, scope) => free[*scope] & !(1 << variable.index()),
             });
         }
+
         Terms {
             formula,
             free,
@@ -251,6 +252,7 @@ impl Terms {
         if known.len() >= MAX_SUBTERMS {
             return Err(NoTerm::Subterms);
         }
+
         let term = match &Arc::clone(&self.formula).subformulas[of] {
             Subformula::Literal(..) => self.literal(of, |atom| literal::leaf(atom, component, chosen))?,
             connective @ (Subformula::And(parts) | Subformula::Or(parts)) => {
@@ -269,6 +271,7 @@ impl Terms {
                 self.choices(quantifier.is_universal, elsewhere, here, |_, term| Ok(term))?
             }
         };
+
         known.insert((of, chosen), term);
         Ok(term)
     }
@@ -282,6 +285,7 @@ impl Terms {
         if let Some(&known) = self.joins.get(&key) {
             return Ok(known);
         }
+
         let join = |terms: &mut Self, (&first, &other): (&TermId, &TermId)| terms.join(first, other);
         let term = match (&*Arc::clone(&self.terms[first].0), &*Arc::clone(&self.terms[other].0)) {
             (Term::Literal(of, first), Term::Literal(_, other)) => {
@@ -303,6 +307,7 @@ impl Terms {
             }
             _ => unreachable!("terms of the same subformula have the same shape"),
         };
+
         Ok(cache(&mut self.joins, key, term))
     }
 
@@ -385,6 +390,7 @@ impl Terms {
             if new == TermId::of(!is_all) {
                 return Ok(new);
             }
+
             if new != useless
                 && !here.contains(&new)
                 && !here.iter().any(|&old| self.makes_redundant(is_all, old, new))
@@ -396,6 +402,7 @@ impl Terms {
                 return Err(NoTerm::Choices);
             }
         }
+
         if here.is_empty() && elsewhere.is_none_or(|term| term == useless) {
             return Ok(useless);
         }

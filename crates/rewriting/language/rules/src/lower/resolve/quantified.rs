@@ -106,6 +106,7 @@ impl<'a> Resolver<'_, 'a> {
                 help.to_owned(),
             ));
         };
+
         let is_type = |name: &str| self.components.type_named.contains_key(name);
         if is_type(name) {
             let help = "refer to a single component by its variable, or omit `in` to range over all \
@@ -115,6 +116,7 @@ impl<'a> Resolver<'_, 'a> {
                 help.to_owned(),
             ));
         }
+
         let list = |names: &[Ident]| format!("({})", names.iter().map(|name| &name.text).format(", "));
         let wanted = arguments.map(list);
         let is_selected = |atom: &ast::Atom| {
@@ -124,6 +126,7 @@ impl<'a> Resolver<'_, 'a> {
         if !found.is_empty() {
             return Ok(found);
         }
+
         let calls = atoms.iter().filter(|atom| !is_type(&atom.name.text));
         let calls = calls.map(|atom| atom.name.text.clone() + &list(&atom.arguments)).collect_vec();
         let help = listed("predicate atom", "predicate atoms", calls.iter().map(String::as_str));

@@ -67,22 +67,27 @@ impl Lowerer<'_, '_, '_> {
         let word = atom.position.word();
         let span = atom.span;
         let x = self.related(&atom.subject, word);
+
         match &atom.position {
             Position::Related(relation, y) => {
                 let relation = self.relation(relation, self.scope.len(), span);
                 let y = self.related(y, word);
                 Some(relation?.between(x?, y?))
             }
+
             Position::Next(y, among) => {
                 if self.components.links.iter().any(|link| link.name == word) {
                     let message = "this `next` is the document order, not the link of the same name";
                     let help = "to follow the link, write `exists x, y in Node: next(x, y) & …`";
                     self.report.add(Diagnostic::new(&warnings::HIDDEN_NAME, message, span, "").help(help));
                 }
+
                 let y = self.related(y, word);
                 let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
                 let x = x?;
                 let y = y?;
+
+                // x is left of y, and no member z lies between them.
                 let z = self.variable(self.scope.len(), span)?;
                 let left = self.relation(&ast::Relation::Side(Side::Left), 0, span)?;
                 let member = |variable| among.iter().map(move |&set| Resolved::In(variable, set));
@@ -90,6 +95,7 @@ impl Lowerer<'_, '_, '_> {
                 let adjacent = [left.between(x, y), exists(z, Resolved::And(between)).negated()];
                 Some(Resolved::And(member(x).chain(member(y)).chain(adjacent).collect()))
             }
+
             Position::End(side, among) => {
                 let among = self.set(among)?;
                 let x = x?;

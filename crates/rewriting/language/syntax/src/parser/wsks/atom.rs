@@ -91,6 +91,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
     if let Some(relation) = found {
         return Ok((input.advance(), relation));
     }
+
     let typo = |span: Span, right: WsksRelation| {
         let message = format!("`{}` is written `{}`", shortened(input.slice(span)), right.spelling());
         input.report(
@@ -110,6 +111,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
             let both = token.span.to(input.peek_at(1).span);
             Ok((input.advance().advance(), typo(both, WsksRelation::NotIn)))
         }
+
         TokenKind::Symbol(Symbol::LeftParen) => {
             let state = shortened(input.slice(left.span()));
             input.fail(
@@ -117,6 +119,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
                     .help(format!("to test the state of `x`, write `x in {state}`")),
             )
         }
+
         _ => {
             let name = shortened(input.slice(left.span()));
             let quantifier = QUANTIFIERS.iter().find(|word| name.eq_ignore_ascii_case(word));
@@ -140,6 +143,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
             } else {
                 format!("complete the condition, as in `{name} in busy` or `{name} = y`")
             };
+
             input.fail(
                 Diagnostic::new(
                     &codes::MALFORMED_CONDITION,

@@ -20,18 +20,21 @@ pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
     if let Some(quantifier) = Quantifier::ALL.into_iter().find(|quantifier| quantifier.word() == text) {
         return Some(quantifier);
     }
+
     let word = text.to_ascii_lowercase();
     let is_universal = match word.as_str() {
         "ex" | "ex0" | "exist" | "exists" | "some" => false,
         "all" | "all0" | "forall" | "every" => true,
         _ => return None,
     };
+
     // The word may also be the name of a variable.
     let variable = input.peek_at(1);
     let first = input.text_of(variable);
     if variable.kind != TokenKind::Name || WORDS.contains(&first) || is_relation(input.advance()) {
         return None;
     }
+
     let order = if first.starts_with(char::is_uppercase) { Order::Second } else { Order::First };
     let (first_order, second_order) = if is_universal { ("all1", "all2") } else { ("ex1", "ex2") };
     input.report(
@@ -65,6 +68,7 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
                 .help(format!("choose another name, such as `{text}_`")),
             );
         }
+
         let (rest, variable) = name("a variable").parse(input)?;
         variables.push(variable);
         input = rest;
@@ -72,6 +76,7 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             input = input.advance();
             continue;
         }
+
         let next = input.peek();
         let continues = matches!(input.peek_at(1).kind, TokenKind::Symbol(Symbol::Comma | Symbol::Colon));
         let is_variable = next.kind == TokenKind::Name && !WORDS.contains(&input.text_of(next));

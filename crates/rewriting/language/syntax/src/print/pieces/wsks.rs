@@ -26,6 +26,7 @@ impl Formula<'_> {
     /// parser's nesting limit.
     fn wsks_formula(&mut self, formula: &WsksFormula, is_last: bool) {
         use WsksFormula::{And, Atom, Constant, Iff, Implies, Not, Or, Quantified, Structural};
+
         match formula {
             Constant(value, span) => self.operand(span.start, if *value { "true" } else { "false" }),
             Atom(atom) => self.operand(atom.span.start, &atom_text(atom)),

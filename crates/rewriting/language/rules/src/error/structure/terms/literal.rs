@@ -179,6 +179,7 @@ impl Open {
                 });
                 tied(positions, ties.map(|tie| tie.map(|end| end.map(argument))))
             }
+
             Change::Link(link, ends) => {
                 let new = (relation == Relation::Link(*link)).then_some(ends.map(Some));
                 tied(self.positions, ties.chain(new))
@@ -191,6 +192,7 @@ impl Open {
                 let new = itertools::iproduct!(xs, ys).filter(|(x, y)| x.1 != y.1);
                 tied(self.positions, ties.chain(new.map(|(x, y)| [Some(x.1), Some(y.1)])))
             }
+
             Change::Forget { hidden, .. } => {
                 let positions = self.moved(|position| match position {
                     Position::Bound(variable) if hidden.contains(&variable) => Position::Hidden,
@@ -198,6 +200,7 @@ impl Open {
                 });
                 tied(positions, ties.filter(|tie| !tie.iter().flatten().any(|end| hidden.contains(end))))
             }
+
             // If a component created in this subtree is not x by now, it cannot become x later.
             Change::End { parameters, .. } => {
                 let is_borrowed = |end: &VariableId| parameters[end.index()] == Ownership::Borrowed;

@@ -157,6 +157,7 @@ impl Terms {
             let term = self.change(term, enter)?;
             all = self.join(all, term)?;
         }
+
         if self.has_ties {
             let lacks =
                 |position, port| system.types[type_at(position)].transitions_on(port).next().is_none();
@@ -172,6 +173,7 @@ impl Terms {
                 }
             }
         }
+
         let term = step.finish.iter().try_fold(all, |all, change| self.change(all, change))?;
         Ok(Partial { term, vanished })
     }
