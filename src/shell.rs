@@ -16,7 +16,7 @@ pub(crate) fn format_command(
     let mut words =
         ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
     words.push(if may_be_command { format!("./{path}") } else { argument(path) });
-    let Settings { parameters, replicated, schedule, fairness, options: own } = settings;
+    let Settings { parameters, replicated, schedule, fairness, options: language_options } = settings;
     words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
     words.extend(replicated.iter().map(|name| format!("{name}=any")));
     let common = [
@@ -25,7 +25,9 @@ pub(crate) fn format_command(
         ("fairness", fairness.map(|fairness| fairness.name())),
     ];
     let settings = common.into_iter().filter_map(|(name, value)| Some((name, value?)));
-    for (name, value) in settings.chain(own.iter().map(|(name, value)| (name.as_str(), value.as_str()))) {
+    for (name, value) in
+        settings.chain(language_options.iter().map(|(name, value)| (name.as_str(), value.as_str())))
+    {
         let option = format!("--{name}");
         if !options.contains(&option) {
             words.push(option);

@@ -79,7 +79,7 @@ impl Arguments {
                 print_last(&StreamEvent::Done);
             }
             (Call::Gallery, Some(root)) => {
-                print_last(&gallery::load(languages, Some(root)).map_err(|it| it.diagnostic)?)
+                print_last(&gallery::load(languages, Some(root)).map_err(|failure| failure.diagnostic)?)
             }
             (Call::Save, Some(root)) => print_last(&gallery::save(languages, root, &parse(request)?)?),
             (call, _) => {

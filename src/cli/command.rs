@@ -139,8 +139,8 @@ impl Invocation {
 
     /// Parses the arguments of the command.
     pub(super) fn parse(&self, color: ColorChoice) -> Result<ArgMatches, Error> {
-        let own = self.command.definition(self.languages).no_binary_name(true);
-        let error = match own.try_get_matches_from(&self.rest) {
+        let parser = self.command.definition(self.languages).no_binary_name(true);
+        let error = match parser.try_get_matches_from(&self.rest) {
             Ok(matches) if self.word.as_deref() != Some("help") => return Ok(matches),
             Ok(_) => clap::Error::new(ErrorKind::InvalidSubcommand),
             Err(error) => error,

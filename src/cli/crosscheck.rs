@@ -132,7 +132,7 @@ impl Engines {
             return Err(Failure::invalid(format!("this model has no engine `{name}`"), help));
         }
 
-        let is_requested = |name: &str| requested.iter().any(|own| own == name);
+        let is_requested = |name: &str| requested.iter().any(|other| other == name);
         let mut fixed = Vec::new();
         for name in engine_names().into_iter().filter(|name| is_requested(name) || is_requested(ALL_ENGINES))
         {
@@ -251,8 +251,9 @@ fn verdict_table(found: &Crosscheck, results: &[CheckResult], selected: &[String
             let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
             let mut row = vec![count.size.to_string(), text::decimal(&count.instances), states];
             row.extend(vec![String::new(); 1 + provers.len()]);
-            let columns =
-                [&comparison.by_size].into_iter().chain(comparison.emulations.iter().map(|own| &own.by_size));
+            let columns = [&comparison.by_size]
+                .into_iter()
+                .chain(comparison.emulations.iter().map(|emulation| &emulation.by_size));
             row.extend(columns.map(|column| cell(column[position], result.property.kind).to_owned()));
             rows.push(row);
         }

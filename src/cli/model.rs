@@ -68,7 +68,8 @@ impl SettingOptions {
         let infos = used.iter().map(|language| language.info()).unique_by(|info| info.name).collect_vec();
         let is_mixed = used.len() > 1 && !assignments.is_empty();
         let files = paths.iter().zip(&used);
-        let takes_parameters = files.map(|(path, &it)| is_mixed && has_parameters(path, it)).collect_vec();
+        let takes_parameters =
+            files.map(|(path, &language)| is_mixed && has_parameters(path, language)).collect_vec();
         let mut inputs = Vec::new();
         let is_taken = takes_parameters.contains(&true);
         for ((path, &language), takes_parameters) in paths.into_iter().zip(&used).zip(takes_parameters) {

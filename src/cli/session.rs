@@ -361,7 +361,7 @@ impl Session {
             self.annotate(&Annotation {
                 severity,
                 file,
-                line: position.map(|it| it.line),
+                line: position.map(|position| position.line),
                 title: code,
                 message,
             });

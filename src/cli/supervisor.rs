@@ -148,7 +148,7 @@ fn register_flags() -> io::Result<()> {
     let catch = |signal, flag| {
         [flag, any]
             .into_iter()
-            .try_for_each(|it| signal_hook::flag::register(signal, Arc::clone(it)).map(drop))
+            .try_for_each(|target| signal_hook::flag::register(signal, Arc::clone(target)).map(drop))
     };
     #[cfg(unix)]
     if !is_ignored(signal_hook::consts::SIGHUP) {

@@ -102,10 +102,9 @@ impl Gallery {
         let mut open = vec![&EXAMPLES];
         while let Some(folder) = open.pop() {
             open.extend(folder.dirs());
-            for file in folder
-                .files()
-                .filter(|file| languages.iter().any(|it| matches_extension(it.info(), file.path())))
-            {
+            for file in folder.files().filter(|file| {
+                languages.iter().any(|language| matches_extension(language.info(), file.path()))
+            }) {
                 models.extend(
                     file.contents_utf8().map(|text| ModelText::new(file.path().to_string_lossy(), text)),
                 );

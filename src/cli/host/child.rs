@@ -155,8 +155,8 @@ fn memory_of_group(group: u32) -> Option<u64> {
 fn memory_in_group(process: &Path, group: u32) -> Option<u64> {
     // The format is PID (NAME) STATE PARENT GROUP …, and NAME may contain any character.
     let stat = std::fs::read_to_string(process.join("stat")).ok()?;
-    let own = stat.rsplit_once(')')?.1.split_whitespace().nth(2)?;
-    if own.parse() != Ok(group) {
+    let process_group = stat.rsplit_once(')')?.1.split_whitespace().nth(2)?;
+    if process_group.parse() != Ok(group) {
         return None;
     }
     let status = std::fs::read_to_string(process.join("status")).ok()?;

@@ -71,7 +71,8 @@ pub(in crate::cli) fn default_limit() -> Option<u64> {
         let limits = MAX_ADDRESSES.iter().chain(&*MAX_DATA).map(|bytes| bytes / 2);
         limits.chain(control_group_limit()).min()
     });
-    let machine = number("/proc/meminfo", "MemAvailable:").zip(resident()).map(|(kib, own)| kib * 1024 + own);
+    let machine =
+        number("/proc/meminfo", "MemAvailable:").zip(resident()).map(|(kib, used)| kib * 1024 + used);
     machine.into_iter().chain(*QUOTA).min().map(|bytes| bytes / 3 * 2)
 }
 

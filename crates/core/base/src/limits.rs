@@ -268,8 +268,8 @@ impl Budget {
 
     /// Returns a copy of this budget that expires after at most `duration` from now.
     pub fn within(&self, duration: Duration) -> Self {
-        let own = Instant::now().checked_add(duration);
-        let deadline = [self.deadline, own].into_iter().flatten().min();
+        let end = Instant::now().checked_add(duration);
+        let deadline = [self.deadline, end].into_iter().flatten().min();
         Budget { deadline, ..self.clone() }
     }
 

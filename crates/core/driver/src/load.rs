@@ -39,7 +39,7 @@ pub fn language_of<'a>(
 /// Whether `path` has one of the language's extensions, in uppercase or lowercase.
 pub fn matches_extension(info: &Info, path: &Path) -> bool {
     path.extension()
-        .is_some_and(|own| info.extensions.iter().any(|extension| own.eq_ignore_ascii_case(extension)))
+        .is_some_and(|actual| info.extensions.iter().any(|extension| actual.eq_ignore_ascii_case(extension)))
 }
 
 /// Validates `settings` against the language's [`Info`], then loads the source.

@@ -199,7 +199,7 @@ pub fn scope(scope: &Scope) -> String {
         _ => format!("--{name} {value}"),
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
-    parts.extend(scope.assumption.map(|own| assumption(own).to_owned()));
+    parts.extend(scope.assumption.map(|assumed| assumption(assumed).to_owned()));
     parts.join(", ")
 }
 
@@ -236,7 +236,7 @@ fn assumption(assumption: Assumption) -> &'static str {
 pub fn qualified_verdict(result: &CheckResult) -> String {
     let verdict = result.verdict().name();
     match result.scope.assumption {
-        Some(own) => format!("{verdict} {}", assumption(own)),
+        Some(assumed) => format!("{verdict} {}", assumption(assumed)),
         None => verdict.to_owned(),
     }
 }

@@ -333,9 +333,13 @@ impl Comparison {
     /// Returns the engines that have given no verdict, each with its reason. A sole prover is omitted, since its reason
     /// is that of the result.
     pub fn gaps(&self) -> impl Iterator<Item = (&str, &Unknown)> {
-        let provers =
-            self.provers.iter().filter(|_| self.provers.len() > 1).map(|own| (&own.engine, &own.unknown));
-        let all = provers.chain(self.emulations.iter().map(|own| (&own.engine, &own.unknown)));
+        let provers = self
+            .provers
+            .iter()
+            .filter(|_| self.provers.len() > 1)
+            .map(|prover| (&prover.engine, &prover.unknown));
+        let all =
+            provers.chain(self.emulations.iter().map(|emulation| (&emulation.engine, &emulation.unknown)));
         all.filter_map(|(engine, unknown)| Some((engine.as_str(), unknown.as_ref()?)))
     }
 }

@@ -42,13 +42,13 @@ pub fn quotient(lts: &Lts, blocks: &[u32], kind: Bisimulation, budget: &Budget) 
     let count = blocks.iter().max().map_or(0, |last| *last as usize + 1);
     let mut steps = vec![None; count];
     let mut is_terminated = vec![false; count];
-    let mut own = Vec::new();
+    let mut signature = Vec::new();
     // Successors come first, so the first component of a block is at its bottom.
     for component in (0..lts.states() as u32).take_while(|component| !members.of(*component).is_empty()) {
         pace()?;
         let block = blocks[members.of(component)[0] as usize] as usize;
         let mut is_bottom = true;
-        own.clear();
+        signature.clear();
         for &state in members.of(component) {
             is_terminated[block] |= lts.is_terminated(state);
             for step in lts.transitions(state) {
@@ -56,21 +56,21 @@ pub fn quotient(lts: &Lts, blocks: &[u32], kind: Bisimulation, budget: &Budget) 
                 let is_cycle = components[step.target as usize] == component;
                 is_bottom &= !is_inert || is_cycle;
                 if !is_inert || is_cycle && kind == Bisimulation::Divbranching {
-                    own.push(Transition::new(step.label, blocks[step.target as usize]));
+                    signature.push(Transition::new(step.label, blocks[step.target as usize]));
                 }
             }
         }
-        own.sort_unstable();
-        own.dedup();
-        let all: &Vec<_> = steps[block].get_or_insert_with(|| own.clone());
-        if is_bottom && own != *all || own.iter().any(|step| all.binary_search(step).is_err()) {
+        signature.sort_unstable();
+        signature.dedup();
+        let all: &Vec<_> = steps[block].get_or_insert_with(|| signature.clone());
+        if is_bottom && signature != *all || signature.iter().any(|step| all.binary_search(step).is_err()) {
             return Ok(None);
         }
     }
     let mut result = Lts::new(lts.labels.clone(), Vec::new());
     let mut blocks = steps.into_iter().zip(is_terminated);
     let has_no_gaps =
-        blocks.all(|(steps, is_terminated)| steps.map(|it| result.push(is_terminated, it)).is_some());
+        blocks.all(|(steps, is_terminated)| steps.map(|steps| result.push(is_terminated, steps)).is_some());
     Ok(has_no_gaps.then_some(result))
 }
 

@@ -153,7 +153,7 @@ impl<S, L> Graph<S, L> {
     pub fn can_reach(&self, is_goal: &[bool]) -> Vec<bool> {
         let edges = (0..)
             .zip(&self.transitions)
-            .flat_map(|(source, own)| own.iter().map(move |(_, to)| (source, *to as u32)));
+            .flat_map(|(source, outgoing)| outgoing.iter().map(move |(_, to)| (source, *to as u32)));
         paramcheck_base::graph::reaching(is_goal.to_vec(), edges)
     }
 

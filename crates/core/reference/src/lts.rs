@@ -171,8 +171,8 @@ impl Lts {
 
     /// Iterates over the transitions that satisfy a condition, each with its source.
     pub fn edges(&self, along: impl Filter) -> impl Iterator<Item = (u32, &Transition)> + Clone {
-        let own = |state| self.transitions(state).iter().map(move |step| (state, step));
-        (0..self.states() as u32).flat_map(own).filter(move |(state, step)| along(*state, step))
+        let outgoing = |state| self.transitions(state).iter().map(move |step| (state, step));
+        (0..self.states() as u32).flat_map(outgoing).filter(move |(state, step)| along(*state, step))
     }
 
     /// Returns the strongly connected component of each state, `along` some transitions. Successors come first.
@@ -205,12 +205,12 @@ impl Lts {
     fn steps(&self) -> impl Iterator<Item = (u32, &str, u32)> {
         (0..self.ends.len() as u32).flat_map(move |state| {
             // They are sorted.
-            let own = self
+            let outgoing = self
                 .transitions(state)
                 .iter()
                 .map(|transition| (transition.label, transition.target))
                 .dedup();
-            own.map(move |(label, target)| (state, self.labels[label].as_str(), target))
+            outgoing.map(move |(label, target)| (state, self.labels[label].as_str(), target))
         })
     }
 

@@ -63,7 +63,7 @@ pub fn has_steps(
             |vector: &&&Vector| vector.parts.iter().all(|part| enabled_in[position(part)] == state);
         for Vector { parts, result } in enabled.drain(..).flat_map(|at| &starting[at]).filter(is_enabled) {
             let choices =
-                parts.iter().map(|part| steps(part.component).iter().filter(|it| it.label == part.label));
+                parts.iter().map(|part| steps(part.component).iter().filter(|step| step.label == part.label));
             for choice in choices.multi_cartesian_product() {
                 let mut target = source.clone();
                 parts

@@ -36,7 +36,7 @@ impl Equivalence {
 
     /// Returns the equivalence with this name. A hyphen may replace the underscore.
     pub fn named(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|own| own.name() == name.replace('-', "_"))
+        Self::ALL.into_iter().find(|relation| relation.name() == name.replace('-', "_"))
     }
 
     /// Whether it compares sets of traces, and so has an inclusion.

@@ -78,7 +78,7 @@ pub fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
     let known: FxHashSet<_> = other.labels.iter().collect();
     let mut result = Cow::Borrowed(lts);
     for (id, label) in lts.labels.enumerate().filter(|(_, label)| !known.contains(label)) {
-        if let Some(swapped) = swapped(label).filter(|it| known.contains(it)) {
+        if let Some(swapped) = swapped(label).filter(|name| known.contains(name)) {
             result.to_mut().labels[id] = swapped;
         }
     }
@@ -93,9 +93,9 @@ pub fn decide(
     meter: &mut Meter<'_>,
 ) -> Finding<()> {
     let violated = |key, shown: String, side: usize, verb: &str, value: serde_json::Value| {
-        let own = &names[side];
+        let name = &names[side];
         let other = &names[1 - side];
-        let text = format!("{shown}\n`{own}` {verb} it, and `{other}` does not");
+        let text = format!("{shown}\n`{name}` {verb} it, and `{other}` does not");
         Finding { details: vec![Detail::new(key, text).with_value(value)], ..Finding::violated(()) }
     };
     let finding = match compare([sides[0], &respelled(sides[1], sides[0])], relation, meter) {

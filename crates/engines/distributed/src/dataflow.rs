@@ -142,7 +142,7 @@ impl Dataflow {
     /// The failure of a round that another process left before finishing.
     fn left_by(&self, gone: &Farewell, budget: &Budget) -> Failure {
         match (Stop::of_code(gone.stop), self.limit(budget)) {
-            (None, Some(own)) => at_limit(self.shape.process, own),
+            (None, Some(stop)) => at_limit(self.shape.process, stop),
             (stop, _) => (stop.unwrap_or(Stop::Lost), gone.reason.clone()),
         }
     }

@@ -95,8 +95,8 @@ impl Meeting {
             Problem::new(format!("cannot listen at {}: {error}", addresses[process]), help)
         });
         let problem = listener.as_ref().err().or(folder.as_ref().err()).cloned();
-        let own = Hello { process, nonce: RandomState::new().hash_one(process), identity, problem };
-        let sockets = self.gather(&Arc::new(own), listener.ok(), waiting)?;
+        let own_hello = Hello { process, nonce: RandomState::new().hash_one(process), identity, problem };
+        let sockets = self.gather(&Arc::new(own_hello), listener.ok(), waiting)?;
         let shape = Shape { process, processes: addresses.len(), workers: self.workers };
         Ok(Dataflow::start(shape, sockets, self.patience, folder?)?)
     }
@@ -104,7 +104,7 @@ impl Meeting {
     /// Establishes a connection to each other process.
     fn gather(
         &self,
-        own: &Arc<Hello>,
+        own_hello: &Arc<Hello>,
         listener: Option<TcpListener>,
         waiting: impl FnOnce(&str),
     ) -> Result<Vec<Option<TcpStream>>, NotMet> {
@@ -116,7 +116,7 @@ impl Meeting {
             CONNECT_TIMEOUT.max(self.patience / REPORTING_FRACTION)
         };
         let (found, greeted) = mpsc::channel();
-        let greeter = Greeter { own: Arc::downgrade(own), patience, found };
+        let greeter = Greeter { own: Arc::downgrade(own_hello), patience, found };
         for (process, address) in addresses.iter().cloned().enumerate() {
             // A process that occupies our port may have been given our number too.
             if process != self.process || listener.is_none() {
@@ -137,7 +137,7 @@ impl Meeting {
                 others.insert((hello.process, hello.nonce), hello);
             }
             let is_late = begin.elapsed() > patience;
-            match (objection(own, others.values()), self.missing(&sockets)) {
+            match (objection(own_hello, others.values()), self.missing(&sockets)) {
                 (Some(problem), _) if is_late || others.len() + 1 >= addresses.len() => {
                     return Err(problem.into());
                 }
@@ -166,8 +166,11 @@ impl Meeting {
 }
 
 /// The reason why these processes cannot work together, if any.
-fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + Clone) -> Option<Problem> {
-    let mut numbers: Vec<_> = others.clone().chain([own]).map(|hello| hello.process).collect();
+fn objection<'a>(
+    own_hello: &'a Hello,
+    mut others: impl Iterator<Item = &'a Hello> + Clone,
+) -> Option<Problem> {
+    let mut numbers: Vec<_> = others.clone().chain([own_hello]).map(|hello| hello.process).collect();
     numbers.sort_unstable();
     if let Some(pair) = numbers.windows(2).find(|pair| pair[0] == pair[1]) {
         let message = format!("two processes were started with --process {}", pair[0]);
@@ -176,16 +179,17 @@ fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + C
             "give each process the position of its host in the hosts file, counting from 0",
         ));
     }
-    let about = |Hello { process, identity, problem, .. }: &Hello| match own.identity.difference(identity) {
-        Some(what) => Some(Problem::new(
-            format!("process {process} differs from this one in: {what}"),
-            "copy one executable and the same files to all machines, and change nothing but --process",
-        )),
-        None => problem
-            .as_ref()
-            .map(|problem| Problem::new(format!("process {process}: {problem}"), &problem.help)),
-    };
-    own.problem.clone().or_else(|| others.find_map(about))
+    let about =
+        |Hello { process, identity, problem, .. }: &Hello| match own_hello.identity.difference(identity) {
+            Some(what) => Some(Problem::new(
+                format!("process {process} differs from this one in: {what}"),
+                "copy one executable and the same files to all machines, and change nothing but --process",
+            )),
+            None => problem
+                .as_ref()
+                .map(|problem| Problem::new(format!("process {process}: {problem}"), &problem.help)),
+        };
+    own_hello.problem.clone().or_else(|| others.find_map(about))
 }
 
 fn listen(address: &str) -> io::Result<TcpListener> {
@@ -243,11 +247,11 @@ impl Greeter {
     }
 
     fn greet(&self, mut socket: TcpStream, side: Side) -> io::Result<()> {
-        let own = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
-        let text = serde_json::to_vec(&*own)?;
-        let process = own.process;
-        let nonce = own.nonce;
-        drop(own);
+        let own_hello = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
+        let text = serde_json::to_vec(&*own_hello)?;
+        let process = own_hello.process;
+        let nonce = own_hello.nonce;
+        drop(own_hello);
         socket.set_nonblocking(false)?;
         socket.set_read_timeout(Some(self.patience))?;
         let length = u16::try_from(text.len()).map_err(io::Error::other)?;

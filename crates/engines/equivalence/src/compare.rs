@@ -166,7 +166,9 @@ pub fn compare(sides: [&Lts; 2], relation: Relation, meter: &mut Meter<'_>) -> R
     let work = meter.work;
     let formula =
         (!equivalence.is_linear()).then(|| distinguish::formula(&reduced, states, equivalence, meter));
-    if let Some(formula) = formula.filter(|it| !matches!(it, Err(Error::Stopped(Stop::Work)))).transpose()? {
+    if let Some(formula) =
+        formula.filter(|result| !matches!(result, Err(Error::Stopped(Stop::Work)))).transpose()?
+    {
         let values = formula.values(&both, meter.budget)?;
         return match initial.map(|state| values[state as usize]) {
             [true, false] => Ok(Outcome::Formula(formula.show(&both.labels, MAX_SHOWN))),
@@ -184,7 +186,8 @@ pub fn compare(sides: [&Lts; 2], relation: Relation, meter: &mut Meter<'_>) -> R
                 pairs += simulation.pairs.len();
             }
             Err(trace)
-                if ordered(initial).map(|it| has_trace(&both, it, &trace, is_weak)) == [true, false] =>
+                if ordered(initial).map(|state| has_trace(&both, state, &trace, is_weak))
+                    == [true, false] =>
             {
                 let actions = trace.iter().map(|label| both.labels[*label].clone()).collect();
                 return Ok(Outcome::Trace { side, actions });

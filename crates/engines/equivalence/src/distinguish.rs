@@ -75,16 +75,16 @@ impl<'a> Builder<'a, '_> {
     /// Returns the states that inert steps lead to, including `state`.
     fn near(&self, round: usize, state: u32) -> Vec<u32> {
         let inert =
-            |state| self.lts.transitions(state).iter().filter(move |it| self.is_inert(round, state, it));
+            |state| self.lts.transitions(state).iter().filter(move |step| self.is_inert(round, state, step));
         reachable([state], |state| inert(state).map(|step| step.target)).into_iter().sorted().collect()
     }
 
     /// Returns the steps that are not inert, from some states.
     fn exits(&self, round: usize, states: &[u32]) -> Vec<&'a Transition> {
-        let own = |&state: &u32| {
-            self.lts.transitions(state).iter().filter(move |it| !self.is_inert(round, state, it))
+        let leaving = |&state: &u32| {
+            self.lts.transitions(state).iter().filter(move |step| !self.is_inert(round, state, step))
         };
-        states.iter().flat_map(own).collect()
+        states.iter().flat_map(leaving).collect()
     }
 
     fn signature(&self, round: usize, state: u32) -> BTreeSet<(LabelId, u32)> {

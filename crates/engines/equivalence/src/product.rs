@@ -57,8 +57,10 @@ impl Product {
     ) -> Result<Self, Error> {
         let vectors = arranged(components, vectors);
         let product = Product::new(components, &vectors, meter)?;
-        let initial =
-            components.iter().map(|own| own.initial.iter().copied().unique()).multi_cartesian_product();
+        let initial = components
+            .iter()
+            .map(|component| component.initial.iter().copied().unique())
+            .multi_cartesian_product();
         let operands = components.iter().map(|component| &component.lts).collect_vec();
         let is_right = initial.eq((0..product.initial as u32).map(|state| product.tuple(state)))
             && has_steps(&product.lts, &|state| product.tuple(state), &operands, &vectors, meter.budget)?;
@@ -77,7 +79,11 @@ impl Product {
         }
         for tuple in components.iter().map(|component| &component.initial).multi_cartesian_product() {
             product.states.insert(
-                tuple.iter().zip(&product.digits).map(|(it, (weight, _))| u64::from(**it) * weight).sum(),
+                tuple
+                    .iter()
+                    .zip(&product.digits)
+                    .map(|(state, (weight, _))| u64::from(**state) * weight)
+                    .sum(),
             );
             meter.spend(1, Size { states: product.states.len(), transitions: 0 })?;
         }
@@ -127,8 +133,11 @@ impl Product {
     }
 
     fn each_step(&self, components: &[&Component], tuple: &[u32], each: &mut dyn FnMut(LabelId, &[Move])) {
-        let offered =
-            components.iter().zip(tuple).map(|(own, state)| own.lts.transitions(*state)).collect_vec();
+        let offered = components
+            .iter()
+            .zip(tuple)
+            .map(|(component, state)| component.lts.transitions(*state))
+            .collect_vec();
         self.extend(0, &offered, &mut Vec::with_capacity(tuple.len()), each);
     }
 
@@ -166,7 +175,7 @@ impl Product {
 fn arranged(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Vector> {
     let frequencies = components
         .iter()
-        .map(|own| own.lts.all_transitions().iter().counts_by(|step| step.label.index()))
+        .map(|component| component.lts.all_transitions().iter().counts_by(|step| step.label.index()))
         .collect_vec();
     let rarity = |&Part { component, label }: &Part| {
         let count = frequencies[component as usize].get(&label.index()).copied().unwrap_or(0);

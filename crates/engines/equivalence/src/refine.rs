@@ -120,7 +120,8 @@ impl Signatures {
     fn intern(&mut self, signature: &[u64]) -> u32 {
         let hash = FxBuildHasher.hash_one(signature);
         let new = self.ends.len() as u32;
-        if let Some((key, _)) = self.keys.find(hash, |(key, own)| *own == hash && self.get(*key) == signature)
+        if let Some((key, _)) =
+            self.keys.find(hash, |(key, stored)| *stored == hash && self.get(*key) == signature)
         {
             return *key;
         }
@@ -151,14 +152,14 @@ impl Refinement {
     /// Computes the keys of the dirty nodes.
     fn sign(&mut self, budget: &Budget) -> Result<Signatures, Stop> {
         let mut signatures = Signatures::default();
-        let mut own = Vec::new();
+        let mut entries = Vec::new();
         let mut pace = budget.pace();
         for &node in &self.dirty {
             pace()?;
-            own.clear();
+            entries.clear();
             let mut latest = None;
             for edge in self.successors.of(node) {
-                own.push(if self.is_inert(node, edge) {
+                entries.push(if self.is_inert(node, edge) {
                     let key = self.keys[edge.to as usize];
                     latest = latest.max((key != CLEAN).then_some(key));
                     Entry { label: INERT, to: key }.packed()
@@ -166,15 +167,15 @@ impl Refinement {
                     Entry { to: self.blocks[edge.to as usize], ..*edge }.packed()
                 });
             }
-            own.sort_unstable();
-            own.dedup();
-            own.push(Entry { label: OWN, to: self.blocks[node as usize] }.packed());
+            entries.sort_unstable();
+            entries.dedup();
+            entries.push(Entry { label: OWN, to: self.blocks[node as usize] }.packed());
             let covers = |&key: &u32| {
                 let step = Entry { label: INERT, to: key }.packed();
                 let below = signatures.get(key);
-                own.iter().all(|entry| *entry == step || below.binary_search(entry).is_ok())
+                entries.iter().all(|entry| *entry == step || below.binary_search(entry).is_ok())
             };
-            self.keys[node as usize] = latest.filter(covers).unwrap_or_else(|| signatures.intern(&own));
+            self.keys[node as usize] = latest.filter(covers).unwrap_or_else(|| signatures.intern(&entries));
         }
         Ok(signatures)
     }

@@ -58,7 +58,7 @@ pub fn satisfies<T: Labeled>(
     formula: &Formula<Atom>,
     run: &Run<T::State, Action>,
 ) -> Option<bool> {
-    let mut own = Vec::new();
+    let mut letters = Vec::new();
     let mut scratch = T::Scratch::default();
     for (state, action) in &run.positions {
         let mut letter = vec![0; letter::words(system.atoms().len())];
@@ -67,13 +67,13 @@ pub fn satisfies<T: Labeled>(
             Some(action) => Some(step_letter(system, state, *action)?),
             None => None,
         };
-        own.push((letter, step));
+        letters.push((letter, step));
     }
     // The cycle is unrolled once, so that the atoms about the last step repeat too.
-    let begin = if let End::Loop(begin) = run.end { begin } else { own.len() - 1 };
-    let mut word = Word { letters: Vec::new(), back: own.len(), is_step: Vec::new() };
+    let begin = if let End::Loop(begin) = run.end { begin } else { letters.len() - 1 };
+    let mut word = Word { letters: Vec::new(), back: letters.len(), is_step: Vec::new() };
     let mut last: &[u64] = &[];
-    for (state, step) in own.iter().chain(&own[begin..]) {
+    for (state, step) in letters.iter().chain(&letters[begin..]) {
         let mut letter = state.clone();
         let next = step.as_deref().unwrap_or(&[]);
         for (atom, kind) in (0..).map(Atom).zip(system.atoms()) {

@@ -63,12 +63,20 @@ impl<'a> Job<'a> {
         self.cluster.shape()
     }
 
-    /// Contributes `own`, and returns the contributions of all processes in order.
+    /// Sends `contribution`, and returns those of all processes in order.
     ///
     /// # Errors
     /// The first error among the contributions, or an error of [`Cluster::exchange`].
-    pub fn gather(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
-        self.part("gather").scatter(None, own.map(|words| vec![words; self.shape().processes]), budget)
+    pub fn gather(
+        self,
+        contribution: Result<Vec<u64>, Stop>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<u64>>, Stop> {
+        self.part("gather").scatter(
+            None,
+            contribution.map(|words| vec![words; self.shape().processes]),
+            budget,
+        )
     }
 
     /// Replaces the next search in a process whose budget ran out while preparing it. The other processes
@@ -80,8 +88,12 @@ impl<'a> Job<'a> {
 
     /// The first round of a search. It is the same for all jobs, because a withdrawing process may not know
     /// which job is next.
-    pub(super) fn meet(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
-        Job::of(self.cluster).part("meet").gather(own, budget)
+    pub(super) fn meet(
+        self,
+        contribution: Result<Vec<u64>, Stop>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<u64>>, Stop> {
+        Job::of(self.cluster).part("meet").gather(contribution, budget)
     }
 
     /// Sends each of `states`, which must have the same width, to its owner, and calls `take` on those that
@@ -123,15 +135,15 @@ impl<'a> Job<'a> {
     pub(super) fn scatter(
         self,
         level: Option<usize>,
-        own: Result<Vec<Parcel>, Stop>,
+        contribution: Result<Vec<Parcel>, Stop>,
         budget: &Budget,
     ) -> Result<Vec<Parcel>, Stop> {
         let shape = self.shape();
-        let code = own.as_ref().err().map_or(0, |stop| stop.code());
-        let mut own = own.unwrap_or_default().into_iter();
+        let code = contribution.as_ref().err().map_or(0, |stop| stop.code());
+        let mut outgoing = contribution.unwrap_or_default().into_iter();
         let mut parcels = vec![vec![Parcel::new(); shape.peers()]; shape.workers];
         for parcel in parcels[0].iter_mut().step_by(shape.workers) {
-            *parcel = own.next().unwrap_or_default();
+            *parcel = outgoing.next().unwrap_or_default();
             parcel.push(code.into());
         }
         let got = self.cluster.exchange(Stamp { job: self.name, level }, parcels, budget)?.swap_remove(0);

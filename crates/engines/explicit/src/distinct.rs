@@ -6,13 +6,13 @@ use crate::cluster::Job;
 use crate::system::State;
 use crate::table::Table;
 
-/// The number of different states among `own` and those that the other processes of `job` pass. All have one width.
+/// The number of different states among `states` and those that the other processes of `job` pass. All have one width.
 ///
 /// # Errors
 /// A limit was reached in some process, or one is lost.
 pub fn distinct<S: State>(
     job: Option<Job<'_>>,
-    own: impl IntoIterator<Item = S>,
+    states: impl IntoIterator<Item = S>,
     budget: &Budget,
 ) -> Result<usize, Stop> {
     let mut table = None;
@@ -25,8 +25,8 @@ pub fn distinct<S: State>(
     };
     let mut pace = budget.pace();
     match job {
-        Some(job) => job.deal(own, add, budget)?,
-        None => own.into_iter().try_for_each(|state| pace().map(|()| add(state)))?,
+        Some(job) => job.deal(states, add, budget)?,
+        None => states.into_iter().try_for_each(|state| pace().map(|()| add(state)))?,
     }
     let count = table.map_or(0, |table| table.len());
     let Some(job) = job else { return Ok(count) };

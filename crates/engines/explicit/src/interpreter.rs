@@ -280,7 +280,7 @@ impl Interpreter {
         let slots = |conjunct: &Expression| {
             variables(conjunct)
                 .into_iter()
-                .filter(|own| *own < self.is_sorted.len())
+                .filter(|slot| *slot < self.is_sorted.len())
                 .map(Slot::new)
                 .collect_vec()
         };
@@ -456,7 +456,8 @@ fn layout(program: &Commands, sorts: &IndexVec<SortId, SortSlots>) -> Layout {
         Values::Sort { sort, is_optional } => {
             // The number of an opaque value is at most that of the earlier slots of its sort.
             let SortSlots { is_ordered, slots } = &sorts[*sort];
-            let last = if *is_ordered { slots.len() - 1 } else { slots.partition_point(|own| *own < slot) };
+            let last =
+                if *is_ordered { slots.len() - 1 } else { slots.partition_point(|other| *other < slot) };
             // Unpacking skips a field with one value, so there must be at least two.
             ValueSet::range((if *is_optional { NONE } else { 0 }, last.max(1) as i64))
         }

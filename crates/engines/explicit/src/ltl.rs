@@ -135,10 +135,10 @@ impl<'a> Signed<'a> {
 
     /// Its operand, if it is `operator φ` with `F` or `G`.
     fn under(self, operator: Unary) -> Option<Self> {
-        let Formula::Unary(own @ (Unary::Finally | Unary::Globally), inner) = self.formula else {
+        let Formula::Unary(outermost @ (Unary::Finally | Unary::Globally), inner) = self.formula else {
             return None;
         };
-        ((*own == operator) == self.is_positive).then(|| Signed::new(inner, self.is_positive))
+        ((*outermost == operator) == self.is_positive).then(|| Signed::new(inner, self.is_positive))
     }
 
     /// The formula φ, if this is `outer inner φ` and φ has no temporal operators.

@@ -47,7 +47,7 @@ pub(crate) fn step_atoms(kinds: &[AtomKind]) -> Letter {
 }
 
 fn of_kind(kinds: &[AtomKind], kind: AtomKind) -> impl Iterator<Item = Atom> {
-    (0..).map(Atom).zip(kinds).filter(move |(_, own)| **own == kind).map(|(atom, _)| atom)
+    (0..).map(Atom).zip(kinds).filter(move |(_, other)| **other == kind).map(|(atom, _)| atom)
 }
 
 /// A word with its lowest `bits` bits set.

@@ -77,11 +77,11 @@ fn without_repeats(mut run: Run) -> Run {
 /// The number of the system's states in the pairs and frontiers of all processes.
 fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -> Result<usize, Stop> {
     let frontier = product.take_frontier();
-    let own =
+    let contribution =
         vec![u64::from(!frontier.is_empty() || reached.own_states().any(|pair| product.has_history(pair)))];
     let all = match limits.job {
-        Some(job) => job.part("history").gather(Ok(own), limits.budget)?.concat(),
-        None => own,
+        Some(job) => job.part("history").gather(Ok(contribution), limits.budget)?.concat(),
+        None => contribution,
     };
     if !all.contains(&1) {
         return Ok(reached.states);

@@ -18,7 +18,7 @@ pub trait State: Clone + Eq + Ord + Send + Sync {
     #[inline]
     fn from_words(words: &[u64]) -> Self {
         let mut state = Self::zero(words.len());
-        state.words_mut().iter_mut().zip(words).for_each(|(own, word)| *own = *word);
+        state.words_mut().iter_mut().zip(words).for_each(|(target, word)| *target = *word);
         state
     }
 

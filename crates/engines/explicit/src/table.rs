@@ -97,7 +97,7 @@ impl Table {
         while let slot @ 1.. = self.slots[at] {
             // Most states have one or two words, for which `memcmp` is slow.
             if slot >> 32 == hash >> 32
-                && self.get(row_in(slot)).iter().zip(state).all(|(own, word)| own == word)
+                && self.get(row_in(slot)).iter().zip(state).all(|(stored, word)| stored == word)
             {
                 return Some(row_in(slot));
             }

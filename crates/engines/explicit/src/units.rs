@@ -168,8 +168,8 @@ impl Account {
     /// The units of this strength to which repeating the edges forever is unfair.
     pub(crate) fn starved(&self, strength: Strength) -> Units {
         let is_weak = strength == Strength::Weak;
-        let due = self.enabled.iter().filter(|(number, (own, visits))| {
-            *own == strength && (!is_weak || *visits == self.visits) && !self.taken.contains(number)
+        let due = self.enabled.iter().filter(|(number, (declared, visits))| {
+            *declared == strength && (!is_weak || *visits == self.visits) && !self.taken.contains(number)
         });
         let word = if is_weak { self.summary.weak } else { self.summary.strong };
         Units { word: word & !self.summary.taken, listed: due.map(|(number, _)| *number).collect() }

@@ -89,14 +89,14 @@ impl Commands {
     pub fn level(&self, expression: &Expression, definitions: &IndexVec<DefinitionId, usize>) -> usize {
         let mut level = 0;
         expression.atoms(&mut |atom| {
-            let own = match atom {
+            let needed = match atom {
                 Reference::Variable(id) => (id.index() + 1).saturating_sub(self.slots.len()),
                 Reference::Defined(id) | Reference::Truth(id) => definitions[*id],
                 Reference::Element(..) | Reference::At(..) => {
                     unreachable!("commands have no arrays or counters")
                 }
             };
-            level = level.max(own);
+            level = level.max(needed);
         });
         level
     }
@@ -138,14 +138,14 @@ impl Command {
         let slots = values.len();
         let mut choices = Vec::new();
         let mut assigned = IndexVec::<VariableId, _>::new();
-        for own in values {
-            if let Values::Listed(listed) = &own
+        for range in values {
+            if let Values::Listed(listed) = &range
                 && let [only] = listed[..]
             {
                 assigned.push(number(only));
             } else {
                 assigned.push(variable(VariableId::new(slots + choices.len())));
-                choices.push(Choice::of(own));
+                choices.push(Choice::of(range));
             }
         }
 

@@ -109,8 +109,11 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
         heading.push_str("There are too many edges, so those of joint steps are omitted.\n");
     }
     let mut drawing = Drawing::new(name, &heading);
-    let mut counters =
-        structure.counters.enumerate().map(|(id, own)| (own.agent as usize, id.index())).into_group_map();
+    let mut counters = structure
+        .counters
+        .enumerate()
+        .map(|(id, counter)| (counter.agent as usize, id.index()))
+        .into_group_map();
     for (number, triples) in clusters.iter().enumerate().filter(|(_, triples)| !triples.is_empty()) {
         // The last cluster shows all counters.
         let counters = counters.remove(&number).unwrap_or_else(|| (0..structure.counters.len()).collect());
@@ -216,8 +219,8 @@ fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
         );
         for (id, counter) in structure.counters.enumerate() {
             lines.push(format!("pc{}: {}", id.index(), counter.name));
-            for (location, own) in counter.locations.enumerate() {
-                lines.push(format!("    {} = {}", offered(structure, id, location), own.name));
+            for (location, about) in counter.locations.enumerate() {
+                lines.push(format!("    {} = {}", offered(structure, id, location), about.name));
             }
         }
     }
@@ -229,8 +232,8 @@ fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
 fn title(name: &str, counters: &[usize]) -> String {
     let is_word = name.chars().all(|letter| letter.is_alphanumeric() || matches!(letter, '_' | '#'));
     match counters.first() {
-        Some(own) if !is_word && name.chars().count() > MAX_TITLE_LENGTH => {
-            format!("pc{own}: {}…", name.chars().take(MAX_TITLE_LENGTH - 1).collect::<String>())
+        Some(first) if !is_word && name.chars().count() > MAX_TITLE_LENGTH => {
+            format!("pc{first}: {}…", name.chars().take(MAX_TITLE_LENGTH - 1).collect::<String>())
         }
         _ => name.to_owned(),
     }

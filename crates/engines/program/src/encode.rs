@@ -158,13 +158,16 @@ impl<'a> Encoder<'a> {
     }
 
     /// Declares a variable that a cycle must restore. Its copy comes next, which keeps decision diagrams small.
-    pub fn state_variable(&mut self, own: Variable) -> VariableId {
+    pub fn state_variable(&mut self, declared: Variable) -> VariableId {
         let variables = &mut self.definitions.structure.variables;
-        let id = variables.push(own);
+        let id = variables.push(declared);
         if self.shape == Shape::Lasso {
-            let own = variables[id].clone();
-            let copy =
-                Variable { name: format!("saved {}", own.name), initial: Intervals::of([own.least]), ..own };
+            let declared = variables[id].clone();
+            let copy = Variable {
+                name: format!("saved {}", declared.name),
+                initial: Intervals::of([declared.least]),
+                ..declared
+            };
             self.copies.push((id, variables.push(copy)));
         }
         id
@@ -319,7 +322,10 @@ impl<'a> Encoder<'a> {
         let sorted = sorted.map(|slot| self.variables[slot]).collect_vec();
         for (triple, meaning) in structure.triples.iter_mut().zip_eq(&self.meanings) {
             let Meaning::Step(command, _) = meaning else { continue };
-            let renames = triple.assignments.iter().any(|own| sorted.binary_search(&own.variable).is_ok());
+            let renames = triple
+                .assignments
+                .iter()
+                .any(|assignment| sorted.binary_search(&assignment.variable).is_ok());
             if renames || !system.commands[*command].joins.is_empty() {
                 triple.exit.push((counter, first));
             }

@@ -388,7 +388,10 @@ impl<'a> Evolution<'a> {
     /// may be enabled. The order does not affect the result.
     fn settle(&self, state: &mut State, changed: &mut Vec<CounterId>) {
         while let Some(counter) = changed.pop() {
-            let here = self.silent.get(counter).and_then(|own| own.get(state.location(counter).index()));
+            let here = self
+                .silent
+                .get(counter)
+                .and_then(|by_location| by_location.get(state.location(counter).index()));
             let enabled = here
                 .into_iter()
                 .flatten()

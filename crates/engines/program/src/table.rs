@@ -63,7 +63,7 @@ pub fn table(structure: &Structure, budget: &Budget) -> Result<String, Stop> {
         counter
             .locations
             .enumerate()
-            .map(|(at, own)| [offered(structure, id, at), own.name.clone()])
+            .map(|(at, location)| [offered(structure, id, at), location.name.clone()])
             .collect()
     });
     let locations = if names.is_empty() { String::new() } else { locations(described, budget)? };
@@ -206,7 +206,7 @@ pub fn condition(entries: &Entries, counters: &[usize], vector: impl Fn(Vec<&str
 
 /// The element of a condition for one counter.
 fn element(entries: &Entries, counter: usize) -> &str {
-    entries.iter().find(|(own, _)| *own == counter).map_or("·", |(_, text)| text)
+    entries.iter().find(|(other, _)| *other == counter).map_or("·", |(_, text)| text)
 }
 
 /// Prints the names of the counters, and then the sections that have rows, in columns.

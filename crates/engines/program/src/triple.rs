@@ -244,10 +244,13 @@ impl Triple {
         });
         // Iterate over the exit condition, which is usually shorter than the entry condition.
         for (counter, location) in &self.exit {
-            let Ok(position) = other.entry.binary_search_by_key(counter, |(own, _)| *own) else { continue };
+            let Ok(position) = other.entry.binary_search_by_key(counter, |(other, _)| *other) else {
+                continue;
+            };
             is_concerned = true;
             let wanted = other.entry.get(position).map(|(_, offer)| *offer);
-            let offers = structure.counters.get(*counter).and_then(|own| own.locations.get(*location));
+            let offers =
+                structure.counters.get(*counter).and_then(|declared| declared.locations.get(*location));
             let makes = |offer| offers.is_some_and(|location| location.offers.binary_search(&offer).is_ok());
             if !wanted.is_some_and(makes) {
                 return false;
@@ -313,15 +316,15 @@ impl Structure {
 
     /// Returns the steps of each agent, ascending.
     pub fn steps_by_agent(&self) -> Vec<Vec<TripleId>> {
-        let mut own = vec![Vec::new(); self.agents.len()];
+        let mut by_agent = vec![Vec::new(); self.agents.len()];
         for (id, triple) in self.steps() {
             for &agent in &triple.agents {
-                if let Some(own) = own.get_mut(agent as usize) {
-                    own.push(id);
+                if let Some(steps) = by_agent.get_mut(agent as usize) {
+                    steps.push(id);
                 }
             }
         }
-        own
+        by_agent
     }
 
     /// Iterates over the steps whose label is in `labels`, which must be sorted.

@@ -111,7 +111,8 @@ impl Circuit {
             builder.take_turns();
         }
         let condition = builder.condition(condition);
-        let assumption = structure.assumption.as_ref().map_or(Literal::TRUE, |it| builder.holds(it));
+        let assumption =
+            structure.assumption.as_ref().map_or(Literal::TRUE, |assumption| builder.holds(assumption));
         builder.check(budget)?;
         let Builder { mut circuit, .. } = builder;
         for step in circuit.steps.iter_mut().filter(|step| step.is_visible) {
@@ -196,11 +197,12 @@ impl<'a> Builder<'a> {
         let counters = (structure.counters.iter().zip(&first)).map(|(counter, at)| {
             ((0, counter.locations.len() as i64 - 1), Intervals::of([at.index() as i64]))
         });
-        let variables = structure.variables.iter().map(|it| (it.bounds(), it.initial.clone()));
+        let variables =
+            structure.variables.iter().map(|variable| (variable.bounds(), variable.initial.clone()));
         let others = [turns as i64 - 1]
             .into_iter()
             .chain(remembered.iter().map(|_| 1))
-            .map(|it| ((0, it), Intervals::of([0])));
+            .map(|greatest| ((0, greatest), Intervals::of([0])));
         let mut graph = Graph::default();
         let mut fields = Vec::new();
         let mut fixed = Vec::new();
@@ -223,7 +225,7 @@ impl<'a> Builder<'a> {
         let targets = structure.triples.iter().flat_map(Triple::targets);
         let possible: FxHashSet<_> = structure.counters.indices().zip(first).chain(targets).collect();
         let offers = possible.into_iter().sorted().flat_map(|(counter, at)| {
-            structure.counters[counter].locations[at].offers.iter().map(move |it| ((counter, *it), at))
+            structure.counters[counter].locations[at].offers.iter().map(move |offer| ((counter, *offer), at))
         });
         let variables = structure.counters.len()..structure.counters.len() + structure.variables.len();
         let initial = graph.all(initial);
@@ -473,16 +475,20 @@ impl<'a> Builder<'a> {
                 self.read(self.circuit.variables.end + 1 + position).bits
             }
             Condition::Can(labels) => {
-                let own =
-                    structure.steps().filter(|(_, it)| it.label().is_some_and(|it| labels.contains(&it)));
-                return self.circuit.graph.any(own.map(|(id, _)| self.circuit.steps[id].guard));
+                let labeled = structure
+                    .steps()
+                    .filter(|(_, triple)| triple.label().is_some_and(|label| labels.contains(&label)));
+                return self.circuit.graph.any(labeled.map(|(id, _)| self.circuit.steps[id].guard));
             }
             Condition::Stuck => return self.circuit.is_stuck,
             Condition::Terminated => {
-                let mut parts = structure.termination.iter().map(|it| self.holds(it)).collect_vec();
+                let mut parts =
+                    structure.termination.iter().map(|condition| self.holds(condition)).collect_vec();
                 for counter in structure.agents.iter().map(|agent| agent.counter) {
-                    let finals =
-                        structure.counters[counter].locations.enumerate().filter(|(_, it)| it.is_final);
+                    let finals = structure.counters[counter]
+                        .locations
+                        .enumerate()
+                        .filter(|(_, location)| location.is_final);
                     parts.push(self.is_at(counter, &finals.map(|(id, _)| id).collect_vec()));
                 }
                 parts

@@ -108,7 +108,9 @@ fn subsumes(general: &Cube, special: &Cube) -> bool {
 impl Solver {
     /// Returns the solver's literal for one of the machine, and loads its cone.
     fn load(&mut self, machine: &Sequential, literal: Literal) -> Lit {
-        let known = |gates: &[Option<Lit>], it: Literal| gates[it.gate()].map(|lit| lit ^ it.is_negated());
+        let known = |gates: &[Option<Lit>], literal: Literal| {
+            gates[literal.gate()].map(|lit| lit ^ literal.is_negated())
+        };
         let mut open = Vec::new();
         loop {
             let top = open.last().copied().unwrap_or(literal);
@@ -123,16 +125,16 @@ impl Solver {
                         continue;
                     };
                     // The operands determine a gate, so the solver never branches on it.
-                    let own = Lit::new(self.sat.new_var(lbool::UNDEF, false), true);
-                    self.gates[top.gate()] = Some(own);
-                    self.add([!own, first]);
-                    self.add([!own, second]);
-                    self.add([own, !first, !second]);
+                    let output = Lit::new(self.sat.new_var(lbool::UNDEF, false), true);
+                    self.gates[top.gate()] = Some(output);
+                    self.add([!output, first]);
+                    self.add([!output, second]);
+                    self.add([output, !first, !second]);
                 }
                 (None, _) => {
-                    let own = self.fresh();
-                    self.gates[top.gate()] = Some(own);
-                    (gate == Gate::False).then(|| self.add([!own]));
+                    let output = self.fresh();
+                    self.gates[top.gate()] = Some(output);
+                    (gate == Gate::False).then(|| self.add([!output]));
                 }
             }
         }
@@ -198,7 +200,9 @@ impl Search<'_> {
     /// Whether a state of a frame, outside the cube `except`, makes all `goals` true for some inputs.
     fn solve(&mut self, level: usize, goals: &[Literal], except: Option<&Cube>) -> Result<bool, Stop> {
         let solver = self.frames[level].solver.take().filter(|solver| solver.queries < MAX_QUERIES);
-        let before = solver.as_ref().map_or(0, |it| it.sat.num_propagations() + u64::from(it.sat.num_vars()));
+        let before = solver
+            .as_ref()
+            .map_or(0, |solver| solver.sat.num_propagations() + u64::from(solver.sat.num_vars()));
         let mut solver = solver.unwrap_or_else(|| self.solver(level));
         let switch = except.map(|cube| {
             let switch = solver.fresh();
@@ -207,7 +211,7 @@ impl Search<'_> {
             switch
         });
         let assumptions =
-            switch.into_iter().chain(goals.iter().map(|it| solver.load(self.machine, *it))).collect_vec();
+            switch.into_iter().chain(goals.iter().map(|goal| solver.load(self.machine, *goal))).collect_vec();
         let result = solver.sat.solve_limited(&assumptions);
         switch.into_iter().for_each(|switch| solver.add([!switch]));
         solver.queries += 1;
@@ -237,8 +241,13 @@ impl Search<'_> {
                 (Gate::Input(_), false) | (Gate::False, _) => {}
                 (Gate::And(operands), true) => open.extend(operands),
                 (Gate::And(operands), false) => {
-                    let reasons = operands.into_iter().map(|operand| !operand).filter(|it| solver.value(*it));
-                    open.extend(reasons.min_by_key(|it| (self.reads_state[it.gate()], !seen.contains(it))));
+                    let reasons =
+                        operands.into_iter().map(|operand| !operand).filter(|operand| solver.value(*operand));
+                    open.extend(
+                        reasons.min_by_key(|operand| {
+                            (self.reads_state[operand.gate()], !seen.contains(operand))
+                        }),
+                    );
                 }
             }
         }
@@ -259,10 +268,14 @@ impl Search<'_> {
         }
         let solver = self.last_solver(level - 1);
         let is_needed = |goal: &Literal| {
-            solver.gates[goal.gate()].is_some_and(|it| solver.sat.unsat_core_contains_var(it.var()))
+            solver.gates[goal.gate()].is_some_and(|literal| solver.sat.unsat_core_contains_var(literal.var()))
         };
-        let mut core =
-            cube.iter().zip(&goals).filter(|(_, goal)| is_needed(goal)).map(|(it, _)| *it).collect_vec();
+        let mut core = cube
+            .iter()
+            .zip(&goals)
+            .filter(|(_, goal)| is_needed(goal))
+            .map(|(literal, _)| *literal)
+            .collect_vec();
         if is_initial(&core) {
             core.extend(cube.iter().rfind(|(_, value)| *value));
             core.sort_unstable();
@@ -309,9 +322,13 @@ impl Search<'_> {
         while let Some((Reverse(level), id)) = queue.pop() {
             let cube = all[id].cube.clone();
             if is_initial(&cube) {
-                let path = std::iter::successors(Some(&all[id]), |own| own.next.map(|next| &all[next]));
+                let path = std::iter::successors(Some(&all[id]), |obligation| {
+                    obligation.next.map(|next| &all[next])
+                });
                 return Ok(Some(
-                    path.filter(|own| own.next.is_some()).map(|own| own.inputs.clone()).collect(),
+                    path.filter(|obligation| obligation.next.is_some())
+                        .map(|obligation| obligation.inputs.clone())
+                        .collect(),
                 ));
             }
             let is_blocked = |frame: &Frame| frame.cubes.iter().any(|known| subsumes(known, &cube));

@@ -86,7 +86,10 @@ fn by_field(structure: &Structure, circuit: &Circuit, fields: Vec<usize>) -> Vec
         neighbors[one].push(other as u32);
         neighbors[other].push(one as u32);
     };
-    structure.variables.enumerate().for_each(|(id, own)| join(id, *first.entry(&own.field).or_insert(id)));
+    structure
+        .variables
+        .enumerate()
+        .for_each(|(id, variable)| join(id, *first.entry(&variable.field).or_insert(id)));
     for assignment in structure.triples.iter().flat_map(|triple| &triple.assignments) {
         copied(structure, &assignment.value, DEPTH, &mut |source| join(assignment.variable, source));
     }

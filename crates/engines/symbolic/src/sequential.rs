@@ -34,7 +34,8 @@ impl Graph {
         state: &[Literal],
     ) -> impl Fn(Literal) -> Literal + use<> {
         let mut copies = vec![Literal::FALSE; other.gates.len()];
-        let translate = |copies: &[Literal], it: Literal| copies[it.gate()].negated_if(it.is_negated());
+        let translate =
+            |copies: &[Literal], literal: Literal| copies[literal.gate()].negated_if(literal.is_negated());
         for gate in other.cone(roots, |_| false) {
             copies[gate] = match other.gates[gate] {
                 Gate::State(bit) => state[bit],
@@ -57,7 +58,7 @@ impl Sequential {
         let has_started = graph.add(Gate::State(count));
         let first = circuit.fixed.iter().enumerate();
         let first = first
-            .map(|(bit, it)| it.map_or_else(|| graph.add(Gate::Input(bit)), Literal::constant))
+            .map(|(bit, value)| value.map_or_else(|| graph.add(Gate::Input(bit)), Literal::constant))
             .collect_vec();
         let is_initial = graph.import(&circuit.graph, vec![circuit.initial], &first)(circuit.initial);
         let starts = graph.and(!has_started, is_initial);
@@ -112,9 +113,10 @@ impl Sequential {
         let mut initial = Vec::new();
         let mut triples = Vec::new();
         for set in inputs {
-            let gates = self.graph.evaluate(&latches, |it| set.contains(&it));
+            let gates = self.graph.evaluate(&latches, |input| set.contains(&input));
             let has_started = latches[circuit.bits()];
-            triples.extend(self.taken.enumerate().find(|(_, it)| it.value(&gates)).map(|(id, _)| id));
+            triples
+                .extend(self.taken.enumerate().find(|(_, literal)| literal.value(&gates)).map(|(id, _)| id));
             latches = self.next.iter().map(|next| next.value(&gates)).collect();
             if !has_started {
                 initial = latches
@@ -147,16 +149,16 @@ impl Sequential {
                 }
                 Gate::State(latch) => inputs + 1 + latch,
                 Gate::And(operands) => {
-                    let [one, other] = operands.map(|it| code(&numbers, it));
-                    let own = inputs + self.next.len() + gates.len() + 1;
-                    gates.push([2 * own - one.max(other), one.abs_diff(other)]);
-                    own
+                    let [one, other] = operands.map(|operand| code(&numbers, operand));
+                    let output = inputs + self.next.len() + gates.len() + 1;
+                    gates.push([2 * output - one.max(other), one.abs_diff(other)]);
+                    output
                 }
             };
         }
         let latches = self.next.len();
         let ands = gates.len();
-        let lines = self.next.iter().chain([&self.bad]).map(|it| code(&numbers, *it)).join("\n");
+        let lines = self.next.iter().chain([&self.bad]).map(|literal| code(&numbers, *literal)).join("\n");
         let mut bytes =
             format!("aig {} {inputs} {latches} 1 {ands}\n{lines}\n", inputs + latches + ands).into_bytes();
         for mut difference in gates.into_iter().flatten() {

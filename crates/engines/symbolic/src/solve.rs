@@ -70,13 +70,13 @@ pub fn solve(
     // Tseitin's encoding, with one literal for each gate.
     let mut solver = Solver::new(SolverOpts::default(), Charge { budget, status: Ok(()) });
     let gates = circuit.graph.gates.iter().map(|_| Lit::new(solver.new_var_default(), true)).collect_vec();
-    for (gate, &own) in circuit.graph.gates.iter().zip(&gates) {
+    for (gate, &output) in circuit.graph.gates.iter().zip(&gates) {
         let clauses = match gate {
-            Gate::False => vec![vec![!own]],
+            Gate::False => vec![vec![!output]],
             Gate::State(_) | Gate::Input(_) => Vec::new(),
             Gate::And(operands) => {
                 let [first, second] = operands.map(|operand| gates[operand.gate()] ^ operand.is_negated());
-                vec![vec![!own, first], vec![!own, second], vec![own, !first, !second]]
+                vec![vec![!output, first], vec![!output, second], vec![output, !first, !second]]
             }
         };
         for mut clause in clauses {

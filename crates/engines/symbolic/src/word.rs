@@ -54,8 +54,8 @@ impl Graph {
 
     /// Returns `word - base` modulo 2 to the power of `width`.
     pub(crate) fn digits(&mut self, word: &Word, base: i128, width: usize) -> Vec<Literal> {
-        let own = word.bits.iter().copied().pad_using(width, |_| Literal::FALSE).take(width).collect_vec();
-        self.sum(&own, &binary(word.least.wrapping_sub(base), width), Literal::FALSE)
+        let padded = word.bits.iter().copied().pad_using(width, |_| Literal::FALSE).take(width).collect_vec();
+        self.sum(&padded, &binary(word.least.wrapping_sub(base), width), Literal::FALSE)
     }
 
     /// Narrows a word that is known to be within these bounds. Otherwise the result is arbitrary.
@@ -81,8 +81,9 @@ impl Graph {
     pub(crate) fn times(&mut self, left: &Word, right: &Word) -> Word {
         let corners =
             [left.least, left.greatest].map(|one| [one * right.least, one * right.greatest]).concat();
-        let (least, greatest) =
-            corners.iter().fold((corners[0], corners[0]), |(low, high), it| (low.min(*it), high.max(*it)));
+        let (least, greatest) = corners
+            .iter()
+            .fold((corners[0], corners[0]), |(low, high), corner| (low.min(*corner), high.max(*corner)));
         let width = width(least, greatest);
         let [left, right] = [left, right].map(|word| self.digits(word, 0, width));
         let mut bits = binary(-least, width);

@@ -44,8 +44,8 @@ impl Guard {
         if !HOSTS.contains(&name) || port.parse() != Ok(self.port) {
             return Err("the request is addressed to another host");
         }
-        let own = format!("http://{host}");
-        if headers.get_all(ORIGIN).iter().any(|origin| *origin != own) {
+        let expected = format!("http://{host}");
+        if headers.get_all(ORIGIN).iter().any(|origin| *origin != expected) {
             return Err("the request comes from another site");
         }
         if !self.is_token(path.split('/').nth(1).unwrap_or_default()) {

@@ -174,7 +174,7 @@ impl Engine<'_> {
             );
         }
         for (result, &id) in
-            by_engine.iter_mut().zip(group).filter_map(|(it, id)| Some((it.as_mut().ok()?, id)))
+            by_engine.iter_mut().zip(group).filter_map(|(decided, id)| Some((decided.as_mut().ok()?, id)))
         {
             if result.property.name != property(model, id)?.name {
                 return Err(Bug::new(format!(

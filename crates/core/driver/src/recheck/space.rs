@@ -221,7 +221,7 @@ impl<S: Observable> Space<S> {
     /// Searches for a state that cannot reach the first atom.
     fn unrecoverable(&self, letters: &[Option<Letters>], is_always: bool) -> Found<S::State, S::Step> {
         let may_hold =
-            |letters: &Option<Letters>| letters.as_ref().is_none_or(|own| holds(&own.state, Atom(0)));
+            |letters: &Option<Letters>| letters.as_ref().is_none_or(|letters| holds(&letters.state, Atom(0)));
         let may_hold = letters.iter().map(may_hold).collect_vec();
         let may_recover = self.graph.can_reach(&may_hold);
 

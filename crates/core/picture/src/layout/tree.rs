@@ -50,9 +50,12 @@ pub fn tree(nodes: &[TreeNode], gap: f64, level: f64) -> Vec<Point> {
             }
         }
         node.children.iter().for_each(|&child| offsets[child] -= offset / 2.0);
-        let own = (node.width > 0.0).then_some(Extent { left: -node.width / 2.0, right: node.width / 2.0 });
-        contours[index] =
-            own.into_iter().chain(merged.iter().map(|extent| extent.shifted(-offset / 2.0))).collect();
+        let root_extent =
+            (node.width > 0.0).then_some(Extent { left: -node.width / 2.0, right: node.width / 2.0 });
+        contours[index] = root_extent
+            .into_iter()
+            .chain(merged.iter().map(|extent| extent.shifted(-offset / 2.0)))
+            .collect();
     }
     let mut positions = vec![Point::default(); nodes.len()];
     for (index, node) in nodes.iter().enumerate() {

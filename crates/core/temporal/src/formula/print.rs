@@ -79,7 +79,7 @@ impl<A: fmt::Display> fmt::Display for Formula<A> {
 impl<A: fmt::Display> Formula<A> {
     /// Writes the formula in a context where operators looser than `level` need parentheses.
     fn write(&self, f: &mut fmt::Formatter<'_>, level: Level, position: Position) -> fmt::Result {
-        let own = match self {
+        let precedence = match self {
             Formula::And(parts) | Formula::Or(parts) if parts.len() == 1 => {
                 return parts.iter().try_for_each(|part| part.write(f, level, position));
             }
@@ -90,15 +90,15 @@ impl<A: fmt::Display> Formula<A> {
             _ => Level::Unary,
         };
         let is_temporal_prefix = matches!(self, Formula::Unary(..) | Formula::Observation(..));
-        if own < level || is_temporal_prefix && position == Position::Inner {
+        if precedence < level || is_temporal_prefix && position == Position::Inner {
             f.write_str("(")?;
-            self.write_bare(f, own, Position::Last)?;
+            self.write_bare(f, precedence, Position::Last)?;
             return f.write_str(")");
         }
-        self.write_bare(f, own, position)
+        self.write_bare(f, precedence, position)
     }
 
-    fn write_bare(&self, f: &mut fmt::Formatter<'_>, own: Level, position: Position) -> fmt::Result {
+    fn write_bare(&self, f: &mut fmt::Formatter<'_>, precedence: Level, position: Position) -> fmt::Result {
         let list = |f: &mut fmt::Formatter<'_>, parts: &[Formula<A>], sign: &str| {
             for (index, part) in parts.iter().enumerate() {
                 if index > 0 {
@@ -106,16 +106,16 @@ impl<A: fmt::Display> Formula<A> {
                 }
                 part.write(
                     f,
-                    own.tighter(),
+                    precedence.tighter(),
                     if index + 1 == parts.len() { position } else { Position::Inner },
                 )?;
             }
             Ok(())
         };
         let two = |f: &mut fmt::Formatter<'_>, left: &Formula<A>, sign: &str, right: &Formula<A>| {
-            left.write(f, own.tighter(), Position::Inner)?;
+            left.write(f, precedence.tighter(), Position::Inner)?;
             write!(f, " {sign} ")?;
-            right.write(f, own.tighter(), position)
+            right.write(f, precedence.tighter(), position)
         };
 
         match self {

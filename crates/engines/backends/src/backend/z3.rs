@@ -176,8 +176,8 @@ fn successors(
     let found = evolution.successors(state);
     let agents = structure.agents.len().max(1) as u32;
     let wait = |id: &TripleId| {
-        let own = structure.triples[*id].agents.iter();
-        own.map(|agent| (agent + agents - turn) % agents).min()
+        let actors = structure.triples[*id].agents.iter();
+        actors.map(|agent| (agent + agents - turn) % agents).min()
     };
     let least = found.iter().filter_map(|(id, _)| wait(id)).min();
     let after = |id: &TripleId| match least {

@@ -20,8 +20,8 @@ pub(super) struct Offers<'a> {
 impl<'a> Offers<'a> {
     pub(super) fn new(structure: &'a Structure) -> Self {
         let mut ranges: FxHashMap<(CounterId, OfferId), Ranges> = FxHashMap::default();
-        for (counter, own) in structure.counters.enumerate() {
-            for (location, about) in own.locations.enumerate() {
+        for (counter, declared) in structure.counters.enumerate() {
+            for (location, about) in declared.locations.enumerate() {
                 for offer in &about.offers {
                     let here = ranges.entry((counter, *offer));
                     here.or_insert_with(|| Ranges::at(structure, counter, [])).push(location.index());

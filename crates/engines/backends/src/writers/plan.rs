@@ -83,7 +83,7 @@ impl<'a> Plan<'a> {
         let initial = started.map_or_else(declared, |state| state.counters);
         let mut labels: Vec<LabelId> = Vec::new();
         for query in queries {
-            query.demand.condition().each_did(&mut |own| labels.extend(own));
+            query.demand.condition().each_did(&mut |more| labels.extend(more));
         }
         labels.sort_unstable();
         labels.dedup();
@@ -181,14 +181,16 @@ pub(super) fn counted(terms: &[Term], bound: u64) -> Result<(Vec<u64>, u64), Not
     // A counter is at one location at a time.
     let mut most: FxHashMap<CounterId, FxHashMap<LocationId, u64>> = FxHashMap::default();
     for (term, weight) in terms.iter().zip(&weights) {
-        let own = most.entry(term.counter).or_default();
+        let by_location = most.entry(term.counter).or_default();
         for location in &term.locations {
-            let sum = own.entry(*location).or_default();
+            let sum = by_location.entry(*location).or_default();
             *sum = sum.saturating_add(*weight);
         }
     }
-    let most =
-        most.values().filter_map(|own| own.values().max()).fold(0, |sum: u64, own| sum.saturating_add(*own));
+    let most = most
+        .values()
+        .filter_map(|by_location| by_location.values().max())
+        .fold(0, |sum: u64, weight| sum.saturating_add(*weight));
     // All bounds above the largest sum are equivalent.
     let bound = bound.min(most.saturating_add(1));
     if most.max(bound) > MAX_NUMBER as u64 { Err(NotWritable::Sum) } else { Ok((weights, bound)) }

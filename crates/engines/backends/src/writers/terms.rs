@@ -68,9 +68,9 @@ impl<'a> Terms<'a> {
         let mut states = Vec::new();
         if let Some(legend) = plan.legend {
             states = vec![Vec::new(); legend.types.len()];
-            for (counter, own) in structure.counters.iter().zip(&legend.type_of) {
-                if states[*own].is_empty() {
-                    states[*own] = name_states(names, &legend.types[*own], counter);
+            for (counter, ty) in structure.counters.iter().zip(&legend.type_of) {
+                if states[*ty].is_empty() {
+                    states[*ty] = name_states(names, &legend.types[*ty], counter);
                 }
             }
         }

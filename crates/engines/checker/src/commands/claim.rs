@@ -173,12 +173,12 @@ impl Builder<'_> {
         // Without marks, any nonempty loop is accepting. Use the empty mark, which every transition has.
         let marks = (0..u64::BITS).map(|bit| automaton.marks & 1 << bit).filter(|mark| *mark != 0);
         let marks: Vec<u64> = marks.pad_using(1, |_| 0).collect();
-        let has = |own: u64, mark: u64| own & mark == mark;
+        let has = |carried: u64, mark: u64| carried & mark == mark;
 
         let mut closed = vec![is(*is_due, 0)];
         for (at, mark) in marks.iter().enumerate() {
             let seen = self.encoder.flag(format!("mark {at}"));
-            for (read, _) in reads.iter_mut().filter(|(_, own)| has(*own, *mark)) {
+            for (read, _) in reads.iter_mut().filter(|(_, carried)| has(*carried, *mark)) {
                 read.assignments.push((seen, variable(saved)));
             }
             closed.push(is(seen, 1));
@@ -194,15 +194,15 @@ impl Builder<'_> {
             };
 
         let mut assignments = vec![(saved, TRUE)];
-        for &(own, copy) in &self.encoder.copies {
-            assignments.push((copy, variable(own)));
-            closed.push(equal(variable(own), variable(copy)));
+        for &(original, copy) in &self.encoder.copies {
+            assignments.push((copy, variable(original)));
+            closed.push(equal(variable(original), variable(copy)));
         }
         // Every accepting loop passes the first mark, so it may as well begin there.
         let begins = automaton
             .states
             .iter()
-            .positions(|own| own.iter().any(|transition| has(transition.marks, marks[0])));
+            .positions(|transitions| transitions.iter().any(|transition| has(transition.marks, marks[0])));
         let guard = all([is(*is_due, 0), is(saved, 0), any(begins.map(|begin| is(*state, begin as i64)))]);
         self.encoder.add(Draft { label: "save".to_owned(), guard, assignments, meaning: Meaning::Loop });
         Ok(all(closed))

@@ -91,9 +91,10 @@ fn encode(
     let encoder = Encoder::new(system, names, shape, budget)?;
     // With infinitely many states, a violation of liveness need not be a lasso.
     if (request.integers != Integers::Unbounded || shape == Shape::Lasso)
-        && let Some(own) = encoder.definitions.structure.variables.iter().find(|own| own.is_unbounded())
+        && let Some(unbounded) =
+            encoder.definitions.structure.variables.iter().find(|declared| declared.is_unbounded())
     {
-        return Err(Declined::unbounded(&own.name));
+        return Err(Declined::unbounded(&unbounded.name));
     }
 
     let mut builder = Builder::new(system, encoder)?;
@@ -115,8 +116,8 @@ fn encode(
     };
 
     let (mut structure, decoding) = builder.encoder.finish(vec![&mut bad])?;
-    for (id, own) in structure.variables.enumerate().filter(|(_, own)| !own.is_unbounded()) {
-        structure.invariants.push(within(&variable(id), own.bounds()));
+    for (id, declared) in structure.variables.enumerate().filter(|(_, declared)| !declared.is_unbounded()) {
+        structure.invariants.push(within(&variable(id), declared.bounds()));
     }
     Ok((
         structure,
@@ -201,7 +202,7 @@ impl<'a> Builder<'a> {
         let mut conditions = Vec::new();
         for position in 0..self.steps.len() {
             if let Draft { meaning: Meaning::Step(command, chosen), .. } = &self.steps[position].draft
-                && let Ok(found) = selection.binary_search_by_key(command, |(own, _)| *own)
+                && let Ok(found) = selection.binary_search_by_key(command, |(selected, _)| *selected)
             {
                 conditions.push(self.condition(&selection[found].1, &chosen.clone())?);
             } else {

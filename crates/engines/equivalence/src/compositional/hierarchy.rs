@@ -67,10 +67,10 @@ impl<'a> Hierarchy<'a> {
         network.vectors.iter().for_each(|(vector, _)| hierarchy.open(vector.clone()));
         // The largest subsystem that contains each component.
         let mut tops: Vec<_> =
-            (0..count).map(|it| hierarchy.reduce(vec![it], observer, meter)).try_collect()?;
+            (0..count).map(|component| hierarchy.reduce(vec![component], observer, meter)).try_collect()?;
         let mut remaining = count;
         for (left, right) in
-            network.slots.structure.architecture.groups.iter().flat_map(|it| it.iter().tuple_windows())
+            network.slots.structure.architecture.groups.iter().flat_map(|group| group.iter().tuple_windows())
         {
             let operands = [tops[*left as usize], tops[*right as usize]];
             if remaining > 2 && operands[0] != operands[1] {
@@ -102,7 +102,7 @@ impl<'a> Hierarchy<'a> {
     /// Returns the sizes of the minimized components.
     pub(super) fn sizes(&self) -> impl Iterator<Item = Size> {
         let count = self.network.components.len();
-        self.subsystems[count..2 * count].iter().map(|own| Size::of(&own.behavior.lts))
+        self.subsystems[count..2 * count].iter().map(|subsystem| Size::of(&subsystem.behavior.lts))
     }
 
     pub(super) fn behaviors(&self, operands: &[usize]) -> Vec<&Component> {
@@ -117,7 +117,8 @@ impl<'a> Hierarchy<'a> {
     /// Removes the vectors that involve `operands`. Returns for each its parts among them, which are numbered by their
     /// position, and the rest of it.
     fn take(&mut self, operands: &[usize]) -> impl Iterator<Item = (Vec<Part>, Vector)> {
-        let positions = operands.iter().flat_map(|it| std::mem::take(&mut self.involving[*it])).collect_vec();
+        let positions =
+            operands.iter().flat_map(|operand| std::mem::take(&mut self.involving[*operand])).collect_vec();
         positions.into_iter().filter_map(|position| self.vectors[position].take()).map(
             |Vector { parts, result }| {
                 let (inside, mut parts): (_, Vec<_>) = parts.into_iter().partition_map(|part| match operands
@@ -193,7 +194,10 @@ impl<'a> Hierarchy<'a> {
         for state in 0..product.lts.states() as u32 {
             pace()?;
             let mut tuple = product.tuple(state);
-            tuple.iter_mut().zip(&components).for_each(|(state, own)| *state = own.colors[*state as usize]);
+            tuple
+                .iter_mut()
+                .zip(&components)
+                .for_each(|(state, component)| *state = component.colors[*state as usize]);
             colors.push(tuples.insert_full(tuple).0 as u32);
         }
         let of_tuple = observer.of_product(&operands, &tuples);

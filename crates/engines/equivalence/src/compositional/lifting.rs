@@ -32,7 +32,7 @@ pub(super) fn run(
     for (id, subsystem) in subsystems.iter().enumerate().rev() {
         for (&operand, block) in subsystem.operands.iter().zip(subsystem.product.tuple(states[id])) {
             // The initial states of a product come first, and a component has no blocks.
-            let member = subsystems[operand].blocks.iter().position(|own| *own == block);
+            let member = subsystems[operand].blocks.iter().position(|other| *other == block);
             states[operand] = member.map_or(block, |state| state as u32);
         }
         if let Some(values) = network.states.get(id) {
@@ -46,7 +46,7 @@ pub(super) fn run(
         for (id, subsystem) in subsystems[..whole].iter().enumerate().skip(network.components.len()).rev() {
             // The block has no hidden step and does not diverge, so this ends.
             while let Some(step) =
-                subsystem.product.lts.transitions(lifting.states[id]).iter().find(|it| it.label == TAU)
+                subsystem.product.lts.transitions(lifting.states[id]).iter().find(|step| step.label == TAU)
             {
                 lifting.fire(id, step)?;
             }

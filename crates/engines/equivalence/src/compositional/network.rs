@@ -80,14 +80,14 @@ impl<'a> Network<'a> {
             invariants: vec![Vec::new(); count],
             meter,
         };
-        for invariant in structure.invariants.iter().flat_map(|it| slots.conjuncts(it)) {
+        for invariant in structure.invariants.iter().flat_map(|invariant| slots.conjuncts(invariant)) {
             let read = slots.read_by(invariant);
             if let Some(owner) = builder.only_owner(&read) {
                 builder.invariants[owner as usize].push((invariant, read));
             }
         }
         let mut assumptions = vec![Vec::new(); count];
-        for conjunct in structure.assumption.iter().flat_map(|it| slots.conjuncts(it)) {
+        for conjunct in structure.assumption.iter().flat_map(|assumption| slots.conjuncts(assumption)) {
             let owner = builder.only_owner(&slots.read_by(conjunct));
             assumptions
                 [owner.ok_or(Error::Unsupported("an assumption relates several components"))? as usize]
@@ -119,7 +119,12 @@ impl<'a> Network<'a> {
 impl<'a> Builder<'a, '_, '_> {
     /// Returns the component that owns all these slots, if there is one.
     fn only_owner(&self, read: &BTreeSet<usize>) -> Option<u32> {
-        read.iter().map(|slot| self.slots.owners[*slot]).dedup().at_most_one().ok().map(|it| it.unwrap_or(0))
+        read.iter()
+            .map(|slot| self.slots.owners[*slot])
+            .dedup()
+            .at_most_one()
+            .ok()
+            .map(|owner| owner.unwrap_or(0))
     }
 
     /// Gives each component its share of a triple, and returns the parts of the vectors.
@@ -134,7 +139,7 @@ impl<'a> Builder<'a, '_, '_> {
         shares.extend(counters.map(|counter| (slots.owners[counter.index()], Share::default())));
         let mut sent = BTreeSet::new();
         let mut global = Vec::new();
-        for conjunct in slots.conjuncts(&triple.guard).into_iter().filter(|it| !it.is_true()) {
+        for conjunct in slots.conjuncts(&triple.guard).into_iter().filter(|conjunct| !conjunct.is_true()) {
             let read = slots.read_by(conjunct);
             if let Some(owner) = self.only_owner(&read) {
                 shares.entry(owner).or_default().guards.push(conjunct);
@@ -171,14 +176,14 @@ impl<'a> Builder<'a, '_, '_> {
             shares
                 .values()
                 .zip(&values)
-                .for_each(|(share, own)| slots.set(&mut self.state, &share.sent, own));
+                .for_each(|(share, sent)| slots.set(&mut self.state, &share.sent, sent));
             if global.iter().all(|conjunct| slots.holds(conjunct, &self.state)) {
-                let parts = shares.iter_mut().zip(values).map(|((&component, share), own)| {
+                let parts = shares.iter_mut().zip(values).map(|((&component, share), sent)| {
                     let count = &mut self.labels[component as usize];
                     *count += 1;
                     let known = share
                         .labels
-                        .entry(own.clone())
+                        .entry(sent.clone())
                         .or_default()
                         .entry(slots.get(&self.state, &share.received));
                     Part { component, label: *known.or_insert(LabelId::new(*count)) }
@@ -191,18 +196,18 @@ impl<'a> Builder<'a, '_, '_> {
     }
 
     /// Returns the values of some slots of one component that its bounds and invariants allow.
-    fn domain(&mut self, component: u32, own: &[usize]) -> Result<Vec<Vec<i64>>, Error> {
+    fn domain(&mut self, component: u32, owned: &[usize]) -> Result<Vec<Vec<i64>>, Error> {
         let slots = self.slots;
         let structure = self.slots.structure;
-        let ranges = own.iter().map(|&slot| match slots.variable(slot) {
+        let ranges = owned.iter().map(|&slot| match slots.variable(slot) {
             Some(id) => structure.variables[id].least..=structure.variables[id].greatest,
             None => 0..=structure.counters[CounterId::new(slot)].locations.len() as i64 - 1,
         });
         require_few(ranges.clone().map(|range| range.size_hint().0))?;
         let all = self.invariants[component as usize].iter();
-        let relevant = all.filter(|(_, read)| read.iter().all(|slot| own.contains(slot))).collect_vec();
+        let relevant = all.filter(|(_, read)| read.iter().all(|slot| owned.contains(slot))).collect_vec();
         let allowed = ranges.multi_cartesian_product().filter(|values| {
-            slots.set(&mut self.state, own, values);
+            slots.set(&mut self.state, owned, values);
             relevant.iter().all(|(invariant, _)| slots.holds(invariant, &self.state))
         });
         Ok(allowed.collect())
@@ -215,8 +220,8 @@ impl<'a> Builder<'a, '_, '_> {
     ) -> Result<Numbering<Vec<i64>>, Error> {
         let slots = self.slots;
         let structure = self.slots.structure;
-        let own = &self.slots.owned[component];
-        let choices = own.iter().map(|&slot| match slots.variable(slot) {
+        let owned = &self.slots.owned[component];
+        let choices = owned.iter().map(|&slot| match slots.variable(slot) {
             Some(id) => structure.variables[id].initial.clone(),
             None => Intervals::of([structure.counters[CounterId::new(slot)].initial.index() as i64]),
         });
@@ -224,7 +229,7 @@ impl<'a> Builder<'a, '_, '_> {
         let mut states = Numbering::default();
         let shares = &self.shares[component];
         for values in choices.map(|values| values.iter().collect_vec()).multi_cartesian_product() {
-            slots.set(&mut self.state, own, &values);
+            slots.set(&mut self.state, owned, &values);
             if assumptions.iter().all(|assumption| slots.holds(assumption, &self.state)) {
                 states.insert(settled(slots, component, shares, values, &mut self.state));
             }
@@ -241,18 +246,18 @@ impl<'a> Builder<'a, '_, '_> {
         let slots = self.slots;
         let shares = std::mem::take(&mut self.shares[component]);
         let state = &mut self.state;
-        let own = &slots.owned[component];
+        let owned = &slots.owned[component];
         let mut by_label = BTreeMap::<_, Vec<_>>::new();
         let mut size = Size::default();
         for source in 0.. {
             let Some(values) = states.get_index(source).cloned() else { break };
             for (triple, share) in shares.iter().filter(|(triple, _)| triple.label().is_some()) {
-                slots.set(state, own, &values);
+                slots.set(state, owned, &values);
                 let labels = share.labels.get(&slots.get(state, &share.sent));
                 let labels =
                     labels.ok_or(Error::Unsupported("a component violates its invariant in some context"))?;
                 for (received, label) in labels {
-                    slots.set(state, own, &values);
+                    slots.set(state, owned, &values);
                     slots.set(state, &share.received, received);
                     for target in outcomes(slots, component, triple, share, state) {
                         let (target, _) =
@@ -276,8 +281,8 @@ impl<'a> Builder<'a, '_, '_> {
                 steps[source].push(Transition::new(LabelId::new(label), target))
             });
         }
-        for own in steps {
-            lts.push(false, own);
+        for outgoing in steps {
+            lts.push(false, outgoing);
         }
         Ok((lts, merged))
     }
@@ -316,8 +321,8 @@ fn outcomes(
     state: &State,
 ) -> Vec<Vec<i64>> {
     let structure = slots.structure;
-    let own = &slots.owned[component];
-    let position = |slot: usize| own.binary_search(&slot).ok();
+    let owned = &slots.owned[component];
+    let position = |slot: usize| owned.binary_search(&slot).ok();
     let is_offered = triple.entry.iter().all(|(counter, offer)| {
         position(counter.index()).is_none()
             || structure.counters[*counter].locations[state.location(*counter)].offers.contains(offer)
@@ -325,7 +330,7 @@ fn outcomes(
     if !is_offered || !share.guards.iter().all(|guard| slots.holds(guard, state)) {
         return Vec::new();
     }
-    let mut next = slots.get(state, own);
+    let mut next = slots.get(state, owned);
     for assignment in &triple.assignments {
         let Some(at) = position(slots.of(assignment.variable)) else { continue };
         let (least, greatest) = structure.variables[assignment.variable].bounds();

@@ -119,10 +119,10 @@ impl<'a> Observer<'a> {
     /// Adds the palette of a component, and returns the colors of its states.
     pub(super) fn of_component(&mut self, component: usize, states: &Numbering<Vec<i64>>) -> Vec<u32> {
         let slots = self.slots;
-        let own = &self.slots.owned[component];
-        self.begin(own.iter().copied().filter(|slot| self.read.contains(slot)).collect());
+        let owned = &self.slots.owned[component];
+        self.begin(owned.iter().copied().filter(|slot| self.read.contains(slot)).collect());
         let colors = states.iter().map(|values| {
-            slots.set(&mut self.state, own, values);
+            slots.set(&mut self.state, owned, values);
             self.color()
         });
         colors.collect()
@@ -163,7 +163,7 @@ impl<'a> Observer<'a> {
             }
             Condition::Holds(expression) => {
                 let (known, unknown): (Vec<_>, Vec<_>) =
-                    self.slots.read_by(expression).into_iter().partition(|it| self.is_known[*it]);
+                    self.slots.read_by(expression).into_iter().partition(|slot| self.is_known[*slot]);
                 code.extend(self.slots.get(&self.state, &known));
                 unknown.is_empty().then(|| self.slots.holds(expression, &self.state))
             }
@@ -226,7 +226,7 @@ impl Judge<'_> {
     pub(super) fn holds(&self, color: u32, last: LabelId, steps: &[Transition]) -> bool {
         let original = |label: LabelId| (label != TAU).then(|| LabelId::new(label.index() - 1));
         let can = |labels: &[LabelId]| {
-            steps.iter().filter_map(|step| original(step.label)).any(|it| labels.contains(&it))
+            steps.iter().filter_map(|step| original(step.label)).any(|label| labels.contains(&label))
         };
         let (value, state) = &self.colors[color as usize];
         let moment = Moment { state, last: original(last), can: &can, is_stuck: &|| steps.is_empty() };

@@ -30,11 +30,12 @@ impl<'a> Slots<'a> {
         let count = structure
             .variables
             .iter()
-            .filter_map(|it| it.agent)
-            .chain(structure.counters.iter().map(|it| it.agent))
+            .filter_map(|variable| variable.agent)
+            .chain(structure.counters.iter().map(|counter| counter.agent))
             .max();
         names.extend(
-            (names.len() as u32..count.map_or(0, |last| last + 1)).map(|it| format!("component {}", it + 1)),
+            (names.len() as u32..count.map_or(0, |last| last + 1))
+                .map(|number| format!("component {}", number + 1)),
         );
         let mut owners = structure.variables.iter().map(|variable| variable.agent).collect_vec();
         for (name, variables) in &structure.architecture.processes {
@@ -100,8 +101,8 @@ impl<'a> Slots<'a> {
     pub(super) fn scratch(&self) -> State {
         let Structure { counters, variables, .. } = self.structure;
         State {
-            counters: counters.iter().map(|it| it.initial).collect(),
-            values: variables.iter().map(|it| it.least).collect(),
+            counters: counters.iter().map(|counter| counter.initial).collect(),
+            values: variables.iter().map(|variable| variable.least).collect(),
         }
     }
 

@@ -61,9 +61,9 @@ impl Cube {
 
     /// Whether `self` implies `other`, that is, contains all its literals.
     pub fn implies(&self, other: &Cube) -> bool {
-        let mut own = self.0.iter();
+        let mut parts = self.0.iter();
         other.0.iter().all(|wanted| {
-            own.by_ref().find(|part| part.word >= wanted.word).is_some_and(|part| {
+            parts.by_ref().find(|part| part.word >= wanted.word).is_some_and(|part| {
                 part.word == wanted.word
                     && part.mask & wanted.mask == wanted.mask
                     && part.value & wanted.mask == wanted.value

@@ -83,8 +83,8 @@ impl<T: TransitionSystem> Search<'_, T> {
     fn run(&mut self, initial: Vec<T::State>) -> Result<End, Stop> {
         let checkpoints = self.job.cluster.checkpoints();
         // A process that was killed may have saved one level fewer than the others.
-        let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
-        let kept = self.job.meet(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
+        let levels = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
+        let kept = self.job.meet(Ok(vec![levels as u64]), self.budget)?.concat().into_iter().min();
         let kept = kept.ok_or(Stop::Lost)? as usize;
         match checkpoints.filter(|_| kept > 0) {
             Some(checkpoints) => self.resume(checkpoints, kept)?,
@@ -126,8 +126,8 @@ impl<T: TransitionSystem> Search<'_, T> {
         parallel::each(read.len(), &mut read, |(partition, tally)| {
             *tally = partition.load(checkpoints, job, levels, max_states, budget)
         });
-        let own = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
-        let all = self.job.part("resume").gather(own, budget)?;
+        let contribution = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
+        let all = self.job.part("resume").gather(contribution, budget)?;
         let (levels, tally) = all[0].split_first().ok_or(Stop::Lost)?;
         (self.level, self.tally) = (*levels as usize - 1, Tally::of_words(tally).ok_or(Stop::Lost)?);
         Ok(())
@@ -182,21 +182,21 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Adds the statistics that all processes have gathered since the last call.
     fn add_up(&mut self) -> Result<(), Stop> {
         // Checked after the work, because a system may omit successors once the budget is exhausted.
-        let mut own = Tally { stop: self.budget.check().err(), ..Tally::new(self.goals.len()) };
+        let mut own_tally = Tally { stop: self.budget.check().err(), ..Tally::new(self.goals.len()) };
         for partition in &mut self.partitions {
-            own.add(partition.tally(self.level));
+            own_tally.add(partition.tally(self.level));
         }
-        let all = self.sum("tally", &own)?;
+        let all = self.sum("tally", &own_tally)?;
         (self.tally.states, self.tally.peak_bytes) = (0, 0);
         self.tally.add(all);
         Ok(())
     }
 
-    /// The sum of `own` and the tallies that the other processes contribute under `name`.
-    fn sum(&self, name: &str, own: &Tally) -> Result<Tally, Stop> {
-        let own = vec![own.to_words(); self.job.shape().processes];
+    /// The sum of `own_tally` and the tallies that the other processes contribute under `name`.
+    fn sum(&self, name: &str, own_tally: &Tally) -> Result<Tally, Stop> {
+        let parcels = vec![own_tally.to_words(); self.job.shape().processes];
         let mut sum = Tally::new(self.goals.len());
-        for words in self.job.part(name).scatter(Some(self.level), Ok(own), self.budget)? {
+        for words in self.job.part(name).scatter(Some(self.level), Ok(parcels), self.budget)? {
             sum.add(Tally::of_words(&words).ok_or(Stop::Lost)?);
         }
         Ok(sum)
@@ -267,12 +267,13 @@ impl<T: TransitionSystem> Search<'_, T> {
         let mut steps = Vec::new();
         let threads = self.partitions.len();
         for before in (0..level).rev() {
-            let own = self.partitions.iter().filter_map(|partition| {
+            let predecessors = self.partitions.iter().filter_map(|partition| {
                 predecessor(&partition.visited, self.system, before, &target, threads)
             });
-            let own =
-                own.max().map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
-            let all = self.job.part((before, target.words())).gather(Ok(own), self.budget)?;
+            let contribution = predecessors
+                .max()
+                .map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
+            let all = self.job.part((before, target.words())).gather(Ok(contribution), self.budget)?;
             let greatest = all.iter().max().and_then(|words| words.split_last());
             // A maximum exists unless the system has stopped generating successors.
             let (action, words) = greatest.ok_or_else(|| self.budget.check().err().unwrap_or(Stop::Work))?;

@@ -513,10 +513,10 @@ impl<S: State> Visited<S> {
             let newest = start(1);
             let before = start(2);
             let mut level = 0;
-            let mut own = Vec::new();
+            let mut claimed = Vec::new();
             for (position, state) in old.states.into_iter().enumerate() {
                 while old.levels.get(level).is_some_and(|&start| start as usize <= position) {
-                    for &shard in &own {
+                    for &shard in &claimed {
                         let shard: &mut Shard<S> = &mut new[shard];
                         shard.levels[level] = shard.states.len() as u32;
                     }
@@ -527,7 +527,7 @@ impl<S: State> Visited<S> {
                     let shard = &mut new[number];
                     (shard.states, shard.lasts, shard.lasts_before) = (mapped(), mapped(), mapped());
                     shard.states.reserve_exact(counts[number >> old_bits]);
-                    own.push(number);
+                    claimed.push(number);
                 }
                 new[number].heap_bytes += state.heap_bytes();
                 new[number].push(state);
@@ -539,7 +539,7 @@ impl<S: State> Visited<S> {
                     new.lasts_before.extend(old.lasts_before.get(position - before));
                 }
             }
-            for &shard in &own {
+            for &shard in &claimed {
                 let states = new[shard].states.len();
                 for start in new[shard].levels.iter_mut().skip(level) {
                     *start = states as u32;

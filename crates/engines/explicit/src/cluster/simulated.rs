@@ -60,8 +60,8 @@ impl Cluster for Simulated {
         let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
         let (senders, receivers) = channels.take().ok_or(Stop::Lost)?;
         for sender in &senders {
-            let own = parcels.iter_mut().map(|row| row.drain(..self.shape.workers).collect()).collect();
-            sender.send((stamp, own)).map_err(|_| Stop::Lost)?;
+            let outgoing = parcels.iter_mut().map(|row| row.drain(..self.shape.workers).collect()).collect();
+            sender.send((stamp, outgoing)).map_err(|_| Stop::Lost)?;
         }
         for receiver in &receivers {
             let (_, rows) = receiver.recv().ok().filter(|(other, _)| *other == stamp).ok_or(Stop::Lost)?;

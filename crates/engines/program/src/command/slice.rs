@@ -45,8 +45,8 @@ impl Commands {
             if !std::mem::take(&mut cone.has_grown) {
                 return Some(cone.slice());
             }
-            for own in effects.clone() {
-                cone.read_effects(own);
+            for block in effects.clone() {
+                cone.read_effects(block);
             }
             cone.keep_alike(symmetry);
         }

@@ -41,13 +41,16 @@ fn initial(structure: &Structure) -> Command {
     for location in Evolution::new(structure).started_counters() {
         values.push(Values::Listed(vec![location.index() as i64]));
     }
-    for own in &structure.variables {
-        values.push(match own.initial.intervals() {
+    for declared in &structure.variables {
+        values.push(match declared.initial.intervals() {
             &[(low, high)] if low < high => Values::Range(low, high),
-            _ => Values::Listed(own.initial.iter().collect()),
+            _ => Values::Listed(declared.initial.iter().collect()),
         });
     }
-    Command::initial(values, &structure.assumption.as_ref().map_or(TRUE, |own| structure.on_slots(own)))
+    Command::initial(
+        values,
+        &structure.assumption.as_ref().map_or(TRUE, |assumption| structure.on_slots(assumption)),
+    )
 }
 
 impl Structure {
@@ -88,8 +91,8 @@ impl Commands {
     pub fn of_triples(structure: &Structure, schedule: Schedule, budget: &Budget) -> Result<Commands, Stop> {
         let mut pace = budget.pace();
         let mut holders = FxHashMap::<_, Vec<LocationId>>::default();
-        for (counter, own) in structure.counters.enumerate() {
-            for (location, about) in own.locations.enumerate() {
+        for (counter, declared) in structure.counters.enumerate() {
+            for (location, about) in declared.locations.enumerate() {
                 for offer in &about.offers {
                     pace()?;
                     holders.entry((counter, *offer)).or_default().push(location);
@@ -124,12 +127,17 @@ impl Commands {
         let counters =
             structure.counters.iter().map(|counter| Values::Range(0, counter.locations.len() as i64 - 1));
         let slots = counters
-            .chain(structure.variables.iter().map(|own| Values::Range(own.least, own.greatest)))
+            .chain(
+                structure.variables.iter().map(|declared| Values::Range(declared.least, declared.greatest)),
+            )
             .collect();
         let definitions = structure
             .definitions
             .iter()
-            .map(|own| Definition { value: structure.on_slots(&own.value), ..own.clone() })
+            .map(|definition| Definition {
+                value: structure.on_slots(&definition.value),
+                ..definition.clone()
+            })
             .collect();
         let is_terminated =
             all(structure.agents.iter().map(|agent| is_at(agent.counter, structure.finals(agent.counter))));
@@ -158,7 +166,8 @@ impl Commands {
                 guards[*agent as usize].push(all(command.guard.iter().cloned()));
             }
         }
-        let able = guards.into_iter().map(|own| self.define("able", any(own), (0, 1))).collect_vec();
+        let able =
+            guards.into_iter().map(|of_agent| self.define("able", any(of_agent), (0, 1))).collect_vec();
         let ahead = (0..)
             .zip(&able)
             .map(|(agent, is_able)| all([at_most(variable(turn), number(agent)), is_able.clone()]));

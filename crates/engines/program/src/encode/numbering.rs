@@ -52,7 +52,7 @@ impl Numbering {
 
     /// Returns the initial values of an *open* slot, which starts with any value. If no slot has several, they are in normal form.
     pub(super) fn initial(&self, slot: VariableId, is_open: impl Fn(VariableId) -> bool) -> Vec<i64> {
-        let open = self.slots.iter().positions(|own| is_open(*own));
+        let open = self.slots.iter().positions(|slot| is_open(*slot));
         let values = open.enumerate().filter_map(|(rank, position)| match self.is_ordered {
             true => Some(self.spacing() * rank as i64 + self.chosen),
             false => (self.slots[position] <= slot).then_some(position as i64),
@@ -63,20 +63,20 @@ impl Numbering {
     /// Returns the assignments that restore the normal form.
     pub(super) fn effects(&self) -> impl Iterator<Item = Effect> {
         self.slots.iter().enumerate().map(|(position, &slot)| {
-            let own = || variable(slot);
+            let current = || variable(slot);
             let others = self.slots.iter().map(|other| variable(*other)).enumerate();
             let normal = if self.is_ordered {
                 let smaller = others.filter(|(at, _)| *at != position).map(|(_, other)| {
-                    let is_smaller = all([at_most(number(0), other.clone()), less(other, own())]);
+                    let is_smaller = all([at_most(number(0), other.clone()), less(other, current())]);
                     choose(is_smaller, number(self.spacing()), number(0))
                 });
                 smaller.fold(number(self.chosen), plus)
             } else {
                 others.take(position).rfold(number(position as i64), |later, (at, other)| {
-                    choose(equal(other, own()), number(at as i64), later)
+                    choose(equal(other, current()), number(at as i64), later)
                 })
             };
-            Effect::Set(slot, choose(is(slot, NONE), own(), normal))
+            Effect::Set(slot, choose(is(slot, NONE), current(), normal))
         })
     }
 }

@@ -68,9 +68,9 @@ impl Encoder<'_> {
     pub fn preferences(&self) -> Vec<Draft> {
         let mut drafts = Vec::new();
         for &id in &self.preferences {
-            let own = &self.definitions.structure.variables[id];
-            for value in 1..=own.greatest {
-                let label = format!("{} {value}", own.name);
+            let declared = &self.definitions.structure.variables[id];
+            for value in 1..=declared.greatest {
+                let label = format!("{} {value}", declared.name);
                 drafts.push(Draft {
                     label,
                     guard: is(id, 0),
@@ -149,7 +149,7 @@ impl Encoder<'_> {
             Expression::All(operands) => all(self.each(operands, chosen)?),
             Expression::Any(operands) => any(self.each(operands, chosen)?),
             Expression::Atom(Reference::Variable(id)) => match self.variables.get(*id) {
-                Some(own) => variable(*own),
+                Some(encoded) => variable(*encoded),
                 None => chosen.values[id.index() - self.variables.len()].clone(),
             },
             Expression::Atom(Reference::Defined(id) | Reference::Truth(id)) => {
@@ -194,12 +194,12 @@ impl Encoder<'_> {
         self.collect(effects, &TRUE, chosen, &mut writes)?;
 
         let mut assignments = Vec::new();
-        for (id, own) in writes {
-            if own.len() > MAX_DEPTH {
+        for (id, cases) in writes {
+            if cases.len() > MAX_DEPTH {
                 return Err(NoEncoding::TooLarge("assignments to one variable in a step"));
             }
             let value =
-                own.into_iter().fold(variable(id), |earlier, (path, value)| choose(path, value, earlier));
+                cases.into_iter().fold(variable(id), |earlier, (path, value)| choose(path, value, earlier));
             assignments.push((id, value));
         }
         Ok(assignments)

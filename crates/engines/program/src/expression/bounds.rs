@@ -57,8 +57,8 @@ impl<A> Expr<A> {
         let mut right = BOOLEAN;
         let mut extent = BOOLEAN;
         for operand in self.operands() {
-            let own = operand.estimate(divisors, atom)?;
-            (left, right, extent) = (right, own.value, hull(extent, own.extent));
+            let estimate = operand.estimate(divisors, atom)?;
+            (left, right, extent) = (right, estimate.value, hull(extent, estimate.extent));
         }
         let value = match self {
             Expr::Constant(value) => (*value, *value),
@@ -85,7 +85,7 @@ impl<A: Copy> Expr<A> {
     #[must_use]
     pub fn within(self, wanted: Option<Bounds>, atom: &impl Fn(A) -> Bounds) -> Self {
         match wanted {
-            Some(wanted) if !self.bounds(atom).is_some_and(|own| is_within(own, wanted)) => {
+            Some(wanted) if !self.bounds(atom).is_some_and(|actual| is_within(actual, wanted)) => {
                 Expr::Within(wanted.0, wanted.1, Box::new(self)).folded()
             }
             _ => self,

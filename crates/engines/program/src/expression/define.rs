@@ -87,7 +87,7 @@ impl Definitions {
         let bounds = match is_condition {
             true => BOOLEAN,
             false if self.room == INTERPRETED_ROOM => {
-                self.structure.estimate(&expression).map_or(ANY, |own| own.value)
+                self.structure.estimate(&expression).map_or(ANY, |estimate| estimate.value)
             }
             false if self.structure.is_unbounded() => ANY,
             false => self.structure.estimate(&expression).ok_or(TooLarge)?.extent,

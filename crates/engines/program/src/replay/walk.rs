@@ -36,7 +36,9 @@ impl<'a> Walk<'a> {
         (0..MAX_SAMPLES).find_map(|_| {
             let variables = program.structure.variables.iter();
             let initial: Vec<_> = variables
-                .map(|it| it.initial.get(random.below(it.initial.len().max(1) as u64) as usize))
+                .map(|variable| {
+                    variable.initial.get(random.below(variable.initial.len().max(1) as u64) as usize)
+                })
                 .collect::<Option<_>>()?;
             let moment = Moment::new(program, evolution, evolution.start(initial.clone())?, None, 0);
             Some(Walk { program, evolution, moment, initial, steps: Vec::new() })

@@ -77,7 +77,7 @@ pub(super) fn with_diagrams<T: Send>(
             let meter = Meter { left: work, budget };
             let mut all = Diagrams { manager, edges: Vec::new(), images: Default::default(), meter };
             let leaves =
-                [BDDFunction::f_edge(manager), BDDFunction::t_edge(manager)].map(|it| all.own(Ok(it)));
+                [BDDFunction::f_edge(manager), BDDFunction::t_edge(manager)].map(|edge| all.own(Ok(edge)));
             assert_eq!(leaves, [Ok(Node::FALSE), Ok(Node::TRUE)], "OxiDD numbers the leaves first");
             search(all)
         })

@@ -92,8 +92,13 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     /// Returns the states of `set` in which `condition` holds. A conjunction, such as that of all disabled guards, may
     /// have no small diagram, so its parts are applied level by level.
     pub(super) fn filter(&mut self, set: Node, condition: Literal) -> Result<Node, Stop> {
-        let parts: Vec<_> =
-            self.circuit.graph.conjuncts(condition).into_iter().map(|it| self.of(it)).try_collect()?;
+        let parts: Vec<_> = self
+            .circuit
+            .graph
+            .conjuncts(condition)
+            .into_iter()
+            .map(|conjunct| self.of(conjunct))
+            .try_collect()?;
         let parts = parts.into_iter().map(|part| (self.diagrams.level(part), part)).sorted().collect_vec();
         self.filter_from(set, &parts, &mut Memo::default())
     }

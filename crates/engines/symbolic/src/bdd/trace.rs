@@ -52,10 +52,10 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         {
             return Ok(path);
         }
-        let firings =
-            shortest.map_or_else(|| self.fire([initial, within, goal], false), |it| Ok(Some(it)))?;
+        let firings = shortest
+            .map_or_else(|| self.fire([initial, within, goal], false), |firings| Ok(Some(firings)))?;
         let Some(firings) = firings else { unreachable!("only the breadth-first search gives up") };
-        let last = self.diagrams.and(firings.last().map_or(initial, |it| it.reached), goal)?;
+        let last = self.diagrams.and(firings.last().map_or(initial, |firing| firing.reached), goal)?;
         let last = self.pick(last)?;
         let mut state = last.clone();
         let mut triples = Vec::new();

@@ -16,8 +16,8 @@ pub(super) fn check(machine: &Sequential, cubes: &[Cube], budget: &Budget) -> Re
     )?;
     require(cubes.iter().all(|cube| cube.iter().any(|(_, value)| *value)), "a clause is false at first")?;
     let mut solver = BasicSolver::default();
-    let own = budget.clone();
-    solver.cb_mut().set_stop(move || own.check().is_err());
+    let solver_budget = budget.clone();
+    solver.cb_mut().set_stop(move || solver_budget.check().is_err());
     let variables = machine.graph.gates.iter().map(|_| solver.new_var_default()).collect_vec();
     let lit = |literal: Literal| Lit::new(variables[literal.gate()], !literal.is_negated());
     let mut add = |mut clause: Vec<Lit>| _ = solver.add_clause_reuse(&mut clause);

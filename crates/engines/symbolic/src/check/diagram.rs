@@ -60,7 +60,7 @@ pub(super) fn check(
     // For each node, the position that it tests.
     let mut tested = vec![bits; 2];
     for &Test { position, children } in &set.nodes {
-        let is_below = |child: &u32| tested.get(*child as usize).is_some_and(|own| *own > position);
+        let is_below = |child: &u32| tested.get(*child as usize).is_some_and(|level| *level > position);
         require(children.iter().all(is_below), "the diagram is not ordered")?;
         tested.push(position);
     }
@@ -114,7 +114,7 @@ impl<'a> Checker<'a> {
         // A step that touches no bit above some position preserves the set if it preserves all that can remain there.
         let possible = self.circuit.steps.iter().filter(|step| step.guard != Literal::FALSE);
         let steps: Vec<_> = possible.map(|step| self.relation(step)).try_collect()?;
-        let mut waiting = (1..nodes.len()).sorted_by_key(|it| first[*it]).peekable();
+        let mut waiting = (1..nodes.len()).sorted_by_key(|node| first[*node]).peekable();
         let mut remaining = Vec::new();
         let steps = steps.into_iter().map(|(top, pairs, written)| ((top, written), pairs));
         for ((top, written), all) in steps.into_group_map().into_iter().sorted_by_key(|((top, _), _)| *top) {
@@ -173,8 +173,13 @@ impl<'a> Checker<'a> {
 
     /// Whether no state of `set` satisfies `condition`, whose own diagram may be too large.
     fn excludes(&mut self, set: &Set, condition: Literal) -> Result<bool, Rejection> {
-        let parts: Vec<_> =
-            self.circuit.graph.conjuncts(condition).into_iter().map(|it| self.of(it)).try_collect()?;
+        let parts: Vec<_> = self
+            .circuit
+            .graph
+            .conjuncts(condition)
+            .into_iter()
+            .map(|conjunct| self.of(conjunct))
+            .try_collect()?;
         let mut rest = set.clone();
         for part in merged(&parts)? {
             self.budget.check()?;

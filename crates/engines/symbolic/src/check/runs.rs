@@ -56,9 +56,9 @@ pub(super) fn compare(
                     circuit.condition.value(&gates) == walk.holds(),
                     "the circuit has another condition",
                 )?;
-                let own =
+                let in_circuit =
                     circuit.steps.enumerate().filter(|(_, step)| step.guard.value(&gates)).map(|(id, _)| id);
-                require(own.eq(enabled.iter().copied()), "the circuit enables other steps")?;
+                require(in_circuit.eq(enabled.iter().copied()), "the circuit enables other steps")?;
             }
             // Steps that have been tested less often are preferred.
             let Some(&&id) = random.choose(&enabled.iter().min_set_by_key(|id| uses[**id])) else { break };
@@ -93,7 +93,8 @@ fn after<'c>(
             return Some(state);
         }
         gates = circuit.graph.evaluate(&state, |_| false);
-        let Some(next) = circuit.steps.iter().find(|it| !it.is_visible && it.guard.value(&gates)) else {
+        let Some(next) = circuit.steps.iter().find(|step| !step.is_visible && step.guard.value(&gates))
+        else {
             return Some(state);
         };
         step = next;

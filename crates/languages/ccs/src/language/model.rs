@@ -55,11 +55,14 @@ pub(super) enum Requirement {
 fn take_properties(system: &mut System) -> impl Iterator<Item = (String, Span, Requirement)> + use<> {
     let checks = std::mem::take(&mut system.checks)
         .into_iter()
-        .map(|it| (it.name.clone(), it.span, Requirement::Check(it)));
+        .map(|check| (check.name.clone(), check.span, Requirement::Check(check)));
     let comparisons = std::mem::take(&mut system.comparisons).into_iter();
-    let comparisons = comparisons.map(|it| (it.name.clone(), it.span, Requirement::Comparison(Box::new(it))));
+    let comparisons = comparisons.map(|comparison| {
+        (comparison.name.clone(), comparison.span, Requirement::Comparison(Box::new(comparison)))
+    });
     let formulas = std::mem::take(&mut system.satisfactions).into_iter();
-    let formulas = formulas.map(|it| (it.name.clone(), it.span, Requirement::Satisfaction(Box::new(it))));
+    let formulas = formulas
+        .map(|formula| (formula.name.clone(), formula.span, Requirement::Satisfaction(Box::new(formula))));
     checks.chain(comparisons).chain(formulas).sorted_by_key(|(_, span, _)| span.start)
 }
 
@@ -142,9 +145,11 @@ impl ProcessModel {
             Requirement::Satisfaction(satisfaction) => {
                 (Kind::Equivalence, satisfaction.text.clone(), self.properties.len() + 1)
             }
-            Requirement::Comparison(own) => {
-                (Kind::Equivalence, own.texts.join(&format!(" {} ", own.relation)), self.properties.len() + 1)
-            }
+            Requirement::Comparison(comparison) => (
+                Kind::Equivalence,
+                comparison.texts.join(&format!(" {} ", comparison.relation)),
+                self.properties.len() + 1,
+            ),
         };
         let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
         self.properties.push(Property { name, kind, formula, span, group, inclusion });

@@ -215,8 +215,8 @@ impl Semantics for Rules<'_, '_> {
                 &Options::default(),
                 budget,
             ))),
-            Requirement::Comparison(own) => Ok(truth(super::comparison::of_processes(
-                own,
+            Requirement::Comparison(comparison) => Ok(truth(super::comparison::of_processes(
+                comparison,
                 Some(Method::Compositional),
                 &Options::default(),
                 budget,

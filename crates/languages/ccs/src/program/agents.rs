@@ -45,7 +45,7 @@ pub(crate) fn triples(
     let triples = combined(system, &operators, work, |term, work| -> Result<_, NotEncoded> {
         let number = agents.len() as u32;
         let (scope, begin) = positions.agent(number, term, work)?;
-        let own = of_agent(&operators, positions, scope, number, work)?;
+        let drafts = of_agent(&operators, positions, scope, number, work)?;
         work.triple()?;
         let start = positions.offer();
         let first = Draft {
@@ -56,7 +56,7 @@ pub(crate) fn triples(
             via: None,
         };
         agents.push((term, begin, start));
-        Ok(std::iter::once(first).chain(own).collect())
+        Ok(std::iter::once(first).chain(drafts).collect())
     })?;
     Ok(Drafts { triples, agents })
 }

@@ -247,11 +247,11 @@ impl Builder<'_, '_, '_, '_> {
                 }
                 // Terminated operands have no triples, and never synchronize.
                 of_operands.resize(operands.len(), Vec::new());
-                let own = self.operators.parallel(synchronization, of_operands, self.work)?;
+                let composed = self.operators.parallel(synchronization, of_operands, self.work)?;
                 if self.positions.positions[id].is_alternative {
-                    self.copies(id, begin, &own, triples)?;
+                    self.copies(id, begin, &composed, triples)?;
                 }
-                triples.extend(own);
+                triples.extend(composed);
                 self.work.triple()?;
                 self.work.conditions(entry.len())?;
                 entry.sort_unstable();
@@ -263,12 +263,12 @@ impl Builder<'_, '_, '_, '_> {
 
     /// Copies the initial triples of a parallel composition that is an alternative of a choice. The choice's
     /// counter offers each copy, and the copy also starts the other operands. `begin` holds the operands'
-    /// initial positions, and `own` holds the composition's triples.
+    /// initial positions, and `composed` holds the composition's triples.
     fn copies(
         &mut self,
         id: PositionId,
         begin: Vec<PositionId>,
-        own: &[Draft],
+        composed: &[Draft],
         triples: &mut Vec<Draft>,
     ) -> Result<(), NotEncoded> {
         let mut offered: FxHashSet<OfferId> = FxHashSet::default();
@@ -279,7 +279,7 @@ impl Builder<'_, '_, '_, '_> {
             todo.extend(self.positions.started_by(position));
         }
         let counter = self.positions.positions[id].counter;
-        for triple in own {
+        for triple in composed {
             self.work.step()?;
             if !triple.entry.iter().all(|(_, offer)| offered.contains(offer)) {
                 continue;

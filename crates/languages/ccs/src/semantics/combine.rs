@@ -110,9 +110,9 @@ impl<'a> Algebra<'a> {
                 }
                 let partner = second.index();
                 for (other, _) in labels[partner].iter().enumerate().filter(|(_, other)| *other == label) {
-                    let own = Part { operand, step };
+                    let own_step = Part { operand, step };
                     let partner_step = Part { operand: partner, step: other };
-                    emit(*label, &[own.min(partner_step), own.max(partner_step)])?;
+                    emit(*label, &[own_step.min(partner_step), own_step.max(partner_step)])?;
                 }
             }
         }

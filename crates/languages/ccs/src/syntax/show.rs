@@ -21,7 +21,7 @@ pub fn label(system: &System, id: LabelId) -> String {
         Label::Tau => "tau".to_owned(),
         Label::Action { name, is_co: false } => name.clone(),
         Label::Action { name, is_co: true } => format!("'{name}"),
-        Label::Local { name, peer: own } => format!("{name}@{}", peer(*own)),
+        Label::Local { name, peer: id } => format!("{name}@{}", peer(*id)),
         Label::Communication { name, peers: [first, second] } => {
             format!("{name}@[{},{}]", peer(*first), peer(*second))
         }

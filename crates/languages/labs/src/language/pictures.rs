@@ -87,20 +87,20 @@ fn target(triple: &Triple, component: ComponentId) -> Option<LocationId> {
 
 impl<'a> Part<'a> {
     fn new(structure: &'a Structure, component: ComponentId) -> Self {
-        let own = &structure.components[component];
+        let automaton = &structure.components[component];
         // The initial locations of an operand are the targets that its siblings' steps assign to it.
         let starts = structure
             .triples
             .iter()
-            .filter(|triple| Some(triple.component) == own.parent && triple.acting != component);
-        let mut locations = match own.parent {
+            .filter(|triple| Some(triple.component) == automaton.parent && triple.acting != component);
+        let mut locations = match automaton.parent {
             None => vec![structure.initial],
             Some(_) => starts.filter_map(|triple| target(triple, component)).sorted().dedup().collect(),
         };
         let initial_count = locations.len();
         let mut arrows = Vec::new();
         let mut from = 0;
-        while let Some(location) = locations.get(from).map(|&id| &own.locations[id]) {
+        while let Some(location) = locations.get(from).map(|&id| &automaton.locations[id]) {
             let steps = location
                 .offers
                 .iter()
@@ -119,7 +119,7 @@ impl<'a> Part<'a> {
 
     /// Builds the automaton. `names` has the name of each component of the agent type.
     fn to_automaton(&self, texts: Texts<'_>, kind: KindId, names: &[String]) -> Automaton {
-        let own = &self.structure.components[self.component];
+        let automaton = &self.structure.components[self.component];
         let describe = |id: TripleId| {
             let triple = &self.structure.triples[id];
             let guard = texts.guard(triple);
@@ -145,10 +145,11 @@ impl<'a> Part<'a> {
             label: triple.map_or_else(|| JOIN.to_owned(), label),
         });
         let states = self.locations.iter().enumerate().map(|(index, &id)| {
-            let location = &own.locations[id];
+            let location = &automaton.locations[id];
             let is_final = id.index() == 0;
             let (name, tooltip) = if location.joined.is_some() {
-                let operands = own.children.iter().map(|child| names[child.index()].clone()).collect_vec();
+                let operands =
+                    automaton.children.iter().map(|child| names[child.index()].clone()).collect_vec();
                 (parallel_name(&operands), operands.join(" | "))
             } else if is_final {
                 ("end".to_owned(), "terminated".to_owned())
@@ -158,7 +159,9 @@ impl<'a> Part<'a> {
             State { name, tooltip, is_final }
         });
         Automaton {
-            name: own.parent.map_or_else(|| texts.heading(kind), |_| names[self.component.index()].clone()),
+            name: automaton
+                .parent
+                .map_or_else(|| texts.heading(kind), |_| names[self.component.index()].clone()),
             states: states.collect(),
             initial: (0..self.initial_count).collect(),
             transitions: transitions.collect(),

@@ -53,12 +53,12 @@ pub fn analyze(
     for number in 0.. {
         let made = round(&values)?;
         let mut is_new = false;
-        for (variable, (own, made)) in values.iter_mut().zip(&made).enumerate() {
-            let before = own.clone();
-            if own.join(made) {
+        for (variable, (known, made)) in values.iter_mut().zip(&made).enumerate() {
+            let before = known.clone();
+            if known.join(made) {
                 is_new = true;
                 if number >= ROUNDS {
-                    widen(own, &before, width);
+                    widen(known, &before, width);
                     widened.push(variable);
                 }
             }
@@ -83,13 +83,13 @@ pub fn analyze(
     let has_growth = bounds.any(|(low, high)| low == least || high == greatest);
 
     let may_change = run::may_change(&variables, triples);
-    let of_cell = |(var, own): (&usize, &Initial)| {
+    let of_cell = |(var, start): (&usize, &Initial)| {
         if may_change[*var] || values[*var] != initial[*var] {
             return values[*var].clone();
         }
         // A constant keeps the initial values of its own agent.
-        let own = initial_of(own);
-        own.meet(&values[*var]).or_undefined(own.is_undefined)
+        let possible = initial_of(start);
+        possible.meet(&values[*var]).or_undefined(possible.is_undefined)
     };
     Ok(Analysis { values: variables.cells.iter().zip(&system.initial).map(of_cell).collect(), has_growth })
 }

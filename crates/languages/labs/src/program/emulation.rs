@@ -85,7 +85,7 @@ pub fn program(
     structure.invariants = cells.invariants(&structure);
     structure.invariants.extend(shared.invariants());
     let others = structure.variables.enumerate().skip(cell_count);
-    structure.invariants.extend(others.map(|(id, own)| within(&variable(id), own.bounds())));
+    structure.invariants.extend(others.map(|(id, declared)| within(&variable(id), declared.bounds())));
     let builder = Builder {
         machine,
         kinds,

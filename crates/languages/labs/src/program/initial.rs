@@ -159,8 +159,9 @@ pub(crate) fn each(
         let mut relevant = cells.len();
         if !is_allowed(machine, assumptions, fields)? {
             let refuting = parts.iter().filter_map(|part| refuting_prefix(machine, part, fields));
-            relevant =
-                refuting.min().map_or(relevant, |prefix| cells.partition_point(|own| own.cell < prefix));
+            relevant = refuting
+                .min()
+                .map_or(relevant, |prefix| cells.partition_point(|candidates| candidates.cell < prefix));
         } else if !each(fields)? {
             return Ok(false);
         }

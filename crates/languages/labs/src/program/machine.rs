@@ -233,7 +233,7 @@ impl<'a> Machine<'a> {
         let mut compiler = Compiler::new(system, rules.width).within(budget);
         let mut tabulator = Tabulator::new(values, rules.width);
         let components: IndexVec<KindId, _> =
-            triples.iter().map(|own| Arc::new(own.components.clone())).collect();
+            triples.iter().map(|structure| Arc::new(structure.components.clone())).collect();
         let mut agents: IndexVec<AgentId, Agent> = IndexVec::new();
         for kind in &system.agents {
             let is_held = |tuple: &&model::Tuple| system.kinds[*kind].stigmergies.contains(&tuple.stigmergy);
@@ -283,7 +283,10 @@ impl<'a> Machine<'a> {
         for agent in agents.iter_mut() {
             agent.counter = FieldId::new(fields.len());
             fields.extend(
-                agent.components.iter().map(|own| Values::between(0, number(own.locations.len()) - 1)),
+                agent
+                    .components
+                    .iter()
+                    .map(|component| Values::between(0, number(component.locations.len()) - 1)),
             );
         }
         let turn = FieldId::new(fields.len());

@@ -246,18 +246,18 @@ impl Machine<'_> {
 
     /// Makes a copy the strictly newest.
     fn renew(&self, scratch: &mut Scratch, held: Held) {
-        let Held { tuple, copy: own } = held;
+        let Held { tuple, copy: own_copy } = held;
         let copies = &self.tuples[tuple].copies;
-        let before = scratch.get(copies[own].rank);
+        let before = scratch.get(copies[own_copy].rank);
         let mut newest = 0;
         let mut is_alone = true;
         for (id, copy) in copies.enumerate() {
             let rank = scratch.get(copy.rank);
             newest = newest.max(rank);
-            is_alone &= id == own || rank != before;
+            is_alone &= id == own_copy || rank != before;
         }
         if !is_alone {
-            scratch.set(copies[own].rank, newest + 1);
+            scratch.set(copies[own_copy].rank, newest + 1);
             return;
         }
         for copy in copies {
@@ -266,7 +266,7 @@ impl Machine<'_> {
                 scratch.set(copy.rank, rank - 1);
             }
         }
-        scratch.set(copies[own].rank, newest);
+        scratch.set(copies[own_copy].rank, newest);
     }
 
     /// The pending messages of one kind that an agent has.
@@ -284,12 +284,12 @@ impl Machine<'_> {
     pub(crate) fn send(&self, scratch: &mut Scratch, sent: Pending) -> Result<(), Fault> {
         let Pending { agent, position, message } = sent;
         let agent = &self.agents[agent];
-        let Held { tuple, copy: own } = agent.held[position];
+        let Held { tuple, copy: own_copy } = agent.held[position];
         let tuple = &self.tuples[tuple];
         if tuple.is_wide() {
-            return self.send_wide(scratch, tuple, own, message);
+            return self.send_wide(scratch, tuple, own_copy, message);
         }
-        let copy = &tuple.copies[own];
+        let copy = &tuple.copies[own_copy];
         let rank = scratch.get(copy.rank);
         let mut older = 0u64;
         let mut newer = 0u64;
@@ -303,10 +303,11 @@ impl Machine<'_> {
             Semantics::Sliver => older | newer,
         };
         // Determine the receivers before changing anything.
-        let Receivers { always, sometimes } = tuple.receivers[own.index()];
+        let Receivers { always, sometimes } = tuple.receivers[own_copy.index()];
         let mut receiving = may & always;
         for at in ones(may & sometimes) {
-            let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
+            let word =
+                tuple.link(own_copy, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
             receiving |= u64::from(is_true(word)) << at;
         }
@@ -321,7 +322,7 @@ impl Machine<'_> {
             return Ok(());
         }
         for at in ones(renewed) {
-            take_over(scratch, tuple, CopyId::new(at), own);
+            take_over(scratch, tuple, CopyId::new(at), own_copy);
         }
         let ranked = |at: usize, before: i64| if renewed >> at & 1 == 1 { rank } else { before };
         let mut used = 0u64;
@@ -346,27 +347,28 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Like [`Machine::send`], but uses lists instead of bit masks, for any number of copies. `own` is the
+    /// Like [`Machine::send`], but uses lists instead of bit masks, for any number of copies. `own_copy` is the
     /// sender's copy.
     #[cold]
     fn send_wide(
         &self,
         scratch: &mut Scratch,
         tuple: &Tuple,
-        own: CopyId,
+        own_copy: CopyId,
         message: Message,
     ) -> Result<(), Fault> {
-        let copy = &tuple.copies[own];
+        let copy = &tuple.copies[own_copy];
         let mut ranks = tuple.ranks_in(&scratch.fields).to_vec();
-        let rank = ranks[own.index()];
+        let rank = ranks[own_copy.index()];
         let replies = |known: i64| {
             message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
         };
         let mut receiving = Vec::new();
-        for at in
-            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || replies(ranks[*at])))
+        for at in (0..ranks.len())
+            .filter(|at| *at != own_copy.index() && (ranks[*at] < rank || replies(ranks[*at])))
         {
-            let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
+            let word =
+                tuple.link(own_copy, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
             receiving.extend(is_true(word).then_some(at));
         }
@@ -377,7 +379,7 @@ impl Machine<'_> {
             scratch.set(receiver.propagate, scratch.get(receiver.propagate) | receiver.bit);
             if ranks[at] < rank {
                 ranks[at] = rank;
-                take_over(scratch, tuple, CopyId::new(at), own);
+                take_over(scratch, tuple, CopyId::new(at), own_copy);
             }
         }
         let mut used = ranks.clone();
@@ -393,14 +395,14 @@ impl Machine<'_> {
     /// Sends messages until none is pending: lowest agent id first, and confirmations before propagations.
     fn deliver(&self, scratch: &mut Scratch, budget: &Budget) -> Fired {
         let mut sent: u8 = 0;
-        while let Some((agent, own)) =
-            self.agents.enumerate().find(|(_, own)| own.is_pending(&scratch.fields))
+        while let Some((agent, compiled)) =
+            self.agents.enumerate().find(|(_, compiled)| compiled.is_pending(&scratch.fields))
         {
             sent = sent.wrapping_add(1);
             if sent == 0 {
                 budget.check().map_err(Blocked::Stopped)?;
             }
-            let pending = |message| scratch.get(own.pending(message));
+            let pending = |message| scratch.get(compiled.pending(message));
             let message = if pending(Message::Confirm) == 0 { Message::Propagate } else { Message::Confirm };
             let position = pending(message).trailing_zeros() as usize;
             self.send(scratch, Pending { agent, position, message }).map_err(Blocked::Fault)?;

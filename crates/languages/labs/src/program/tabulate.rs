@@ -45,14 +45,14 @@ impl Table {
         for place in &self.cells {
             let word = cells.cell(place.cell);
             // A word below `low` wraps around to an offset that is out of range.
-            let mut own = word.wrapping_sub(place.low) as u64;
-            if own >= place.size {
+            let mut offset = word.wrapping_sub(place.low) as u64;
+            if offset >= place.size {
                 if word != UNDEFINED || !place.is_undefined {
                     return None;
                 }
-                own = place.size;
+                offset = place.size;
             }
-            at = at * (place.size + u64::from(place.is_undefined)) + own;
+            at = at * (place.size + u64::from(place.is_undefined)) + offset;
         }
         self.words.get(at as usize).copied()
     }
@@ -85,8 +85,8 @@ impl<'a> Tabulator<'a> {
             return Code::Table(Box::new(table), Box::new(code));
         }
         for part in code.parts_mut() {
-            let own = std::mem::replace(part, Code::Word(UNDEFINED));
-            *part = self.tabulated(own);
+            let original = std::mem::replace(part, Code::Word(UNDEFINED));
+            *part = self.tabulated(original);
         }
         code
     }

@@ -315,8 +315,8 @@ fn classes(system: &System, sets: &[Domain]) -> Vec<usize> {
     let mut known = IndexSet::with_hasher(FxBuildHasher);
     let class = |(agent, kind): (AgentId, &KindId)| {
         let first = system.first_cells[agent];
-        let own = &sets[first..first + system.kinds[*kind].cells];
-        known.insert_full((*kind, own)).0
+        let of_agent = &sets[first..first + system.kinds[*kind].cells];
+        known.insert_full((*kind, of_agent)).0
     };
     system.agents.enumerate().map(class).collect()
 }

@@ -60,8 +60,10 @@ pub(super) fn first_initial_values(
             }
         } else {
             let mut evaluator = Evaluator::new(system, &cells, rules.width);
-            let failing =
-                system.assumptions.iter().filter_map(|it| refuting_prefix(&mut evaluator, &it.formula));
+            let failing = system
+                .assumptions
+                .iter()
+                .filter_map(|assumption| refuting_prefix(&mut evaluator, &assumption.formula));
             let skipped = numbers.iter_mut().zip(&system.initial).skip(failing.min().unwrap_or(cells.len()));
             skipped.for_each(|(number, initial)| *number = initial.count() - 1);
         }

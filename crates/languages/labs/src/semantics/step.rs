@@ -543,10 +543,10 @@ impl<'a> Stepper<'a> {
         choices: &mut Choices,
     ) -> Result<Vec<AgentId>, Halt> {
         let mut candidates = Vec::new();
-        for (candidate, own) in self.system.agents.enumerate() {
+        for (candidate, actual) in self.system.agents.enumerate() {
             evaluator.second = Some(candidate);
             if evaluator.second != evaluator.first
-                && kind.is_none_or(|kind| kind == *own)
+                && kind.is_none_or(|kind| kind == *actual)
                 && condition.map_or(Ok(true), |condition| evaluator.is_true(condition, choices))?
             {
                 candidates.push(candidate);

@@ -89,13 +89,13 @@ fn send(system: &System, offer: Option<&Offer>) -> Attempt {
 }
 
 fn get(system: &System, getter: Executed, exchanges: &[Exchange]) -> Attempt {
-    let own = exchanges.iter().filter(|exchange| exchange.getter == getter);
-    let is_enabled = own.clone().any(|exchange| exchange.step.is_ok());
+    let of_getter = exchanges.iter().filter(|exchange| exchange.getter == getter);
+    let is_enabled = of_getter.clone().any(|exchange| exchange.step.is_ok());
     let outcome = if is_enabled { "GET can be served" } else { "GET waits: no instance supplies it" };
     Attempt {
         outcome: outcome.to_owned(),
         is_enabled,
-        reactions: own.map(|exchange| supplier(system, exchange)).collect(),
+        reactions: of_getter.map(|exchange| supplier(system, exchange)).collect(),
     }
 }
 

@@ -229,13 +229,13 @@ struct Scope<'a> {
 }
 
 impl Compiler<'_> {
-    /// Returns the bounds of each place, for an agent of kind `own` and a partner of kind `other`.
-    fn bounds(&self, own: AgentId, other: Option<AgentId>) -> impl Fn(Place) -> Bounds + '_ {
+    /// Returns the bounds of each place, for an agent of kind `own_kind` and a partner of kind `other`.
+    fn bounds(&self, own_kind: AgentId, other: Option<AgentId>) -> impl Fn(Place) -> Bounds + '_ {
         let local = |agent: AgentId, at: LocalId| {
             of_type(self.system, self.system.agents[agent].locals.get(at).map(|declared| declared.ty))
         };
         move |place| match place {
-            Place::Own(at) => local(own, at),
+            Place::Own(at) => local(own_kind, at),
             Place::Other(at) => other.map_or(ANY, |other| local(other, at)),
             Place::Sent(at) => of_type(self.system, self.system.messages.get(at).map(|declared| declared.ty)),
             Place::Channel => of_type(self.system, Some(Type::Channel)),
@@ -243,8 +243,8 @@ impl Compiler<'_> {
         }
     }
 
-    fn code(&self, own: AgentId, expr: &Expr, scope: Scope<'_>) -> Code<Place> {
-        let bounds = self.bounds(own, scope.other);
+    fn code(&self, own_kind: AgentId, expr: &Expr, scope: Scope<'_>) -> Code<Place> {
+        let bounds = self.bounds(own_kind, scope.other);
         compile(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Place::Own(*at)),
             Atom::Myself => Code::Atom(Place::Myself),

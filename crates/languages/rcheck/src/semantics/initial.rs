@@ -217,9 +217,9 @@ impl InitialStates {
 
     fn nth(&self, mut number: usize) -> State {
         let mut locals = vec![Vec::new(); self.values.len()];
-        for (at, own) in locals.iter_mut().enumerate().rev() {
+        for (at, of_agent) in locals.iter_mut().enumerate().rev() {
             let values = &self.values[InstanceId::new(at)];
-            own.clone_from(&values[number % values.len()]);
+            of_agent.clone_from(&values[number % values.len()]);
             number /= values.len();
         }
         State { locations: vec![0; locals.len()], locals }

@@ -60,27 +60,28 @@ impl Engine for Bounded<'_> {
             all.push(Progress { id, goal, finding: is_liveness.then(|| Finding::unknown(needs_all_runs())) });
         }
 
-        let mut instances =
-            selected.all(&model.core.system, model.subject().signature(all.iter().map(|own| own.goal)));
+        let mut instances = selected
+            .all(&model.core.system, model.subject().signature(all.iter().map(|property| property.goal)));
         let mut examined = 0;
         while all.iter().any(Progress::is_open)
             && let Some(net) = instances.next(budget).transpose()
         {
-            let open = all.iter_mut().filter(|own| own.is_open()).collect_vec();
+            let open = all.iter_mut().filter(|property| property.is_open()).collect_vec();
             let findings = match net.map_err(Declined::from).and_then(|net| self.examine(&net, &open, budget))
             {
                 Ok(findings) => findings,
                 Err(declined) => vec![declined.finding()?; open.len()],
             };
             examined += usize::from(!findings.is_empty());
-            for (own, mut finding) in open.into_iter().zip(findings) {
+            for (property, mut finding) in open.into_iter().zip(findings) {
                 // Each instance has its own distribution of runs, so frequencies are not added up.
-                for detail in finding.details.iter_mut().filter(|own| own.key == "simulation" && examined > 1)
+                for detail in
+                    finding.details.iter_mut().filter(|detail| detail.key == "simulation" && examined > 1)
                 {
                     detail.text = format!("in the last of {examined} simulated instances, {}", detail.text);
                     detail.value["instances"] = examined.into();
                 }
-                own.finding = Some(finding);
+                property.finding = Some(finding);
             }
         }
 
@@ -111,8 +112,9 @@ impl Bounded<'_> {
             return Ok(Vec::new());
         }
 
-        let own = open.iter().map(|own| tasks(model, instance, own.goal)).flatten_ok().try_collect()?;
-        let ground = &Ground::new(instance, own, budget).map_err(not_built)?;
+        let all_tasks =
+            open.iter().map(|property| tasks(model, instance, property.goal)).flatten_ok().try_collect()?;
+        let ground = &Ground::new(instance, all_tasks, budget).map_err(not_built)?;
         assert_eq!(ground.tasks.len(), open.len(), "only liveness has several obligations");
         let ids = ground.tasks.indices().collect_vec();
         let space = commands::space(Box::new(ground), options, budget)?;
@@ -124,8 +126,8 @@ impl Bounded<'_> {
 
         let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
         let mut findings = Vec::new();
-        for (id, own) in ids.into_iter().zip(open) {
-            findings.push(match space.search(id, &limits.part((own.id, options.max_steps))) {
+        for (id, property) in ids.into_iter().zip(open) {
+            findings.push(match space.search(id, &limits.part((property.id, options.max_steps))) {
                 Ok(searched) => bounded(searched.finding, options.max_steps),
                 Err(declined) => declined.finding()?,
             });

@@ -99,9 +99,11 @@ fn review_equation() -> Advice {
 /// Returns the advice to write the equation of a variable of a type `0..#C`.
 fn state_equation(protocol: &Protocol, counter: VariableId) -> Advice {
     let names = protocol.operand_names(counter);
-    let quantifiers =
-        names.iter().map(|own| format!("forall {} in {}: ", own.name, protocol.type_name(&own.ty))).join("");
-    let mut operands = names.into_iter().map(|own| own.name);
+    let quantifiers = names
+        .iter()
+        .map(|local| format!("forall {} in {}: ", local.name, protocol.type_name(&local.ty)))
+        .join("");
+    let mut operands = names.into_iter().map(|local| local.name);
     let owner = protocol.variables[counter].owner.and_then(|_| operands.next());
     let place = protocol.place_text(counter, owner.as_deref(), &operands.collect_vec());
 

@@ -101,8 +101,9 @@ fn rows(model: &RewritingModel, instance: &Instance<'_>, before: &State, step: O
 
     let owners = components.indices().filter(|id| !instance.is_passive(*id));
     let rows = [None].into_iter().chain(owners.map(Some)).map(|owner| {
-        let own = entries.remove(&owner).unwrap_or_default();
-        let pairs = bindings(instance, &own, before).into_iter().zip(bindings(instance, &own, after));
+        let of_owner = entries.remove(&owner).unwrap_or_default();
+        let pairs =
+            bindings(instance, &of_owner, before).into_iter().zip(bindings(instance, &of_owner, after));
         let cells = pairs.map(|(before, after)| Cell {
             after: (after.value != before.value).then_some(after.value),
             before,
@@ -330,7 +331,7 @@ fn abstractions(translation: &Translation<'_>) -> Option<String> {
     }
 
     let mut parameters = protocol.actions.iter().flat_map(|action| &action.parameters);
-    if parameters.any(|own| own.ty.member().is_some_and(|member| member.component().is_some())) {
+    if parameters.any(|parameter| parameter.ty.member().is_some_and(|member| member.component().is_some())) {
         all.push("knows only which components a chosen set may contain".to_owned());
     }
     (!all.is_empty()).then(|| format!("for all sizes, the prover {}", words::listed(&all)))

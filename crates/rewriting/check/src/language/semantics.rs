@@ -431,14 +431,14 @@ impl Semantics for Reference<'_> {
             .components(self.instance)
             .into_iter()
             .filter(|argument| !self.instance.is_passive(*argument))
-            .chain(ports.clone().map(|own| own.component))
+            .chain(ports.clone().map(|participant| participant.component))
             .unique()
             .collect_vec();
         let participant = |&component: &ComponentId| {
             let port = ports
                 .clone()
-                .find(|own| own.component == component)
-                .map(|own| &protocol.architecture.ports[own.port]);
+                .find(|participant| participant.component == component)
+                .map(|participant| &protocol.architecture.ports[participant.port]);
             Participant { agent: self.name(component), action: port.cloned().unwrap_or_default() }
         };
         let mut event = Event {

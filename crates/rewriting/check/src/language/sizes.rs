@@ -124,8 +124,8 @@ fn maximum_counts(system: &System, total: usize) -> Option<Counts> {
     while std::mem::take(&mut is_changed) {
         for rule in system.rules.iter() {
             work = work.checked_sub(system.types.len())?;
-            let own = created_by(system, [rule]);
-            let mut sums = Maxima::from([(own.iter().sum(), own)]);
+            let created = created_by(system, [rule]);
+            let mut sums = Maxima::from([(created.iter().sum(), created)]);
             for call in rule.predicate_atoms() {
                 let below = &maxima[call.predicate.index()];
                 for ((size, counts), (more, added)) in

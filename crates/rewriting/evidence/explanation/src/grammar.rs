@@ -37,19 +37,19 @@ pub(crate) fn starts(
     loop {
         let mut has_grown = false;
         for production in productions {
-            let mut own = BTreeSet::from([0]);
+            let mut of_rule = BTreeSet::from([0]);
             for (atom, weights) in system.rules[production.rule].instance_atoms().zip(&production.places) {
-                own = add(&own, &atom.initial.iter().map(|state| weights[state.index()]).collect());
+                of_rule = add(&of_rule, &atom.initial.iter().map(|state| weights[state.index()]).collect());
             }
             for child in &production.children {
-                own = add(&own, sums.get(child).unwrap_or(&BTreeSet::new()));
-                if own.len() > MAX_SUMS {
+                of_rule = add(&of_rule, sums.get(child).unwrap_or(&BTreeSet::new()));
+                if of_rule.len() > MAX_SUMS {
                     return None;
                 }
             }
             let known = sums.entry(production.shape).or_default();
             let before = known.len();
-            known.extend(own);
+            known.extend(of_rule);
             has_grown |= known.len() > before;
             if known.len() > MAX_SUMS {
                 return None;

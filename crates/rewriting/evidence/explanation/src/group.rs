@@ -95,15 +95,18 @@ fn generalizations(system: &System, kind: InvariantKind, net: &Net, set: Set) ->
     let contents: Vec<Content> =
         net.components().iter().map(|component| component.component_type).zip(set).collect();
     let defaults = system.types.enumerate().map(|(id, component)| {
-        let own = contents.iter().filter(|content| content.0 == id).map(|content| content.1.clone());
-        std::iter::once(vec![0; component.states.len()]).chain(own).unique().collect_vec()
+        let of_type = contents.iter().filter(|content| content.0 == id).map(|content| content.1.clone());
+        std::iter::once(vec![0; component.states.len()]).chain(of_type).unique().collect_vec()
     });
 
     let mut groups = Vec::new();
     for others in defaults.multi_cartesian_product().take(MAX_READINGS) {
         let others: IndexVec<TypeId, Weights> = others.into_iter().collect();
-        let chosen =
-            contents.iter().filter(|(component, own)| others[*component] != *own).cloned().collect_vec();
+        let chosen = contents
+            .iter()
+            .filter(|(component, weights)| others[*component] != *weights)
+            .cloned()
+            .collect_vec();
         if chosen.len() <= MAX_CHOSEN {
             let orders =
                 chosen.iter().cloned().permutations(chosen.len()).filter(|order| !order.iter().all_equal());
@@ -158,7 +161,8 @@ impl SymmetricGroup {
 
         let mut sets = Vec::new();
         for ids in choices.take(MAX_SETS) {
-            let mut set: Set = components.iter().map(|own| self.others[own.component_type].clone()).collect();
+            let mut set: Set =
+                components.iter().map(|component| self.others[component.component_type].clone()).collect();
             for (id, (_, weights)) in ids.iter().zip(&self.chosen) {
                 set[id.index()].clone_from(weights);
             }
@@ -183,7 +187,10 @@ impl SymmetricGroup {
                     for (atom, share) in rule.atoms.iter().zip(shares) {
                         match atom {
                             Atom::Instance(instance) => places.push(
-                                share.first().map_or(&self.others[instance.component], |own| &own.1).clone(),
+                                share
+                                    .first()
+                                    .map_or(&self.others[instance.component], |content| &content.1)
+                                    .clone(),
                             ),
                             Atom::Predicate(call) => children.push(
                                 *numbers.entry((call.predicate, share)).or_insert_with_key(|new| {

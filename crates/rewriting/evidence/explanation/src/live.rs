@@ -35,10 +35,10 @@ pub fn lemmas(certificate: &LivenessCertificate) -> Vec<String> {
         Exclusion::Alone { own: None, others } => {
             format!("the components are never all in {}", either(others.iter()))
         }
-        Exclusion::Alone { own: Some(own), others } => {
+        Exclusion::Alone { own: Some(states), others } => {
             format!(
                 "no component is in {} while all others are in {}",
-                either(own.iter()),
+                either(states.iter()),
                 either(others.iter())
             )
         }

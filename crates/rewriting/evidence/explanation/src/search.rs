@@ -60,11 +60,11 @@ impl<'a> Search<'a> {
             Search { system, net, budget, solver, places, always, clauses: 0, scratch: Vec::new() };
         search.clause([always]);
         for (id, component) in net.components().enumerate() {
-            let own: Vec<Lit> =
+            let places: Vec<Lit> =
                 (0..component.state_count).map(|state| search.place((id, StateId::new(state)))).collect();
-            search.clause(own.iter().copied());
-            for (at, place) in own.iter().enumerate() {
-                own[..at].iter().for_each(|other| search.clause([!*place, !*other]));
+            search.clause(places.iter().copied());
+            for (at, place) in places.iter().enumerate() {
+                places[..at].iter().for_each(|other| search.clause([!*place, !*other]));
             }
         }
         let found = search.formula(error)?;
@@ -248,9 +248,9 @@ impl<'a> Search<'a> {
                 let most = i64::try_from(count.bound).unwrap_or(i64::MAX).saturating_add(1);
                 let weight = |id: ComponentId, state: StateId| {
                     let component_type = net.components()[id].component_type;
-                    let mut own =
+                    let mut terms =
                         count.weights.iter().filter(|term| (term.0, term.1) == (component_type, state));
-                    own.next().map_or(0, |term| i64::try_from(term.2).unwrap_or(i64::MAX))
+                    terms.next().map_or(0, |term| i64::try_from(term.2).unwrap_or(i64::MAX))
                 };
                 let sums = self.sums(weight, |sum| sum.min(most))?;
                 let holds = self.fresh();

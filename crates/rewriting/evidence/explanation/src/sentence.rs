@@ -45,8 +45,12 @@ pub(crate) fn of_set(system: &System, net: &Net, set: &Set, claim: Claim) -> Wor
     let mut terms = Vec::new();
     for (component, weights) in net.components().iter().zip(set) {
         let states = weighted_states(system, component.component_type, weights);
-        for weight in states.iter().map(|own| own.weight).unique() {
-            let names = states.iter().filter(|own| own.weight == weight).map(|own| &own.state).join(" or ");
+        for weight in states.iter().map(|weighted| weighted.weight).unique() {
+            let names = states
+                .iter()
+                .filter(|weighted| weighted.weight == weight)
+                .map(|weighted| &weighted.state)
+                .join(" or ");
             terms.push((weight, format!("[{} {names}]", component.name)));
         }
     }

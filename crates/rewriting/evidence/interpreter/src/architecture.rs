@@ -112,9 +112,9 @@ impl<'a> Architecture<'a> {
 
         for position in 0..architecture.nodes.len() {
             let node = &architecture.nodes[position];
-            let (own, below): (Vec<_>, Vec<_>) =
+            let (created, below): (Vec<_>, Vec<_>) =
                 node.components.clone().partition(|at| architecture.components[*at].node == Some(position));
-            architecture.above.extend(own.into_iter().cartesian_product(below));
+            architecture.above.extend(created.into_iter().cartesian_product(below));
 
             let components = node.variables.iter().map(|(name, fresh)| (*name, architecture.created[fresh]));
             let site = Site { node: Some(position), components: components.collect() };
@@ -374,8 +374,8 @@ impl<'a> Architecture<'a> {
             Relation::Below => self.above.contains(&(y, x)),
             Relation::Closure(link) => self.reaches(text(link), x, y),
             Relation::Within(predicate) => {
-                let own = self.enclosing(self.components[x].node, text(predicate))?;
-                own.is_some() && own == self.enclosing(self.components[y].node, text(predicate))?
+                let around_x = self.enclosing(self.components[x].node, text(predicate))?;
+                around_x.is_some() && around_x == self.enclosing(self.components[y].node, text(predicate))?
             }
             Relation::Meets(p, q) => {
                 let [p, q] = [p, q].map(|port| port.as_ref().map(text));
@@ -398,5 +398,7 @@ fn is_on(component: usize, side: Side, other: usize) -> bool {
 }
 
 fn takes_part(participants: &[Participant<'_>], component: usize, port: Option<&str>) -> bool {
-    participants.iter().any(|own| own.component == component && port.is_none_or(|port| port == own.port))
+    participants.iter().any(|participant| {
+        participant.component == component && port.is_none_or(|port| port == participant.port)
+    })
 }

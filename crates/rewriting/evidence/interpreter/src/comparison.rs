@@ -250,8 +250,8 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
     if system.bounded.is_empty() {
         return trees(system, budget);
     }
-    let own = trees(&system.without_bounds(), budget)?;
-    let pairs = own.iter().cycle().zip(BOUNDS.iter().cycle()).take(own.len().max(BOUNDS.len()));
+    let own_trees = trees(&system.without_bounds(), budget)?;
+    let pairs = own_trees.iter().cycle().zip(BOUNDS.iter().cycle()).take(own_trees.len().max(BOUNDS.len()));
     Ok(pairs.map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound))).collect())
 }
 

@@ -262,8 +262,8 @@ impl<'a> Declarations<'a> {
 
     /// Whether some variable with this name holds a set, possibly in a field.
     pub(crate) fn may_be_set(&self, name: &str) -> bool {
-        let own = self.components.values().flat_map(|ty| &ty.variables);
-        self.shared.iter().chain(own).any(|variables| {
+        let fields = self.components.values().flat_map(|ty| &ty.variables);
+        self.shared.iter().chain(fields).any(|variables| {
             variables.declared.iter().any(|declared| declared.name.text == name)
                 && self.ty(&variables.domain).is_ok_and(|ty| ty.has_set())
         })

@@ -135,7 +135,7 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Index(inner, _) | Kind::Parenthesized(inner) => self.may_be_compound(inner),
             Kind::If(operands) => operands[1..].iter().any(|branch| self.may_be_compound(branch)),
             Kind::Binary(Operator::Arithmetic(_), operands) => {
-                operands.iter().any(|own| self.may_be_compound(own))
+                operands.iter().any(|operand| self.may_be_compound(operand))
             }
             _ => false,
         }

@@ -76,9 +76,9 @@ impl<'a> Scope<'a, '_> {
         let each = |requirement: &dyn Fn(bool, bool) -> Requirement| {
             let mut requirements = Requirements::new();
             for component in all.clone().filter(|component| self.can_be_among(*component, subjects)) {
-                let own =
+                let response =
                     requirement(self.is_among(component, &live.from), self.is_among(component, &live.to));
-                requirements.insert(vec![Value::Component(component)], own);
+                requirements.insert(vec![Value::Component(component)], response);
             }
             requirements
         };
@@ -106,10 +106,10 @@ impl<'a> Scope<'a, '_> {
 
     /// Whether the type of a component has one of the listed states.
     fn can_be_among(&self, component: usize, list: &[States]) -> bool {
-        let own = self.interpreter.architecture.components[component].ty;
+        let actual = self.interpreter.architecture.components[component].ty;
         list.iter().any(|states| match states {
-            States::Named(None, state) => own.states.contains(&text(state)),
-            States::Named(Some(ty), _) | States::All(ty) => own.name == ty.text,
+            States::Named(None, state) => actual.states.contains(&text(state)),
+            States::Named(Some(ty), _) | States::All(ty) => actual.name == ty.text,
         })
     }
 }

@@ -85,7 +85,7 @@ pub(crate) struct SyntaxInterpreter<'a> {
 impl<'a> Place<'a> {
     pub(crate) fn field(&self, name: &'a str) -> Outcome<Place<'a>> {
         if let Type::Record(fields) = &self.ty
-            && let Some((_, ty)) = fields.iter().find(|(own, _)| *own == name)
+            && let Some((_, ty)) = fields.iter().find(|(field, _)| *field == name)
         {
             return Ok(self.part(Selector::Field(name), ty));
         }
@@ -327,7 +327,7 @@ impl<'a> SyntaxInterpreter<'a> {
             }
             Effect::Remove(members) => {
                 place.is_beyond
-                    && members.iter().map(singleton).any(|own| place.ty.contains(&own) && fits(&own))
+                    && members.iter().map(singleton).any(|set| place.ty.contains(&set) && fits(&set))
             }
         }
     }

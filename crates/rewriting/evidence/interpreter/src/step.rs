@@ -83,7 +83,8 @@ impl<'a> SyntaxInterpreter<'a> {
     pub(crate) fn is_deadlock(&self, state: &[Value<'a>]) -> Outcome<bool> {
         let are_all_final = self.architecture.all().all(|component| {
             let finals = &self.architecture.components[component].ty.finals;
-            self.state_of(component, state).is_some_and(|own| finals.iter().any(|set| set.contains(own)))
+            self.state_of(component, state)
+                .is_some_and(|current| finals.iter().any(|set| set.contains(current)))
         });
         let has_ended = are_all_final && !self.architecture.components.is_empty();
         if has_ended || self.has_step(state, |_| true)? {
@@ -234,8 +235,10 @@ impl<'a, 's> Steps<'a, 's> {
 impl<'a> Scope<'a, '_> {
     /// Whether a component is in a source state of a transition, whose guard holds or has a runtime error.
     fn is_ready(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<bool> {
-        let is_source =
-            self.interpreter.state_of(owner, self.state).is_some_and(|own| transition.from.contains(own));
+        let is_source = self
+            .interpreter
+            .state_of(owner, self.state)
+            .is_some_and(|current| transition.from.contains(current));
         Ok(is_source && unless_fault(self.all_hold(transition.guard))? != Some(false))
     }
 

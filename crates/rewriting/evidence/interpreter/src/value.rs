@@ -159,8 +159,8 @@ pub(crate) fn canonical(mut values: Vec<Value<'_>>) -> Vec<Value<'_>> {
 
     for value in &mut values {
         value.visit_data(&mut |sort, number| {
-            let of_sort = used.iter().filter(|(own, _)| *own == sort);
-            *number = of_sort.take_while(|(_, own)| own != number).count() as i64;
+            let of_sort = used.iter().filter(|(other, _)| *other == sort);
+            *number = of_sort.take_while(|(_, other)| other != number).count() as i64;
         });
     }
     values

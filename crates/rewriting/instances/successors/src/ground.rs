@@ -192,9 +192,9 @@ impl Grounder<'_> {
         self.start(arguments.len())?;
         let mut references = arguments.iter().copied();
         for parameter in &action.parameters {
-            let own = parameter.ty.component().and_then(|_| references.next());
-            let value = match own {
-                Some(own) => number(reference(own)),
+            let component = parameter.ty.component().and_then(|_| references.next());
+            let value = match component {
+                Some(component) => number(reference(component)),
                 None => self.choose(values_of(self.instance, &parameter.ty), TRUE),
             };
             self.bind(parameter.id, value);

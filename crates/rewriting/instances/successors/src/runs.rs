@@ -37,8 +37,8 @@ pub fn runs<'a>(
 ) -> Result<Runs<'a>, NotBuilt> {
     let mut ground = Vec::new();
     let mut tests = Vec::<(_, Test<'a>)>::new();
-    for (id, own) in (0..).map(AtomId).zip(atoms) {
-        match (atom(instance, &system.commands, own, budget), own) {
+    for (id, written) in (0..).map(AtomId).zip(atoms) {
+        match (atom(instance, &system.commands, written, budget), written) {
             (Err(NotBuilt::TooLarge(_)), Atom::Condition(Expr { kind: ExprKind::Formula(formula), .. })) => {
                 let check = ErrorCheck::new(&instance.protocol.architecture, instance.net, formula);
                 tests.push((

@@ -35,8 +35,8 @@ enum Steps {
 impl FairAction {
     /// Returns the action of `step`, a transition of `net`, which is an instance of `system`.
     pub fn of(system: &System, net: &Net, fairness: &Fairness, step: &NetTransition) -> FairAction {
-        let type_of = |own: &Move| net.components()[own.component].component_type;
-        let written = |own: &Move| fairness.written(type_of(own), own.transition);
+        let type_of = |local_move: &Move| net.components()[local_move.component].component_type;
+        let written = |local_move: &Move| fairness.written(type_of(local_move), local_move.transition);
 
         let Some(id) = step.interaction else {
             let component = step.moves[0].component;
@@ -50,7 +50,9 @@ impl FairAction {
         let interaction = &system.rules[step.rule].interactions[id];
         if let Some(case) = fairness.cases.get(&(step.rule, id)) {
             let picked = case.parameters.iter().zip(&step.moves[interaction.participants.len()..]);
-            let picked = picked.filter_map(|(parameter, own)| Some(((*parameter)?, own.component))).collect();
+            let picked = picked
+                .filter_map(|(parameter, local_move)| Some(((*parameter)?, local_move.component)))
+                .collect();
             let steps = Steps::Cases {
                 node: step.node,
                 action: case.action,
@@ -61,7 +63,8 @@ impl FairAction {
         }
 
         let named = |variable| {
-            &step.moves[interaction.participants.iter().take_while(|own| own.1 != variable).count()]
+            &step.moves
+                [interaction.participants.iter().take_while(|participant| participant.1 != variable).count()]
         };
         let class = fairness.class(system, (step.rule, id), |variable| type_of(named(variable)));
         let steps = match class.union {
@@ -70,10 +73,15 @@ impl FairAction {
             }
             None => {
                 let picked = interaction.quantified.iter().filter(|term| term.quantifier == Quantifier::Some);
-                let ports =
-                    interaction.participants.iter().map(|own| own.0).chain(picked.map(|term| term.port));
-                let divided = ports.zip(&step.moves).map(|(port, own)| {
-                    fairness.divides(class, type_of(own), port).then(|| (own.component, written(own)))
+                let ports = interaction
+                    .participants
+                    .iter()
+                    .map(|participant| participant.0)
+                    .chain(picked.map(|term| term.port));
+                let divided = ports.zip(&step.moves).map(|(port, local_move)| {
+                    fairness
+                        .divides(class, type_of(local_move), port)
+                        .then(|| (local_move.component, written(local_move)))
                 });
                 Steps::Interaction { node: step.node, interaction: id, divided: divided.collect() }
             }

@@ -75,10 +75,13 @@ impl Roles {
             menus.extend(covered.members.iter().map(|menu| (role, menu)));
         }
         menus.sort_by_key(|&(role, menu)| (menu.component, role));
-        let member = |own: &[(Role, &Menu)]| Member {
-            component: own[0].1.component,
-            moves: own.iter().flat_map(|&(role, menu)| menu.moves.iter().map(move |&m| (role, m))).collect(),
-            is_optional: own.iter().all(|(role, _)| role.picks() != 0),
+        let member = |menus: &[(Role, &Menu)]| Member {
+            component: menus[0].1.component,
+            moves: menus
+                .iter()
+                .flat_map(|&(role, menu)| menu.moves.iter().map(move |&m| (role, m)))
+                .collect(),
+            is_optional: menus.iter().all(|(role, _)| role.picks() != 0),
         };
         let named = quantified_interaction.named.iter().map(|menu| member(&[(Role::Named, menu)]));
         let others = menus.chunk_by(|one, other| one.1.component == other.1.component).map(member);

@@ -401,9 +401,13 @@ impl Net {
         self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted))
             || self.roles().iter().any(|roles| {
                 let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
-                moves.filter(|local_move| wanted(local_move) && is_ready(local_move)).any(|own| {
+                moves.filter(|local_move| wanted(local_move) && is_ready(local_move)).any(|candidate| {
                     let with_it = roles.such_that(|id, one| {
-                        if id == own.component { one == Some(own) } else { one.is_none_or(is_ready) }
+                        if id == candidate.component {
+                            one == Some(candidate)
+                        } else {
+                            one.is_none_or(is_ready)
+                        }
                     });
                     with_it.count() > 0
                 })
@@ -429,7 +433,7 @@ impl Net {
     /// The display name of any step. Components covered by an `all` are not listed:
     /// `write(Cache#1) all kill`.
     pub fn step_name(&self, system: &System, step: &NetTransition) -> String {
-        let own = step.split(system).0.iter().map(|m| {
+        let named = step.split(system).0.iter().map(|m| {
             let component = &self.components[m.component];
             let component_type = &system.types[component.component_type];
             match component_type.transitions[m.transition].port {
@@ -443,7 +447,7 @@ impl Net {
         let quantified =
             step.interaction.iter().flat_map(|&id| &system.rules[step.rule].interactions[id].quantified);
         let all = quantified.filter(|term| term.quantifier == Quantifier::All);
-        itertools::join(own.chain(all.map(|term| format!("all {}", system.ports[term.port]))), " ")
+        itertools::join(named.chain(all.map(|term| format!("all {}", system.ports[term.port]))), " ")
     }
 }
 

@@ -174,8 +174,8 @@ impl Imported {
     pub fn print(&self) -> String {
         let print = |items: &[Item]| {
             let section = Section::of_item(&items[0]);
-            let own = self.comments.iter().filter(|(owner, _)| *owner == section);
-            let comments: Vec<_> = own.map(|(_, comment)| *comment).collect();
+            let of_section = self.comments.iter().filter(|(owner, _)| *owner == section);
+            let comments: Vec<_> = of_section.map(|(_, comment)| *comment).collect();
             let mut items = items.to_vec();
             if let (Item::Component(component), Some(last)) = (&mut items[0], comments.last()) {
                 // The comments of the arrays belong between the braces, unless they may be the header of the file.

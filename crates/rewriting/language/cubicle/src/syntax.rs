@@ -158,7 +158,7 @@ impl Formula {
     /// Returns both orders of the operands, if the formula is this comparison.
     pub(crate) fn sides(&self, comparison: Comparison) -> impl Iterator<Item = [&Term; 2]> {
         let sides = match &self.kind {
-            FormulaKind::Compare(own, [left, right]) if *own == comparison => {
+            FormulaKind::Compare(actual, [left, right]) if *actual == comparison => {
                 Some([[left, right], [right, left]])
             }
             _ => None,

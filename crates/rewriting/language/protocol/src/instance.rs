@@ -172,7 +172,9 @@ impl<'a> Instance<'a> {
     ) -> Result<Self, NotBuilt> {
         let system = &protocol.architecture;
         let mut members: IndexVec<TypeId, Vec<i64>> = system.types.iter().map(|_| Vec::new()).collect();
-        net.components().enumerate().for_each(|(id, own)| members[own.component_type].push(reference(id)));
+        net.components()
+            .enumerate()
+            .for_each(|(id, component)| members[component.component_type].push(reference(id)));
         let mut instance = Instance {
             protocol,
             net,
@@ -367,9 +369,10 @@ impl<'a> Instance<'a> {
         for (ty, index) in self.protocol.variables[variable].indices.iter().zip(indices) {
             let (position, count) = match &ty.domain {
                 Domain::Enumeration(values) => (values.binary_search(index).ok()?, values.len()),
-                Domain::Component(own) => {
-                    (self.members[*own].binary_search(index).ok()?, self.members[*own].len())
-                }
+                Domain::Component(component_type) => (
+                    self.members[*component_type].binary_search(index).ok()?,
+                    self.members[*component_type].len(),
+                ),
                 _ if !ty.contains(*index) => return None,
                 Domain::Range { low, high } => ((index - low) as usize, (high - low + 1) as usize),
                 _ => (*index as usize, 2),
@@ -396,7 +399,7 @@ impl<'a> Instance<'a> {
         let of = |component| {
             let states = self.protocol.states[self.type_of(component)].as_ref()?;
             let value = state[self.state_slot(component)?];
-            states.values.iter().position(|own| *own == value)
+            states.values.iter().position(|other| *other == value)
         };
         self.net.components().indices().map(|component| StateId::new(of(component).unwrap_or(0))).collect()
     }

@@ -42,11 +42,11 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
     protocol
         .responses
         .iter()
-        .flat_map(|own| own.from.iter().chain([&own.to]))
+        .flat_map(|response| response.from.iter().chain([&response.to]))
         .for_each(|side| side.visit(&mut note));
 
     let mut varying: FxHashSet<_> =
-        protocol.overrides.iter().flat_map(|own| &own.values).map(|(id, _)| *id).collect();
+        protocol.overrides.iter().flat_map(|atom| &atom.values).map(|(id, _)| *id).collect();
     for body in protocol.bodies() {
         Statement::visit(&body.block, &mut |statement| {
             if let Statement::Assign { place, .. } = statement {

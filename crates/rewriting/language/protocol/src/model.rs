@@ -277,7 +277,9 @@ impl Protocol {
         owner: TypeId,
         port: PortId,
     ) -> impl Iterator<Item = (PortTransitionId, &PortTransition)> {
-        self.port_transitions.enumerate().filter(move |(_, own)| own.port == port && own.arrow.owner == owner)
+        self.port_transitions
+            .enumerate()
+            .filter(move |(_, transition)| transition.port == port && transition.arrow.owner == owner)
     }
 
     /// Whether `name` is a constant, a shared variable, a value or a definition, which no quantifier may hide.

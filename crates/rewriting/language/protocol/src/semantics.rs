@@ -156,8 +156,9 @@ impl<'a> Interpreter<'a> {
             false => values.iter().copied().unique().collect_vec(),
         };
         let orders: Known = self.known(state).enumerate().map(order).collect();
-        let rank =
-            |slot, value| orders[self.instance.slot_type(slot).sort()?].iter().position(|own| *own == value);
+        let rank = |slot, value| {
+            orders[self.instance.slot_type(slot).sort()?].iter().position(|other| *other == value)
+        };
         state.enumerate().map(|(slot, &value)| rank(slot, value).map_or(value, |rank| rank as i64)).collect()
     }
 
@@ -401,17 +402,17 @@ impl<'a> Interpreter<'a> {
         // A transition whose guard has a fault counts as ready, so that the fault appears once its partners are.
         let mut ready = Vec::new();
         for &participant in participants {
-            let mut own = Vec::new();
+            let mut moves = Vec::new();
             for (id, transition) in self
                 .instance
                 .protocol
                 .transitions_on(self.instance.type_of(participant.component), participant.port)
             {
                 if guard(&transition.body, &[reference(participant.component)])? != Ok(false) {
-                    own.push((participant, id));
+                    moves.push((participant, id));
                 }
             }
-            ready.push(own);
+            ready.push(moves);
         }
         if ready.iter().map(Vec::len).fold(1, usize::saturating_mul) > MAX_STEPS {
             return Err(Stop::Work);
@@ -507,9 +508,9 @@ impl<'a> Interpreter<'a> {
     /// `final` at all.
     pub fn is_final(&self, state: &State) -> bool {
         let protocol = self.instance.protocol;
-        self.instance.marking(state).enumerate().all(|(component, &own)| {
+        self.instance.marking(state).enumerate().all(|(component, &control)| {
             let ty = self.instance.type_of(component);
-            protocol.architecture.types[ty].states[own].is_final
+            protocol.architecture.types[ty].states[control].is_final
         })
     }
 

@@ -150,19 +150,20 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
         }
 
         Origin::Interaction(id) => {
-            let own = &instance.interactions[id];
-            let rule = instance.net.tree().nodes[own.node].rule;
-            let written = &system.rules[rule].interactions[own.written];
+            let interaction = &instance.interactions[id];
+            let rule = instance.net.tree().nodes[interaction.node].rule;
+            let written = &system.rules[rule].interactions[interaction.written];
             let named = |variable| {
-                own.participants[written.participants.iter().take_while(|named| named.1 != variable).count()]
-                    .component
+                interaction.participants
+                    [written.participants.iter().take_while(|named| named.1 != variable).count()]
+                .component
             };
-            let class =
-                fairness.class(system, (rule, own.written), |variable| instance.type_of(named(variable)));
+            let class = fairness
+                .class(system, (rule, interaction.written), |variable| instance.type_of(named(variable)));
 
             let count = written.participants.len() + written.picked().count();
             let unit = match class.union {
-                Some((union, variable)) => Unit::Union(union, named(variable), Some(own.node)),
+                Some((union, variable)) => Unit::Union(union, named(variable), Some(interaction.node)),
                 None => {
                     let mut divided = Divided::new();
                     for (participant, transition) in
@@ -175,7 +176,7 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
                         );
                         divided.push(divides.then_some(participant.component).zip(*transition));
                     }
-                    Unit::Interaction(own.node, own.written, divided)
+                    Unit::Interaction(interaction.node, interaction.written, divided)
                 }
             };
             (unit, class.strength)
@@ -191,7 +192,7 @@ impl Assumption {
                 let components = label
                     .actors(instance)
                     .into_iter()
-                    .chain(label.participants.iter().map(|own| own.component));
+                    .chain(label.participants.iter().map(|participant| participant.component));
                 components.unique().map(|component| (Unit::Component(component), *strength)).collect()
             }
             Assumption::PerAction(fairness) => vec![action_of(fairness, instance, label)],
@@ -207,9 +208,9 @@ impl Assumption {
 impl Instance<'_> {
     /// Returns the component with this type and number, if the instance has it.
     pub fn numbered(&self, component: Component) -> Option<ComponentId> {
-        let mut own =
+        let mut of_type =
             self.net.components().indices().filter(|id| self.type_of(*id) == component.component_type);
-        own.nth(usize::try_from(component.number.checked_sub(1)?).ok()?)
+        of_type.nth(usize::try_from(component.number.checked_sub(1)?).ok()?)
     }
 
     /// Whether `selector` includes a step.
@@ -217,16 +218,18 @@ impl Instance<'_> {
         let is_owned = |owner, component| match owner {
             Owner::Any => true,
             Owner::Type(ty) => self.type_of(component) == ty,
-            Owner::Component(own) => self.numbered(own) == Some(component),
+            Owner::Component(numbered) => self.numbered(numbered) == Some(component),
         };
         match selector {
             Selector::Any => true,
-            Selector::Port(owner, port) => {
-                label.participants.iter().any(|own| own.port == port && is_owned(owner, own.component))
-            }
+            Selector::Port(owner, port) => label
+                .participants
+                .iter()
+                .any(|participant| participant.port == port && is_owned(owner, participant.component)),
             Selector::Action(owner, action) => {
                 label.origin == Origin::Action(action)
-                    && (owner == Owner::Any || label.arguments.iter().any(|own| is_owned(owner, *own)))
+                    && (owner == Owner::Any
+                        || label.arguments.iter().any(|argument| is_owned(owner, *argument)))
             }
         }
     }
@@ -260,8 +263,10 @@ impl Instance<'_> {
                 .net
                 .components()
                 .indices()
-                .filter(|own| places.iter().any(|(ty, _)| *ty == self.type_of(*own)));
-            concerned.map(|own| Obligation { component: Some(own), demand: demand(Some(own)) }).collect()
+                .filter(|component| places.iter().any(|(ty, _)| *ty == self.type_of(*component)));
+            concerned
+                .map(|component| Obligation { component: Some(component), demand: demand(Some(component)) })
+                .collect()
         };
         match live {
             Liveness::Terminates => whole(Demand::Formula(
@@ -269,12 +274,16 @@ impl Instance<'_> {
             )),
             Liveness::Eventually(goal) => whole(Demand::Formula(is_in(None, goal).finally())),
             Liveness::Recurs(goal) => whole(Demand::Formula(is_in(None, goal).finally().globally())),
-            Liveness::Response { from, to } => each(from, &|own| leads_to(is_in(own, from), is_in(own, to))),
+            Liveness::Response { from, to } => {
+                each(from, &|component| leads_to(is_in(component, from), is_in(component, to)))
+            }
             Liveness::ResponseBySome { from, to } => {
-                each(from, &|own| leads_to(is_in(own, from), is_in(None, to)))
+                each(from, &|component| leads_to(is_in(component, from), is_in(None, to)))
             }
             Liveness::PossibleSome(goal) => whole(Demand::Possible(self.is_in(None, goal))),
-            Liveness::PossibleEach(goal) => each(goal, &|own| Demand::Possible(self.is_in(own, goal))),
+            Liveness::PossibleEach(goal) => {
+                each(goal, &|component| Demand::Possible(self.is_in(component, goal)))
+            }
         }
     }
 
@@ -319,13 +328,14 @@ impl Instance<'_> {
     pub fn obligation(&self, ltl: &Ltl) -> Result<Obligation, Component> {
         let resolve = |atom: &Atom| match atom {
             Atom::State(component, state) => {
-                let own = self.numbered(*component).ok_or(*component)?;
-                Ok(Atom::Condition(self.is_in(Some(own), &vec![(component.component_type, *state)])))
+                let id = self.numbered(*component).ok_or(*component)?;
+                Ok(Atom::Condition(self.is_in(Some(id), &vec![(component.component_type, *state)])))
             }
             Atom::Step(
                 _,
-                Selector::Port(Owner::Component(own), _) | Selector::Action(Owner::Component(own), _),
-            ) if self.numbered(*own).is_none() => Err(*own),
+                Selector::Port(Owner::Component(component), _)
+                | Selector::Action(Owner::Component(component), _),
+            ) if self.numbered(*component).is_none() => Err(*component),
             other => Ok(other.clone()),
         };
         let formula =

@@ -50,7 +50,9 @@ impl System {
             Atom::Instance(instance) => instance.variable == variable,
             Atom::Predicate(call) => {
                 let mut all = call.arguments.iter().zip(&self.predicates[call.predicate].parameters);
-                all.any(|(own, parameter)| *own == variable && parameter.ownership == Ownership::Owned)
+                all.any(|(argument, parameter)| {
+                    *argument == variable && parameter.ownership == Ownership::Owned
+                })
             }
         })
     }

@@ -103,8 +103,8 @@ impl Plan<'_> {
             let factor = &product.factors[site];
             let below = factor.below.map_or(empty_sum, |key| below[key]);
             factor.roles.iter().fold(below, |values, (slot, role)| {
-                let own = algebra.intern(measure, members[*slot].values(self.system, measure, role));
-                algebra.product(values, own)
+                let factor = algebra.intern(measure, members[*slot].values(self.system, measure, role));
+                algebra.product(values, factor)
             })
         });
         factors.collect()

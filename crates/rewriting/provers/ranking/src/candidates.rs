@@ -337,8 +337,8 @@ impl<'a> Candidates<'a> {
     /// the member, and the number of each of `names`.
     fn roles(&self, names: &[Local]) -> Vec<(Vec<Local>, Vec<usize>)> {
         let waiters = self.monitor.waiters();
-        let roles = names.iter().map(|own| {
-            waiters.iter().positions(|waiter| waiter.ty == own.ty).map(Some).chain([None]).collect_vec()
+        let roles = names.iter().map(|name| {
+            waiters.iter().positions(|waiter| waiter.ty == name.ty).map(Some).chain([None]).collect_vec()
         });
 
         let mut ways = Vec::new();

@@ -48,8 +48,11 @@ fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> St
         return monitor.action_name(members);
     }
     let action = &monitor.protocol.actions[members[0]];
-    let positions =
-        action.parameters.iter().positions(|own| monitor.protocol.is_actor(&own.ty)).collect_vec();
+    let positions = action
+        .parameters
+        .iter()
+        .positions(|parameter| monitor.protocol.is_actor(&parameter.ty))
+        .collect_vec();
     if members.len() > 1 || action.arrow.is_some() || positions.len() != components.len() {
         return format!("{} of `{}`", monitor.action_name(members), components.join(", "));
     }

@@ -74,10 +74,12 @@ pub fn propose(protocol: &Protocol, budget: &Budget) -> Result<Vec<Order>, Stop>
     }
 
     // Phases with the same figures probably have the same members.
-    rated.sort_by_key(|own| (Reverse(own.edges), own.members));
-    rated.retain(|own| with_definitions(protocol, std::slice::from_ref(&own.order.definition)).is_ok());
-    rated.dedup_by_key(|own| (own.edges, own.members));
-    Ok(rated.into_iter().take(MAX_ORDERS).map(|own| own.order).collect())
+    rated.sort_by_key(|candidate| (Reverse(candidate.edges), candidate.members));
+    rated.retain(|candidate| {
+        with_definitions(protocol, std::slice::from_ref(&candidate.order.definition)).is_ok()
+    });
+    rated.dedup_by_key(|candidate| (candidate.edges, candidate.members));
+    Ok(rated.into_iter().take(MAX_ORDERS).map(|candidate| candidate.order).collect())
 }
 
 /// Returns the references of the component `owner`.
@@ -225,7 +227,7 @@ fn rate(samples: &Samples<'_>, ty: TypeId, budget: &Budget) -> Result<Vec<Rated>
 /// Writes the order of a phase, with a lemma for each relation. The direction compares a source's age with its target's.
 fn written(protocol: &Protocol, phase: &Template, oriented: &[(&Template, Ordering)]) -> Option<Order> {
     let text = |template: &Template, first: usize| {
-        let numbers = template.names.iter().map(|own| own.id).zip(first..).collect();
+        let numbers = template.names.iter().map(|name| name.id).zip(first..).collect();
         Printer { protocol, numbers, next: 2 }.text(&template.body, Level::And)
     };
     let [x, y] = [0, 1].map(|number| name(protocol, number));

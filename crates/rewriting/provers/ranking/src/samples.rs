@@ -189,7 +189,7 @@ impl<'a> Samples<'a> {
         // A walk that the caller's limit has cut short is not kept.
         let graphs = sampled.iter().map(|(_, graph)| graph);
         let values: usize = graphs
-            .flat_map(|it| it.states.first().map(|state| it.steps.len() * (state.len() + STEP_COST)))
+            .flat_map(|graph| graph.states.first().map(|state| graph.steps.len() * (state.len() + STEP_COST)))
             .sum();
         budget.spend((values / VALUES_PER_CHECK) as u64)?;
         self.instances.extend(sampled.filter(|(_, graph)| !graph.states.is_empty()));
@@ -221,9 +221,9 @@ fn unanimous(interpreter: &Interpreter<'_>, initial: &State) -> State {
     let slots = &interpreter.instance.slots;
     let mut state = initial.clone();
     for variable in interpreter.instance.protocol.variables.indices() {
-        let own = slots.indices().filter(|slot| slots[*slot].variable == variable).collect_vec();
+        let of_variable = slots.indices().filter(|slot| slots[*slot].variable == variable).collect_vec();
         let mut changed = state.clone();
-        own.iter().for_each(|slot| changed[*slot] = state[own[own.len() - 1]]);
+        of_variable.iter().for_each(|slot| changed[*slot] = state[of_variable[of_variable.len() - 1]]);
         if changed != state && interpreter.is_initial(&changed) == Ok(true) {
             state = changed;
         }

@@ -388,7 +388,7 @@ impl Search<'_> {
         let mut premises = Vec::new();
         for step in 0..self.waits.monitor.steps.len() {
             let mut offenders =
-                self.waits.moves.iter().filter(|it| it.kind == step && self.refutes(it, lemma));
+                self.waits.moves.iter().filter(|edge| edge.kind == step && self.refutes(edge, lemma));
             if let Some(stop) = self.stop_of(step).filter(|stop| *stop < position) {
                 if matches!(lemma, Claim::Disabled { by: Assumed::Progress, .. })
                     || offenders.next().is_some()

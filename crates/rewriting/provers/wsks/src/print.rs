@@ -248,7 +248,10 @@ impl<'a> Printer<'a> {
         // A subformula without a name of its own is named after the definition that contains it.
         let mut owners = FxHashMap::from_iter([(self.root, "formula")]);
         for part in self.parts.iter().rev() {
-            let owner = named.get(part).filter(|own| !own.is_optional).map_or(owners[part], |own| &own.name);
+            let owner = named
+                .get(part)
+                .filter(|definition| !definition.is_optional)
+                .map_or(owners[part], |definition| &definition.name);
             owners.extend(store.get(*part).parts().iter().map(|inner| (*inner, owner)));
         }
 

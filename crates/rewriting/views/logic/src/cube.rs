@@ -35,13 +35,13 @@ impl Cube {
         Formula::all(self.literals.iter().map(|(atom, values)| Formula::Test(atom.clone(), values.clone())))
     }
 
-    /// Returns a variable whose value must be the element at position `own`, and whose arguments come before that.
-    fn holder(&self, own: usize) -> Option<&Atom> {
+    /// Returns a variable whose value must be the element at position `target`, and whose arguments come before that.
+    fn holder(&self, target: usize) -> Option<&Atom> {
         let holds = |(atom, values): &&(Atom, Values)| {
             !values.is_complement
                 && values.mask == 0
-                && values.names[..] == [element(own)]
-                && atom.arguments.iter().all(|name| position(*name) < own)
+                && values.names[..] == [element(target)]
+                && atom.arguments.iter().all(|name| position(*name) < target)
         };
         self.literals.iter().find(holds).map(|(atom, _)| atom)
     }
@@ -53,15 +53,15 @@ impl Cube {
         let rest = (first.len()..self.sorts.len()).map(|position| Name::numbered(Name::Witness, position));
         let names = first.iter().copied().chain(rest).collect_vec();
         let rename = |name| names[position(name)];
-        (first.len()..names.len()).rfold(self.body().renamed(&rename).negated_if(!truth), |body, own| {
-            let name = names[own];
-            let sort = self.sorts[own];
-            let others = (0..own).filter(|other| self.sorts[*other] == sort);
+        (first.len()..names.len()).rfold(self.body().renamed(&rename).negated_if(!truth), |body, at| {
+            let name = names[at];
+            let sort = self.sorts[at];
+            let others = (0..at).filter(|other| self.sorts[*other] == sort);
             let body = Formula::junction(
                 truth,
                 others.map(|other| Formula::same(names[other], name, !truth)).chain([body]),
             );
-            match self.holder(own).filter(|_| !theory.is_component(sort)).map(|atom| atom.renamed(&rename)) {
+            match self.holder(at).filter(|_| !theory.is_component(sort)).map(|atom| atom.renamed(&rename)) {
                 _ if truth => Formula::exists(name, sort, body),
                 // Only one value can be the element. A universal quantifier would apply to it only if it had a name.
                 Some(atom) => Formula::any([

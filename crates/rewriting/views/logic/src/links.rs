@@ -151,8 +151,8 @@ fn background(theory: &Theory, axiom: &Formula, fields: &[FieldId]) -> Formula {
         if theory.is_data(sort) {
             // An axiom about all values holds of the stored ones.
             for conjunct in conjuncts {
-                if let Formula::Forall(name, own, body) = conjunct
-                    && *own == sort
+                if let Formula::Forall(name, bound_sort, body) = conjunct
+                    && *bound_sort == sort
                 {
                     parts.push(of_targets(*name, &|_| Formula::clone(body)));
                 }
@@ -183,7 +183,8 @@ impl Obligation<'_> {
 impl Theory {
     /// Whether the elements of a sort are opaque or ordered values, or natural numbers. Such a sort is never empty.
     pub fn is_data(&self, sort: SortId) -> bool {
-        self.component_type(sort).is_none_or(|ty| self.architecture.bounded.iter().any(|own| own.ty == ty))
+        self.component_type(sort)
+            .is_none_or(|ty| self.architecture.bounded.iter().any(|bounded| bounded.ty == ty))
     }
 
     /// Whether a field is a link or an interaction between two components.

@@ -141,7 +141,9 @@ fn distinct(sort: SortId, count: usize) -> Formula {
 
 /// Replaces the parameters of `step` by the first constants.
 fn with_constants(step: &Step, formula: &Formula) -> Formula {
-    formula.renamed(&|name| step.parameters.iter().position(|(own, _)| *own == name).map_or(name, constant))
+    formula.renamed(&|name| {
+        step.parameters.iter().position(|(parameter, _)| *parameter == name).map_or(name, constant)
+    })
 }
 
 /// A source of the value of an atom after a step.

@@ -68,8 +68,8 @@ impl Skeleton {
             (rule.interactions, rule.patterns) = (IndexVec::new(), Vec::new());
             for atom in &mut rule.atoms {
                 let rule::Atom::Instance(atom) = atom else { continue };
-                let own = local.iter().filter(|(.., uses)| uses.contains(&(id, vec![atom.variable])));
-                let class = (atom.component, own.map(|(field, ..)| *field).collect_vec());
+                let relations = local.iter().filter(|(.., uses)| uses.contains(&(id, vec![atom.variable])));
+                let class = (atom.component, relations.map(|(field, ..)| *field).collect_vec());
                 let known = classes.iter().position(|known| *known == class).map(TypeId::new);
                 atom.component = known.unwrap_or_else(|| classes.push(class));
                 atom.initial = vec![StateId::new(0)];
@@ -79,16 +79,17 @@ impl Skeleton {
         // A relation among several components becomes an interaction, with one port for each argument.
         let mut ports = BTreeMap::new();
         for (field, arity, uses) in others.into_iter().filter(|(_, arity, _)| *arity > 1) {
-            let own = (0..arity).map(|_| system.ports.push(format!("p{}", system.ports.len()))).collect_vec();
+            let link_ports =
+                (0..arity).map(|_| system.ports.push(format!("p{}", system.ports.len()))).collect_vec();
             for (rule, variables) in uses {
-                let participants = own.iter().copied().zip(variables.iter().copied()).collect();
+                let participants = link_ports.iter().copied().zip(variables.iter().copied()).collect();
                 system.rules[*rule].interactions.push(Interaction {
                     participants,
                     quantified: Vec::new(),
                     link: None,
                 });
             }
-            ports.insert(field, own);
+            ports.insert(field, link_ports);
         }
 
         // Each class becomes a type with one state, in which every port is enabled.
@@ -105,10 +106,15 @@ impl Skeleton {
         }
 
         // Wherever a type was allowed, all its classes are.
-        let variables =
-            system.rules.iter_mut().flat_map(|rule| rule.variables.iter_mut().map(|it| &mut it.types));
-        let parameters =
-            system.predicates.iter_mut().flat_map(|it| &mut it.parameters).map(|it| &mut it.types);
+        let variables = system
+            .rules
+            .iter_mut()
+            .flat_map(|rule| rule.variables.iter_mut().map(|variable| &mut variable.types));
+        let parameters = system
+            .predicates
+            .iter_mut()
+            .flat_map(|predicate| &mut predicate.parameters)
+            .map(|parameter| &mut parameter.types);
         for types in variables.chain(parameters) {
             *types = classes.indices().filter(|class| types.contains(&classes[*class].0)).collect();
         }
@@ -201,15 +207,15 @@ impl<'a> Builder<'a> {
         let mut bound = Vec::new();
         let mut parts = Vec::new();
         for &sort in rest {
-            let own = theory.is_component(sort).then(|| variable(level + bound.len()));
-            if let Some(x) = own {
+            let component = theory.is_component(sort).then(|| variable(level + bound.len()));
+            if let Some(x) = component {
                 parts.push(self.member(x, truth, |ty, _| SortId::new(ty.index()) == sort));
                 for (y, _) in elements.iter().zip(&cube.sorts).filter(|(_, other)| **other == sort) {
                     parts.extend(y.map(|y| self.literal(Atom::Same(y, x), !truth)));
                 }
             }
-            bound.extend(own);
-            elements.push(own);
+            bound.extend(component);
+            elements.push(component);
         }
         for (atom, values) in &cube.literals {
             let values = Values { is_complement: values.is_complement == truth, ..values.clone() };
@@ -242,8 +248,11 @@ impl<'a> Builder<'a> {
                 let local = &self.skeleton.local;
                 let is_exact = overrides.iter().all(|(relation, _)| local.contains(relation));
                 let possible = |relations: &[FieldId]| -> Mask {
-                    let own = overrides.iter().filter(|(relation, _)| relations.contains(relation));
-                    own.map(|(_, mask)| *mask).reduce(|first, second| first | second).unwrap_or(*initial)
+                    let applicable = overrides.iter().filter(|(relation, _)| relations.contains(relation));
+                    applicable
+                        .map(|(_, mask)| *mask)
+                        .reduce(|first, second| first | second)
+                        .unwrap_or(*initial)
                 };
                 self.member(x, true, |_, relations| !is_exact || possible(relations) & mask != 0)
             }
@@ -292,8 +301,9 @@ impl<'a> Builder<'a> {
             self.literal(member(v), !truth),
         ];
         let leaves = self.junction(truth, leaves);
-        let leaves =
-            [v, u].into_iter().fold(leaves, |body, own| self.quantified(!truth, Order::First, own, body));
+        let leaves = [v, u]
+            .into_iter()
+            .fold(leaves, |body, variable| self.quantified(!truth, Order::First, variable, body));
         let body = vec![self.literal(member(y), truth), leaves];
         let body = self.junction(!truth, body);
         self.quantified(truth, Order::Second, set, body)

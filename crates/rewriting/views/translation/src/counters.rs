@@ -208,8 +208,8 @@ impl Reduction {
             }
 
             let mut has_lost_statements = false;
-            Statement::visit(&action.body.block, &mut |own| {
-                has_lost_statements |= self.definitions.drops(own)
+            Statement::visit(&action.body.block, &mut |statement| {
+                has_lost_statements |= self.definitions.drops(statement)
             });
             if has_lost_statements {
                 let error = not(rewriter.apply(&step.fires, &arguments)?);
@@ -275,7 +275,8 @@ fn check_supported(protocol: &Protocol, equations: &[Equation]) -> Result<(), No
 /// Returns the value that every element of an integer variable has in every initial state.
 fn initial_value(protocol: &Protocol, id: VariableId) -> Result<Expr, NoReduction> {
     let variable = &protocol.variables[id];
-    let is_overridden = protocol.overrides.iter().flat_map(|atom| &atom.values).any(|(own, _)| *own == id);
+    let is_overridden =
+        protocol.overrides.iter().flat_map(|atom| &atom.values).any(|(variable, _)| *variable == id);
     match (protocol.counters.initial.get(&id), &variable.initial) {
         (Some(initial), _) if !is_overridden => Ok(initial.value.clone()),
         (None, Initial::OneOf(values)) if !is_overridden && values.len() == 1 => {

@@ -108,7 +108,7 @@ impl Product {
             .collect();
         let has_fault = conditions.len() < goals.len();
         let has_deadlock =
-            conditions.iter().any(|it| it.contains(&|part| part.kind.reads() == Reads::Guards));
+            conditions.iter().any(|condition| condition.contains(&|part| part.kind.reads() == Reads::Guards));
 
         // An unknown value hides the faults that depend on it.
         let mut cone = Cone::new(protocol, &conditions, (variables, &[]), budget)?;

@@ -314,7 +314,8 @@ impl<'a> Translation<'a> {
     fn bound(&mut self, name: String, arity: usize, uses: Uses) -> Translated<FieldId> {
         let uses = uses.into_iter().sorted().dedup().collect_vec();
         let is_same = |field: &Field| {
-            field.arguments.len() == arity && matches!(&field.meaning, Meaning::Bound(own) if *own == uses)
+            field.arguments.len() == arity
+                && matches!(&field.meaning, Meaning::Bound(known) if *known == uses)
         };
         match self.theory.fields.iter().position(is_same) {
             Some(known) => Ok(FieldId::new(known)),
@@ -330,7 +331,7 @@ impl<'a> Translation<'a> {
         let within = system
             .predicates
             .enumerate()
-            .map(|(id, it)| (format!("within {}", it.name), TreeRelation::Within(id)));
+            .map(|(id, predicate)| (format!("within {}", predicate.name), TreeRelation::Within(id)));
         let fixed = [("left of".to_owned(), TreeRelation::Left), ("above".to_owned(), TreeRelation::Above)];
         for (name, relation) in fixed.into_iter().chain(within) {
             let field = self.add_relation(name, 2, Meaning::Tree(relation))?;

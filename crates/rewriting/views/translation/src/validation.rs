@@ -232,8 +232,8 @@ impl<'a> Validator<'a> {
         });
         let goals = goals.collect_vec();
         let abstractions = match &translation {
-            Some(own) => {
-                Abstractions::new(&own.theory, &goals, self.budget).map_err(NotValidated::Stopped)?
+            Some(translated) => {
+                Abstractions::new(&translated.theory, &goals, self.budget).map_err(NotValidated::Stopped)?
             }
             None => None,
         };

@@ -211,10 +211,11 @@ impl Writer<'_> {
             return;
         }
         for (agent, steps) in structure.steps_by_agent().into_iter().enumerate() {
-            let own: Vec<String> = steps.into_iter().map(|id| format!("{}()", self.triples[id][1])).collect();
+            let calls: Vec<String> =
+                steps.into_iter().map(|id| format!("{}()", self.triples[id][1])).collect();
             let _ =
                 write!(text, "\n{}", remark(&format!("whether {} can act", structure.agents[agent].name)));
-            function(text, "int", &format!("able_{agent}"), &format!("    return {};\n", any_of(&own)));
+            function(text, "int", &format!("able_{agent}"), &format!("    return {};\n", any_of(&calls)));
         }
         if !is_round_robin {
             return;

@@ -171,7 +171,7 @@ impl Cell {
     /// Returns the condition that the cell equals another of the same kind.
     pub(super) fn equals(&self, other: &Cell) -> String {
         let pairs = self.variables().0.into_iter().zip(other.variables().0);
-        all_of(&pairs.map(|(own, other)| format!("(= {own} {other})")).collect::<Vec<_>>())
+        all_of(&pairs.map(|(left, other)| format!("(= {left} {other})")).collect::<Vec<_>>())
     }
 
     /// Reads the cell's value from the arguments of a fact.

@@ -114,9 +114,9 @@ impl Writer<'_> {
             format!("(stuck (not {}))", all(&mut structure.steps().map(|(id, _)| id))),
         ];
         if self.agent.is_some() || !self.flags.is_empty() {
-            second.extend(structure.steps_by_agent().iter().enumerate().map(|(agent, own)| {
-                let own: Vec<String> = own.iter().copied().map(Self::may).collect();
-                format!("(able{agent} {})", any_of(&own))
+            second.extend(structure.steps_by_agent().iter().enumerate().map(|(agent, steps)| {
+                let conditions: Vec<String> = steps.iter().copied().map(Self::may).collect();
+                format!("(able{agent} {})", any_of(&conditions))
             }));
         }
         let mut depth = 1 + structure.definitions.len();
@@ -255,7 +255,7 @@ impl Writer<'_> {
             values.push(vec!["(or is_saved save)".to_owned()]);
             for (copy, origin) in copies.iter().zip(self.places.iter().chain(&self.agent)) {
                 let names = copy.variables().0.into_iter().zip(origin.variables().0);
-                values.push(names.map(|(own, origin)| format!("(ite save {origin} {own})")).collect());
+                values.push(names.map(|(saved, origin)| format!("(ite save {origin} {saved})")).collect());
             }
         }
         let acts = self.program.structure.steps_by_agent();
@@ -275,10 +275,10 @@ impl Writer<'_> {
     /// an outcome.
     fn add_cases(&self, values: &mut [Vec<String>]) -> Vec<Cell> {
         let mut free = BTreeSet::new();
-        for (counter, own) in self.program.structure.cases_by_counter().enumerate() {
+        for (counter, of_counter) in self.program.structure.cases_by_counter().enumerate() {
             let cell = self.counter(counter);
             let mut cases = Vec::new();
-            for ((from, to), triples) in own {
+            for ((from, to), triples) in of_counter {
                 let ids: Vec<usize> = triples.iter().map(|id| id.index()).collect();
                 for (number, to) in to.iter().enumerate() {
                     let mut parts = vec![self.chosen(&ids), cell.is(from.index())];
@@ -313,7 +313,9 @@ impl Writer<'_> {
                     entering[number].push(*id);
                 }
             }
-            let next = |(ids, own): (&Vec<usize>, String)| format!("(ite {name} {} {own})", self.chosen(ids));
+            let next = |(ids, otherwise): (&Vec<usize>, String)| {
+                format!("(ite {name} {} {otherwise})", self.chosen(ids))
+            };
             return entering.iter().zip(cell.variables().0).map(next).collect();
         }
         // Group the triples by the new value.

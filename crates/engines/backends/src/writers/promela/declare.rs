@@ -101,8 +101,8 @@ impl Writer<'_> {
                 let _ = writeln!(text, "#define {name} ({})", self.guard(triple));
             }
         }
-        for (name, own) in self.terms.able.iter().zip(structure.steps_by_agent()) {
-            let parts: Vec<&str> = own.into_iter().filter_map(|id| self.may[id].as_deref()).collect();
+        for (name, steps) in self.terms.able.iter().zip(structure.steps_by_agent()) {
+            let parts: Vec<&str> = steps.into_iter().filter_map(|id| self.may[id].as_deref()).collect();
             let _ = writeln!(text, "#define {name} ({})", SYNTAX.any(&parts));
         }
         if self.terms.plan.needs.stuck {

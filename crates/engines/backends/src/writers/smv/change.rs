@@ -48,9 +48,9 @@ impl Writer<'_> {
         text.push('\n');
         let by_cases = structure.cases_by_counter();
         for (id, name) in self.terms.counters.enumerate().filter(|(id, _)| self.varies(*id)) {
-            let mut own = std::mem::take(&mut counters[id]);
-            own.sort_unstable();
-            let cases: Vec<String> = own
+            let mut changes = std::mem::take(&mut counters[id]);
+            changes.sort_unstable();
+            let cases: Vec<String> = changes
                 .iter()
                 .chunk_by(|(location, _)| *location)
                 .into_iter()
@@ -62,9 +62,11 @@ impl Writer<'_> {
                 .collect();
             assign(text, name, &self.terms.initial(id), &cases, name);
         }
-        for ((variable, name), own) in structure.variables.iter().zip(&self.terms.variables).zip(variables) {
+        for ((variable, name), changes) in
+            structure.variables.iter().zip(&self.terms.variables).zip(variables)
+        {
             let initial = format!("{{{}}}", itertools::join(variable.initial.iter(), ", "));
-            let cases: Vec<String> = own
+            let cases: Vec<String> = changes
                 .into_iter()
                 .map(|(id, position)| {
                     // The value is in range only if the triple is enabled.

@@ -42,8 +42,8 @@ impl Writer<'_> {
         let mut parts: Vec<String> = self.settled().into_iter().collect();
         parts.push(format!("!({})", SYNTAX.any(&steps)));
         let _ = writeln!(text, "  {} := {};", self.terms.stuck, SYNTAX.all(&parts));
-        for (name, own) in self.terms.able.iter().zip(structure.steps_by_agent()) {
-            let parts: Vec<&str> = own.into_iter().map(|id| self.may[id].as_str()).collect();
+        for (name, steps) in self.terms.able.iter().zip(structure.steps_by_agent()) {
+            let parts: Vec<&str> = steps.into_iter().map(|id| self.may[id].as_str()).collect();
             let _ = writeln!(text, "  {name} := {};", SYNTAX.any(&parts));
         }
         if self.terms.plan.takes_turns {

@@ -42,8 +42,8 @@ impl Writer<'_> {
     fn fairness(&self, text: &mut String) {
         let _ = writeln!(text, "\n-- {}", self.terms.plan.schedule.words());
         for (agent, able) in self.terms.able.iter().enumerate() {
-            let own = self.sets.iter().enumerate().filter(|(_, set)| set.contains(&(agent as u32)));
-            let ranges = Ranges::new(own.map(|(position, _)| position + 1), (0, self.sets.len()));
+            let containing = self.sets.iter().enumerate().filter(|(_, set)| set.contains(&(agent as u32)));
+            let ranges = Ranges::new(containing.map(|(position, _)| position + 1), (0, self.sets.len()));
             let acted = is_one_of(&self.actors, &ranges);
             let _ = match self.out.get(agent) {
                 Some(out) => writeln!(

@@ -26,16 +26,16 @@ impl<T: TransitionSystem> Search<'_, T> {
         if self.evaluated >= self.tally.states.min(self.limits.max_states) {
             return Ok(End::StateLimit);
         }
-        let mut own = Tally::new(self.goals.len());
+        let mut own_tally = Tally::new(self.goals.len());
         let mut looks: Vec<_> =
-            self.partitions.iter().map(|partition| (&partition.visited, own.clone())).collect();
+            self.partitions.iter().map(|partition| (&partition.visited, own_tally.clone())).collect();
         parallel::each(self.threads(), &mut looks, |(visited, found)| {
             *found = Tally::of(self.level + 1, self.witnesses(visited));
         });
         for (_, found) in looks {
-            own.add(found);
+            own_tally.add(found);
         }
-        let all = self.sum("beyond", &Tally { stop: self.budget.check().err(), ..own })?;
+        let all = self.sum("beyond", &Tally { stop: self.budget.check().err(), ..own_tally })?;
         // A system may give too few successors once the budget has ended: its states then seem dead.
         all.stop.map_or(Ok(()), Err)?;
         (self.level, self.evaluated) = (self.level + 1, self.tally.states);

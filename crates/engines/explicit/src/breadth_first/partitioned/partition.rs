@@ -84,8 +84,8 @@ impl<S: State> Partition<S> {
     pub(super) fn start(&mut self, initial: &[S], shape: Shape) {
         let peer = shape.process * shape.workers + self.worker;
         self.visited.begin_level();
-        let own = initial.iter().filter(|state| cluster::owner(shape, *state) == peer);
-        self.insert(initial.len(), own.map(|state| (state.clone(), None)));
+        let owned = initial.iter().filter(|state| cluster::owner(shape, *state) == peer);
+        self.insert(initial.len(), owned.map(|state| (state.clone(), None)));
     }
 
     /// Evaluates the next states of `level`. If `keeps` is set, puts their successors into the parcels.

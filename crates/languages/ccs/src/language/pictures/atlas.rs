@@ -68,11 +68,11 @@ impl Atlas {
             let [before, after] =
                 [source, target].map(|behavior| locate(interpreter, parts, 0, behavior).unwrap_or_default());
             let outgoing = before.iter().flat_map(|&Location { part, state }| {
-                let own = parts[part]
+                let outgoing = parts[part]
                     .transitions
                     .iter()
                     .filter(move |edge| edge.from == state && edge.label != JOIN);
-                own.map(move |edge| (part, edge))
+                outgoing.map(move |edge| (part, edge))
             });
             // The label is the least reliable criterion, because the action may have been relabeled. The last
             // operand to terminate ends its composition, so its target state is not among the new locations.

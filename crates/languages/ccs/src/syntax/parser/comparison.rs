@@ -57,14 +57,14 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Relation> {
         return Ok((rest, relation(Equivalence::Strong)));
     }
     let name = rest.skip(Symbol::LeftBracket);
-    let is_allowed = |own: &Equivalence| !is_inclusion || own.is_linear();
+    let is_allowed = |relation: &Equivalence| !is_inclusion || relation.is_linear();
     match Equivalence::named(name.word()).filter(is_allowed) {
         Some(named) if rest.at(Symbol::LeftBracket) && name.is_ahead(1, Symbol::RightBracket) => {
             Ok((name.advance().advance(), relation(named)))
         }
         _ => {
             let all = Equivalence::ALL.into_iter().filter(is_allowed);
-            let help = all.map(|own| format!("`{}[{}]`", input.word(), own.name())).join(", ");
+            let help = all.map(|relation| format!("`{}[{}]`", input.word(), relation.name())).join(", ");
             name.fail(
                 name.mismatch(&WRONG_OPERATOR, "the name of a relation in brackets")
                     .help(format!("write one of {help}")),

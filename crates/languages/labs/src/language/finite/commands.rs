@@ -102,8 +102,8 @@ impl Translation for Translated<'_> {
 
         let mut units = Vec::new();
         for agent in system.agents.indices().filter(|_| rules.fairness != Fairness::None) {
-            let own = self.labels.iter().positions(|label| label.agent() == agent);
-            let steps = own.map(|command| (command, TRUE)).collect();
+            let commands = self.labels.iter().positions(|label| label.agent() == agent);
+            let steps = commands.map(|command| (command, TRUE)).collect();
             units.push(Unit { name: system.agent_name(agent), fairness: rules.fairness, steps });
         }
         Ok(Goal::Runs(claim, Assumptions { units, ..Assumptions::default() }))

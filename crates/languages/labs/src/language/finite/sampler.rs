@@ -76,7 +76,7 @@ impl Sampler for Walks<'_> {
             }
             (_, Some(label)) if id == fault() => (run.steps, Some(Culprit::Step(label))),
             _ => {
-                let position = self.judged.iter().position(|own| *own == id);
+                let position = self.judged.iter().position(|judged| *judged == id);
                 (position.and_then(|position| run.violated[position]).unwrap_or(run.steps), None)
             }
         };

@@ -49,7 +49,8 @@ impl Atlas {
         let mut atlas = Atlas::default();
         let structures = encode(system, budget).unwrap_or_default();
         let components = || structures.iter().flat_map(|structure| &structure.components);
-        if components().count() > AUTOMATA.max || components().any(|own| own.locations.len() > 2 * MAX_STATES)
+        if components().count() > AUTOMATA.max
+            || components().any(|automaton| automaton.locations.len() > 2 * MAX_STATES)
         {
             return atlas;
         }

@@ -33,17 +33,17 @@ impl View<'_> {
     /// Assumes that a comparison is true. Unless `is_positive`, it may also be undefined.
     fn compare(&mut self, operator: Operator, left: &Expr, right: &Expr, is_positive: bool) -> bool {
         let Some(var) = self.cell(left) else { return true };
-        let own = self.own_value(var);
+        let current = self.own_value(var);
         let other = self.value(right);
         let Some((low, high)) = other.bounds() else { return !is_positive };
         let mut known = match operator {
-            Operator::Equal => own.meet(&other),
-            Operator::NotEqual if low == high => own.without(low).defined(),
-            Operator::NotEqual => own.defined(),
-            Operator::Less => own.within(i64::MIN, high.saturating_sub(1)).defined(),
-            Operator::AtMost => own.within(i64::MIN, high).defined(),
-            Operator::Greater => own.within(low.saturating_add(1), i64::MAX).defined(),
-            Operator::AtLeast => own.within(low, i64::MAX).defined(),
+            Operator::Equal => current.meet(&other),
+            Operator::NotEqual if low == high => current.without(low).defined(),
+            Operator::NotEqual => current.defined(),
+            Operator::Less => current.within(i64::MIN, high.saturating_sub(1)).defined(),
+            Operator::AtMost => current.within(i64::MIN, high).defined(),
+            Operator::Greater => current.within(low.saturating_add(1), i64::MAX).defined(),
+            Operator::AtLeast => current.within(low, i64::MAX).defined(),
             _ => return true,
         };
         if !is_positive {
@@ -51,7 +51,7 @@ impl View<'_> {
             if other.is_undefined {
                 return true;
             }
-            known.is_undefined = own.is_undefined;
+            known.is_undefined = current.is_undefined;
         }
         let is_possible = !known.has_no_number() || known.is_undefined;
         self.know(var, known);

@@ -91,8 +91,8 @@ impl Builder<'_, '_> {
         let mut inlined = Definitions::inlined();
         let mut assumption = TRUE;
         let mut may_fault_initially = false;
-        for own in &machine.assumptions {
-            let value = act::of_store(own, &self.cells, width, &mut inlined)?;
+        for assumed in &machine.assumptions {
+            let value = act::of_store(assumed, &self.cells, width, &mut inlined)?;
             may_fault_initially |= value.fault != FALSE;
             assumption = and(assumption, value.is_true());
         }
@@ -192,10 +192,10 @@ impl Builder<'_, '_> {
                 )?;
                 let mut renewed = Vec::new();
                 for position in ones(prepared.propagates as u64) {
-                    let Held { tuple, copy: own } = agent.held[position];
+                    let Held { tuple, copy } = agent.held[position];
                     let copies = &self.shared.copies[tuple];
                     let name = format!("{number}_{}", tuple.index());
-                    renewed.extend(shared::renewed(copies, own, &name, &mut self.definitions)?);
+                    renewed.extend(shared::renewed(copies, copy, &name, &mut self.definitions)?);
                 }
                 for (position, held) in agent.held.iter().enumerate() {
                     let copy = &self.shared.copies[held.tuple][held.copy];
@@ -265,8 +265,8 @@ impl Builder<'_, '_> {
         let mut passes = Vec::new();
         for (agent, able) in able.into_iter().enumerate() {
             let able = self.definitions.named(&format!("is_able_{agent}"), any(able))?;
-            let own = and(not(pending[agent].clone()), not(able));
-            passes.push(self.definitions.named(&format!("passes_{agent}"), own)?);
+            let may_pass = and(not(pending[agent].clone()), not(able));
+            passes.push(self.definitions.named(&format!("passes_{agent}"), may_pass)?);
         }
         let mut turns = Vec::new();
         for agent in 0..agents {

@@ -79,16 +79,16 @@ impl Cells {
             let is_array = size > 1;
             let joint = Values::union(&values[first..first + size]);
             let begin = structure.variables.len();
-            for (cell, own) in values.iter().enumerate().skip(first).take(size) {
-                let own = if is_array { &joint } else { own };
+            for (cell, possible) in values.iter().enumerate().skip(first).take(size) {
+                let possible = if is_array { &joint } else { possible };
                 let text = system.cell_name(cell).1;
-                cells.places.push(match own.bounds() {
+                cells.places.push(match possible.bounds() {
                     None if !is_array => Place::Fixed(None),
-                    Some((low, high)) if low == high && !own.is_undefined && !is_array => {
+                    Some((low, high)) if low == high && !possible.is_undefined && !is_array => {
                         Place::Fixed(Some(low))
                     }
                     _ => place(
-                        own,
+                        possible,
                         &system.initial[cell],
                         agent,
                         [identifier(system, agent, &text), text.to_string()],
@@ -109,12 +109,12 @@ impl Cells {
     pub(super) fn invariants(&self, structure: &Structure) -> Vec<Expression> {
         let of = |place: &Place| {
             let Place::Variable { id, values, undefined } = place else { return None };
-            let own = variable(*id);
+            let content = variable(*id);
             if undefined.is_some() && values.intervals().len() == 1 {
-                return Some(between(&own, structure.variables[*id].bounds()));
+                return Some(between(&content, structure.variables[*id].bounds()));
             }
-            let intervals = values.intervals().iter().map(|interval| between(&own, *interval));
-            Some(any(intervals.chain(undefined.map(|undefined| equal(own.clone(), number(undefined))))))
+            let intervals = values.intervals().iter().map(|interval| between(&content, *interval));
+            Some(any(intervals.chain(undefined.map(|undefined| equal(content.clone(), number(undefined))))))
         };
         self.places.iter().filter_map(of).collect()
     }
@@ -134,7 +134,7 @@ impl Cells {
             let cell = usize::try_from(position).ok().and_then(|position| cells.clone().nth(position));
             return cell.map_or_else(Value::undefined, |cell| self.read(FieldId::new(cell)));
         }
-        if let Some(position) = self.arrays.iter().position(|own| *own == cells)
+        if let Some(position) = self.arrays.iter().position(|array| *array == cells)
             && !self.changed.iter().any(|(cell, _)| cells.contains(&cell.index()))
         {
             let element = Expression::Atom(Reference::Element(position, Box::new(index.number.clone())));
@@ -172,29 +172,32 @@ impl Cells {
         let mut assigned = Vec::new();
         let mut fits = Vec::new();
         for (cell, content) in &self.changed {
-            let Value { number: own, low, high, defined, .. } = content;
+            let Value { number: stored, low, high, defined, .. } = content;
             let place = &self.places[cell.index()];
             let is_one_of = |values: &Values| {
                 let is_inside = values.intervals().iter().any(|(from, to)| from <= low && high <= to);
                 let parts = values.intervals().iter().map(|(from, to)| {
                     all([
-                        if low < from { at_most(number(*from), own.clone()) } else { TRUE },
-                        if high > to { at_most(own.clone(), number(*to)) } else { TRUE },
+                        if low < from { at_most(number(*from), stored.clone()) } else { TRUE },
+                        if high > to { at_most(stored.clone(), number(*to)) } else { TRUE },
                     ])
                 });
                 if is_inside { TRUE } else { any(parts) }
             };
             match place {
                 Place::Fixed(Some(value)) => {
-                    let is_same =
-                        if low == high && low == value { TRUE } else { equal(own.clone(), number(*value)) };
+                    let is_same = if low == high && low == value {
+                        TRUE
+                    } else {
+                        equal(stored.clone(), number(*value))
+                    };
                     fits.push(choose(defined.clone(), is_same, FALSE));
                 }
                 Place::Fixed(None) => fits.push(not(defined.clone())),
                 Place::Variable { id, values, undefined } => {
                     fits.push(choose(defined.clone(), is_one_of(values), TRUE));
                     let (least, greatest) = number_bounds(values);
-                    let value = known(own.clone(), least, greatest);
+                    let value = known(stored.clone(), least, greatest);
                     let value = undefined
                         .map_or(value.clone(), |undefined| choose(defined.clone(), value, number(undefined)));
                     assigned.push((*id, value));
@@ -243,8 +246,8 @@ pub(super) fn identifier(system: &System, agent: Option<AgentId>, name: &str) ->
     itertools::join(words, "_")
 }
 
-fn between(own: &Expression, (low, high): (i64, i64)) -> Expression {
-    if low == high { equal(own.clone(), number(low)) } else { within(own, (low, high)) }
+fn between(value: &Expression, (low, high): (i64, i64)) -> Expression {
+    if low == high { equal(value.clone(), number(low)) } else { within(value, (low, high)) }
 }
 
 /// Adds a variable for a cell with these values.

@@ -42,17 +42,17 @@ pub(super) fn counters(
     let mut all = IndexVec::new();
     let mut joins = Vec::new();
     for (agent, kind) in system.agents.enumerate() {
-        let own = &kinds[*kind];
+        let of_kind = &kinds[*kind];
         let first = structure.counters.len();
         let number = agent.index() as u32;
         let name = system.agent_name(agent);
         structure.agents.push(Agent { name: name.clone(), counter: CounterId::new(first) });
-        let offers: Vec<OfferId> = unused.by_ref().take(own.triples.len()).collect();
-        let done: Vec<OfferId> = unused.by_ref().take(own.components.len()).collect();
+        let offers: Vec<OfferId> = unused.by_ref().take(of_kind.triples.len()).collect();
+        let done: Vec<OfferId> = unused.by_ref().take(of_kind.components.len()).collect();
         let mut places: IndexVec<triples::TripleId, Vec<LocationId>> =
-            own.triples.iter().map(|_| Vec::new()).collect();
+            of_kind.triples.iter().map(|_| Vec::new()).collect();
         let mut own_joins = Vec::new();
-        for (id, component) in own.components.enumerate() {
+        for (id, component) in of_kind.components.enumerate() {
             let counter = CounterId::new(first + id.index());
             let mut locations = IndexVec::new();
             for (at, location) in component.locations.enumerate() {
@@ -73,7 +73,7 @@ pub(super) fn counters(
                     entry.extend(children.map(|child| (CounterId::new(first + child), done[child])));
                     entry.sort_unstable();
                     let exit = vec![(counter, LocationId::new(joined.index()))];
-                    let depth = std::iter::successors(Some(id), |id| own.components[*id].parent).count();
+                    let depth = std::iter::successors(Some(id), |id| of_kind.components[*id].parent).count();
                     own_joins.push((depth, Triple::new(number, entry, Action::Join, exit)));
                 }
                 offered.sort_unstable();
@@ -95,7 +95,7 @@ pub(super) fn counters(
                 agent: number,
                 parent: component.parent.map(|parent| CounterId::new(first + parent.index())),
                 locations,
-                initial: LocationId::new(if is_own { own.initial.index() } else { 0 }),
+                initial: LocationId::new(if is_own { of_kind.initial.index() } else { 0 }),
             });
         }
         // Inner compositions end before those around them.
@@ -104,7 +104,7 @@ pub(super) fn counters(
         let entry = |(triple, offer): (&triples::Triple, &OfferId)| {
             (CounterId::new(first + triple.component.index()), *offer)
         };
-        let entries = own.triples.iter().zip(&offers).map(entry).collect();
+        let entries = of_kind.triples.iter().zip(&offers).map(entry).collect();
         all.push(Counters { first: CounterId::new(first), entries, places });
     }
     (all, joins)

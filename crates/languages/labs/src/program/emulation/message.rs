@@ -30,29 +30,29 @@ pub(super) fn sent(
     definitions: &mut Definitions,
 ) -> Result<Sent, Unsupported> {
     let tuple = message.tuple;
-    let own = message.copy;
+    let sent = message.copy;
     let is_confirm = matches!(message.label, Label::Confirm(..));
     let holders = &machine.tuples[tuple];
     let copies = &shared.copies[tuple];
     let name = format!(
         "{}_{}{}",
-        holders.copies[own].agent.index(),
+        holders.copies[sent].agent.index(),
         tuple.index(),
         if is_confirm { "_confirm" } else { "" }
     );
     let mut assigned = vec![(message.bit, FALSE)];
     let mut fault = FALSE;
     let mut older = vec![FALSE; copies.len()];
-    for (other, holder) in holders.copies.enumerate().filter(|(other, _)| *other != own) {
+    for (other, holder) in holders.copies.enumerate().filter(|(other, _)| *other != sent) {
         let position = other.index();
-        let (Some(mine), Some(theirs)) = (copies[own].rank, copies[other].rank) else { continue };
+        let (Some(mine), Some(theirs)) = (copies[sent].rank, copies[other].rank) else { continue };
         let is_older = less(variable(theirs), variable(mine));
         let may = match (is_confirm, machine.rules.semantics) {
             (false, _) => is_older.clone(),
             (true, Semantics::Paper) => TRUE,
             (true, Semantics::Sliver) => not(equal(variable(theirs), variable(mine))),
         };
-        let link = of_store(holders.link(own, other), cells, machine.width(), definitions)?;
+        let link = of_store(holders.link(sent, other), cells, machine.width(), definitions)?;
         fault = or(fault, and(may.clone(), link.fault.clone()));
         let hears = definitions.named(&format!("hears_{name}_{position}"), and(may, link.is_true()))?;
         let takes = match is_confirm {
@@ -65,9 +65,9 @@ pub(super) fn sent(
         if let Some(bit) = copies[other].confirm {
             assigned.push((bit, choose(takes.clone(), FALSE, variable(bit))));
         }
-        assigned.extend(cells.copied(&holders.copies[own].cells, &holder.cells, &takes));
+        assigned.extend(cells.copied(&holders.copies[sent].cells, &holder.cells, &takes));
         older[position] = takes;
     }
-    assigned.extend(leveled(copies, own, &older, &name, definitions)?);
+    assigned.extend(leveled(copies, sent, &older, &name, definitions)?);
     Ok(Sent { fault: definitions.shared(fault)?, assigned })
 }

@@ -61,7 +61,7 @@ impl Shared {
             let holders = &machine_tuple.copies;
             let is_active =
                 holders.len() > 1 && holders.iter().any(|copy| of(copy.agent, copy.bit) != (false, false));
-            let mut own = IndexVec::new();
+            let mut of_tuple = IndexVec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let (confirms, sends) = of(holder.agent, holder.bit);
                 let mut add = |what: &str, greatest: i64, initial: i64| {
@@ -76,13 +76,13 @@ impl Shared {
                 };
                 let last = holders.len() as i64 - 1;
                 let rank = position as i64;
-                own.push(Copy {
+                of_tuple.push(Copy {
                     confirm: confirms.then(|| add("confirms", 1, 0)),
                     propagate: (sends || is_active).then(|| add("propagates", 1, 0)),
                     rank: is_active.then(|| add("rank of", last, rank)),
                 });
             }
-            copies.push(own);
+            copies.push(of_tuple);
         }
         let agents = system.agents.len() as i64;
         let has_turns = machine.rules.schedule != Schedule::Free && agents > 1;
@@ -90,7 +90,10 @@ impl Shared {
         let turn = has_turns.then(|| structure.variables.push(turn));
         let ranks = copies.iter().flatten().filter_map(|copy: &Copy| copy.rank).collect();
         let processes = [("timestamps", ranks), ("scheduler", Vec::from_iter(turn))];
-        structure.architecture.processes.extend(processes.into_iter().filter(|(_, own)| !own.is_empty()));
+        structure
+            .architecture
+            .processes
+            .extend(processes.into_iter().filter(|(_, variables)| !variables.is_empty()));
         Shared { copies, turn }
     }
 
@@ -99,10 +102,10 @@ impl Shared {
         let mut confirmed = Vec::new();
         let mut propagated = Vec::new();
         for &Held { tuple, copy } in &machine.agents[agent].held {
-            let own = &self.copies[tuple][copy];
+            let held = &self.copies[tuple][copy];
             let message = |label, bit| Message { label, tuple, copy, bit };
-            confirmed.extend(own.confirm.map(|bit| message(Label::Confirm(agent, tuple), bit)));
-            propagated.extend(own.propagate.map(|bit| message(Label::Propagate(agent, tuple), bit)));
+            confirmed.extend(held.confirm.map(|bit| message(Label::Confirm(agent, tuple), bit)));
+            propagated.extend(held.propagate.map(|bit| message(Label::Propagate(agent, tuple), bit)));
         }
         confirmed.extend(propagated);
         confirmed
@@ -115,8 +118,8 @@ impl Shared {
             let ranks: Vec<Expression> = copies.iter().filter_map(|copy| copy.rank.map(variable)).collect();
             for rank in 0..ranks.len().saturating_sub(1) {
                 let rank = number(rank as i64);
-                let is_there = any(ranks.iter().map(|own| equal(own.clone(), rank.clone())));
-                let is_beyond = any(ranks.iter().map(|own| less(rank.clone(), own.clone())));
+                let is_there = any(ranks.iter().map(|other| equal(other.clone(), rank.clone())));
+                let is_beyond = any(ranks.iter().map(|other| less(rank.clone(), other.clone())));
                 parts.push(or(is_there, not(is_beyond)));
             }
         }
@@ -134,23 +137,25 @@ pub(super) fn is_set(id: VariableId) -> Expression {
     truth(variable(id))
 }
 
-/// Returns the assignments to ranks that make the copy `own` strictly the newest.
+/// Returns the assignments to ranks that make the copy `written` strictly the newest.
 pub(super) fn renewed(
     copies: &IndexVec<CopyId, Copy>,
-    own: CopyId,
+    written: CopyId,
     name: &str,
     definitions: &mut Definitions,
 ) -> Result<Vec<(VariableId, Expression)>, Unsupported> {
-    let Some(before) = copies[own].rank else { return Ok(Vec::new()) };
-    let others = || copies.enumerate().filter(move |(id, _)| *id != own);
+    let Some(before) = copies[written].rank else { return Ok(Vec::new()) };
+    let others = || copies.enumerate().filter(move |(id, _)| *id != written);
     let ranks = || others().filter_map(|(_, copy)| copy.rank);
     let is_alone = all(ranks().map(|rank| not(equal(variable(rank), variable(before)))));
     let is_alone = definitions.named(&format!("is_alone_{name}"), is_alone)?;
     // Ranks have no gaps, so the greatest rank equals the number of positive ranks in use.
     let mut newest = FALSE;
     for rank in 1..copies.len() as i64 {
-        let some =
-            any(copies.iter().filter_map(|copy| copy.rank).map(|own| at_most(number(rank), variable(own))));
+        let some = any(copies
+            .iter()
+            .filter_map(|copy| copy.rank)
+            .map(|other| at_most(number(rank), variable(other))));
         newest = plus(newest, choose(some, TRUE, FALSE));
     }
     let newest = definitions.named("newest", newest)?;
@@ -159,8 +164,8 @@ pub(super) fn renewed(
     let mut assigned = vec![(before, bounded(choose(is_alone.clone(), newest.clone(), plus(newest, TRUE))))];
     for rank in ranks() {
         let is_above = less(variable(before), variable(rank));
-        let own = variable(rank);
-        let value = choose(and(is_alone.clone(), is_above), minus(own.clone(), TRUE), own);
+        let current = variable(rank);
+        let value = choose(and(is_alone.clone(), is_above), minus(current.clone(), TRUE), current);
         assigned.push((rank, bounded(value)));
     }
     Ok(assigned)
@@ -178,9 +183,9 @@ pub(super) fn leveled(
     let last = copies.len() as i64 - 1;
     let mut news = Vec::new();
     for (position, copy) in copies.iter().enumerate() {
-        let Some(own) = copy.rank else { continue };
-        let value = choose(older[position].clone(), variable(rank), variable(own));
-        news.push((own, definitions.named(&format!("joined_{name}_{position}"), value)?));
+        let Some(old_rank) = copy.rank else { continue };
+        let value = choose(older[position].clone(), variable(rank), variable(old_rank));
+        news.push((old_rank, definitions.named(&format!("joined_{name}_{position}"), value)?));
     }
     // If a rank is no longer in use, the higher ranks move down.
     let mut used = Vec::new();

@@ -99,9 +99,9 @@ impl Value {
 
     /// Adds a runtime error that occurs if the value is a number and `fault` holds.
     fn with_fault(mut self, fault: Expression) -> Value {
-        let own = and(self.is_number(), fault);
-        self.blocked = and(self.blocked, not(own.clone()));
-        self.fault = or(self.fault, own);
+        let new_fault = and(self.is_number(), fault);
+        self.blocked = and(self.blocked, not(new_fault.clone()));
+        self.fault = or(self.fault, new_fault);
         self
     }
 }
@@ -225,9 +225,9 @@ impl Evaluator<'_> {
                 let index = self.index(index, *count)?;
                 let mut sum = Value::undefined();
                 for position in (0..*count).rev() {
-                    let own = self.locals.get(first + position).cloned().unwrap_or_else(Value::undefined);
+                    let element = self.locals.get(first + position).cloned().unwrap_or_else(Value::undefined);
                     let is_selected = Value::condition(equal(index.number.clone(), number(position as i64)));
-                    sum = by_condition(&is_selected, &own, &sum);
+                    sum = by_condition(&is_selected, &element, &sum);
                 }
                 after(&index, sum)
             }
@@ -302,15 +302,15 @@ impl Evaluator<'_> {
         if least <= value.low && value.high <= greatest {
             return value;
         }
-        let own = value.number.clone();
+        let unwrapped = value.number.clone();
         if self.width.wraps() {
             let span = greatest - least + 1;
-            let rest = arithmetic(Operator::Remainder, minus(own, number(least)), number(span));
+            let rest = arithmetic(Operator::Remainder, minus(unwrapped, number(least)), number(span));
             let rest = choose(less(rest.clone(), FALSE), plus(rest.clone(), number(span)), rest);
             let number = known(plus(rest, number(least)), least, greatest);
             return Value { number, low: least, high: greatest, ..value };
         }
-        let is_out = or(less(own.clone(), number(least)), less(number(greatest), own));
+        let is_out = or(less(unwrapped.clone(), number(least)), less(number(greatest), unwrapped));
         let low = value.low.max(least);
         let high = value.high.min(greatest);
         let is_empty = low > high;
@@ -336,8 +336,8 @@ impl Evaluator<'_> {
             (_, true) => FALSE,
             _ => less(value.clone(), high.number.clone()),
         };
-        let own = all([not(fault.clone()), not(blocked.clone()), defined.clone(), not(is_some)]);
-        let blocked = or(blocked, own);
+        let newly_blocked = all([not(fault.clone()), not(blocked.clone()), defined.clone(), not(is_some)]);
+        let blocked = or(blocked, newly_blocked);
         let high = (low.high + chosen).min(high.high - 1).max(low.low + chosen);
         let low = low.low + chosen;
         Ok(Value { number: known(value, low, high), low, high, defined, fault, blocked })

@@ -49,8 +49,8 @@ impl Messages {
     #[inline]
     pub(crate) fn settle(&self, machine: &Machine<'_>, scratch: &mut Scratch) {
         for message in [Message::Propagate, Message::Confirm] {
-            for (agent, own) in machine.agents.enumerate() {
-                let field = own.pending(message);
+            for (agent, compiled) in machine.agents.enumerate() {
+                let field = compiled.pending(message);
                 let mut kept = scratch.get(field);
                 if kept == 0 {
                     continue;
@@ -76,12 +76,12 @@ impl Messages {
     /// Whether a pending message is idle. For a query, the idle propagations must have been removed.
     fn is_idle(&self, machine: &Machine<'_>, fields: &[i64], pending: Pending) -> bool {
         let Pending { agent, position, message } = pending;
-        let Held { tuple: id, copy: own } = machine.agents[agent].held[position];
+        let Held { tuple: id, copy: own_copy } = machine.agents[agent].held[position];
         let tuple = &machine.tuples[id];
         let ranks = tuple.ranks_in(fields);
-        let rank = ranks[own.index()];
+        let rank = ranks[own_copy.index()];
         if message == Message::Propagate {
-            let Receivers { always, sometimes } = tuple.receivers[own.index()];
+            let Receivers { always, sometimes } = tuple.receivers[own_copy.index()];
             let is_heard = |at: usize| (always | sometimes) >> at & 1 == 1;
             return !ranks.iter().enumerate().any(|(at, known)| *known < rank && is_heard(at));
         }

@@ -140,9 +140,9 @@ impl Unfolding<'_> {
             return Ok((action, wanted.clone()));
         }
         self.send_idle()?;
-        self.find_step(|own, target| {
+        self.find_step(|taken, target| {
             // Without a reduction the agent matters, because the run may have to be fair.
-            (is_reduced || own == action)
+            (is_reduced || taken == action)
                 && match (target, wanted) {
                     (Ok(state), Ok(wanted)) => {
                         self.representative(fields(self.whole.machine, state)).as_ref() == Some(wanted)

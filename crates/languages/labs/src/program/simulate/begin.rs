@@ -67,19 +67,20 @@ impl InitialSampler {
             }
             // Merge the groups whose cells this conjunct reads.
             let (touched, rest): (Vec<Group>, Vec<Group>) =
-                groups.into_iter().partition(|group| group.cells.iter().any(|own| read[own.cell]));
+                groups.into_iter().partition(|group| group.cells.iter().any(|choices| read[choices.cell]));
             let mut one = Group { cells: Vec::new(), parts: Vec::new(), listed: None };
             for group in touched {
-                group.cells.iter().for_each(|own| read[own.cell] = true);
+                group.cells.iter().for_each(|choices| read[choices.cell] = true);
                 one.parts.extend(group.parts);
             }
-            one.cells = candidates.iter().filter(|own| read[own.cell]).cloned().collect();
+            one.cells = candidates.iter().filter(|choices| read[choices.cell]).cloned().collect();
             one.parts.push(part.clone());
             groups = rest;
             groups.push(one);
         }
-        let is_free =
-            |own: &Candidates| groups.iter().flat_map(|group| &group.cells).all(|it| it.cell != own.cell);
+        let is_free = |choices: &Candidates| {
+            groups.iter().flat_map(|group| &group.cells).all(|grouped| grouped.cell != choices.cell)
+        };
         let free = candidates.into_iter().filter(is_free).collect();
         let mut words = 0;
         for group in &mut groups {
@@ -105,8 +106,8 @@ impl InitialSampler {
             if let Some(listed) = listed {
                 let count = listed.len() / cells.len().max(1);
                 let chosen = rng.below(count.max(1) as u64) as usize;
-                for (own, word) in cells.iter().zip(&listed[chosen * cells.len()..]) {
-                    fields[own.cell] = *word;
+                for (choices, word) in cells.iter().zip(&listed[chosen * cells.len()..]) {
+                    fields[choices.cell] = *word;
                 }
                 continue;
             }
@@ -119,8 +120,10 @@ impl InitialSampler {
                     continue 'groups;
                 }
             }
-            let rotate =
-                |own: &Candidates| Candidates { first: rng.below(own.values.count()), ..own.clone() };
+            let rotate = |choices: &Candidates| Candidates {
+                first: rng.below(choices.values.count()),
+                ..choices.clone()
+            };
             let cells = cells.iter().map(rotate).collect_vec();
             let limited = budget.with_work(MAX_CHECKS);
             match initial::each(machine, &cells, parts, &mut fields, &limited, |_| Ok(false)) {
@@ -144,20 +147,21 @@ fn draw(cells: &[Candidates], fields: &mut [i64], rng: &mut Random) {
 /// Removes the values for which `part`, which reads only this cell, is false or undefined.
 fn narrow(
     machine: &Machine<'_>,
-    own: &mut Candidates,
+    choices: &mut Candidates,
     part: &Code,
     fields: &mut [i64],
 ) -> Result<(), Unsupported> {
-    if !(2..=MAX_NARROWED).contains(&own.values.count()) {
+    if !(2..=MAX_NARROWED).contains(&choices.values.count()) {
         return Ok(());
     }
-    let values = (0..own.values.count()).filter_map(|number| own.values.value(number)).filter(|value| {
-        fields[own.cell] = *value;
-        let word = part.in_store(&*fields, machine.width());
-        is_true(word) || is_halt(word)
-    });
+    let values =
+        (0..choices.values.count()).filter_map(|number| choices.values.value(number)).filter(|value| {
+            fields[choices.cell] = *value;
+            let word = part.in_store(&*fields, machine.width());
+            is_true(word) || is_halt(word)
+        });
     let values = Some(values.collect_vec()).filter(|values| !values.is_empty());
-    own.values = Initial::OneOf(values.ok_or(Unsupported::NoInitialState)?);
+    choices.values = Initial::OneOf(values.ok_or(Unsupported::NoInitialState)?);
     Ok(())
 }
 
@@ -169,14 +173,14 @@ fn listed(
     most_words: usize,
     budget: &Budget,
 ) -> Result<Option<Vec<i64>>, Unsupported> {
-    let counts = group.cells.iter().map(|own| u128::from(own.values.count()));
+    let counts = group.cells.iter().map(|choices| u128::from(choices.values.count()));
     if counts.fold(1, u128::saturating_mul) > MAX_LISTED {
         return Ok(None);
     }
     let mut listed = None;
     let is_complete = initial::each(machine, &group.cells, &group.parts, fields, budget, |fields| {
         let listed = listed.get_or_insert_with(Vec::new);
-        listed.extend(group.cells.iter().map(|own| fields[own.cell]));
+        listed.extend(group.cells.iter().map(|choices| fields[choices.cell]));
         Ok(listed.len() <= most_words)
     })?;
     Ok(is_complete.then_some(listed.ok_or(Unsupported::NoInitialState)?))

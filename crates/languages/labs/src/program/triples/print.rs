@@ -62,8 +62,9 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let _ = writeln!(out, "\n{}", texts.heading(kind));
         out.push_str(&write(&names, &[Section { title: "triples".to_owned(), rows }]));
-        let described = structure.components.enumerate().map(|(id, own)| {
-            own.locations
+        let described = structure.components.enumerate().map(|(id, component)| {
+            component
+                .locations
                 .indices()
                 .map(|at| [offered(structure, id, at), location_note(structure, id, at)])
                 .collect()
@@ -128,7 +129,9 @@ fn linked(structure: &Structure, triple: &Triple) -> BTreeSet<TripleId> {
     // An operand that ends may be the last one, and then its composition continues.
     let mut ended = triple.exit.iter().filter(|(_, location)| location.index() == 0);
     if let Some(parent) = ended.find_map(|(component, _)| components[*component].parent) {
-        places.extend(components[parent].locations.iter().filter_map(|own| Some((parent, own.joined?))));
+        places.extend(
+            components[parent].locations.iter().filter_map(|location| Some((parent, location.joined?))),
+        );
     }
     places
         .into_iter()

@@ -24,8 +24,11 @@ pub(super) fn smallest(structure: Structure, budget: &Budget) -> Result<Structur
         Some(_) => 2,
         None => usize::from(id.index() > 0),
     };
-    let kinds =
-        structure.components.iter().map(|own| own.locations.enumerate().map(kind).collect()).collect();
+    let kinds = structure
+        .components
+        .iter()
+        .map(|component| component.locations.enumerate().map(kind).collect())
+        .collect();
     // From here on classes are numbered by their first location.
     let mut classes = refine(&structure, &kinds, budget)?;
     loop {
@@ -42,7 +45,7 @@ fn refine(structure: &Structure, classes: &Classes, budget: &Budget) -> Result<C
     let mut finer = IndexVec::new();
     for (id, component) in structure.components.enumerate() {
         let mut known = Numbering::default();
-        let mut own = Vec::new();
+        let mut of_component = Vec::new();
         for (number, location) in component.locations.enumerate() {
             pace()?;
             let joined = location.joined.map(|joined| classes[id][joined.index()]);
@@ -50,9 +53,9 @@ fn refine(structure: &Structure, classes: &Classes, budget: &Budget) -> Result<C
                 location.offers.iter().map(|triple| shape(&structure.triples[*triple], classes)).collect();
             shapes.sort_unstable();
             shapes.dedup();
-            own.push(known.insert_full((classes[id][number.index()], joined, shapes)).0);
+            of_component.push(known.insert_full((classes[id][number.index()], joined, shapes)).0);
         }
-        finer.push(own);
+        finer.push(of_component);
     }
     Ok(finer)
 }

@@ -333,11 +333,16 @@ impl<'a> Resolver<'a> {
             return Diagnostic::new(&codes::UNSET_LOCAL, message, name.span, "")
                 .help("a local is in scope from its first assignment to the end of the block");
         }
-        let own = self.system.kinds[kind].variables.iter().map(|variable| variable.name.as_str());
+        let attributes = self.system.kinds[kind].variables.iter().map(|variable| variable.name.as_str());
         let environment = self.system.environment.iter().map(|variable| variable.name.as_str());
         let locals = self.locals.iter().map(|(name, _)| name.as_str());
         let bound = self.bound.iter().map(|(name, _)| name.as_str());
-        unknown(&codes::UNKNOWN_VARIABLE, "variable", name, own.chain(environment).chain(locals).chain(bound))
+        unknown(
+            &codes::UNKNOWN_VARIABLE,
+            "variable",
+            name,
+            attributes.chain(environment).chain(locals).chain(bound),
+        )
     }
 
     /// Reports a name without `of` that is not an environment variable, a local or a bound variable.

@@ -330,8 +330,8 @@ impl Layout<'_> {
             all.extend(tuple.variables.iter().map(|variable| (variable, Some(id))));
         }
         let environment = sections.system.environment.iter().map(|declaration| &declaration.variable.name);
-        let own = all.iter().map(|(variable, _)| &variable.name);
-        duplicates("variable", environment.chain(own), self.diagnostics);
+        let attributes = all.iter().map(|(variable, _)| &variable.name);
+        duplicates("variable", environment.chain(attributes), self.diagnostics);
         let mut offset: usize = 0;
         for (variable, tuple) in all {
             let extents = self.extents(variable);
@@ -371,10 +371,10 @@ impl Layout<'_> {
                 if self.work.is_spent() {
                     return None;
                 }
-                let own =
+                let interface =
                     section.interface.iter().map(|declaration| (&declaration.variable, &declaration.initial));
                 let copies = held.iter().flat_map(|(_, tuple)| tuple.variables.iter().zip(&tuple.initials));
-                for (variable, initial) in own.chain(copies) {
+                for (variable, initial) in interface.chain(copies) {
                     self.add_initial(variable, initial, Some(agent.index()));
                 }
             }

@@ -46,7 +46,7 @@ impl Behaviors {
 
 /// Lowers the processes of all agent types.
 pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diagnostic>) -> Behaviors {
-    let (mut common, mut own): (&[_], BTreeMap<&str, &[_]>) = Default::default();
+    let (mut common, mut by_agent): (&[_], BTreeMap<&str, &[_]>) = Default::default();
     for section in &file.sections {
         match section {
             Section::System(section) => {
@@ -63,7 +63,7 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
                     section.definitions.iter().map(|definition| &definition.name),
                     diagnostics,
                 );
-                own.insert(&section.name.text, &section.definitions);
+                by_agent.insert(&section.name.text, &section.definitions);
             }
             Section::Stigmergy(_) | Section::Assume(_) | Section::Check(_) => {}
         }
@@ -79,13 +79,13 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
         if let Section::Agent(section) = section
             && let Some(&kind) = kinds.get(section.name.text.as_str())
         {
-            let own = own[section.name.text.as_str()];
+            let definitions = by_agent[section.name.text.as_str()];
             let mut lowering = Lowering {
                 system,
                 kind,
-                own,
+                own: definitions,
                 common,
-                named: [&by_name(own), &named],
+                named: [&by_name(definitions), &named],
                 known: Vec::new(),
                 ids: BTreeMap::new(),
                 work: &mut work,
@@ -311,8 +311,8 @@ impl ActionLowering<'_> {
         let environment =
             self.resolver.system.environment.iter().position(|variable| variable.name == name.text);
         let of_agents = self.resolver.system.names.iter().find(|entry| entry.text == name.text);
-        let own = of_agents.and_then(|entry| entry.places[self.kind].as_ref());
-        let fits = match (environment, own, of_agents) {
+        let of_kind = of_agents.and_then(|entry| entry.places[self.kind].as_ref());
+        let fits = match (environment, of_kind, of_agents) {
             (Some(_), _, _) => Some(Arrow::Environment),
             (None, Some(place), _) if place.tuple.is_some() => Some(Arrow::Stigmergy),
             (None, Some(_), _) => Some(Arrow::Attribute),
@@ -344,7 +344,7 @@ impl ActionLowering<'_> {
             lowering.resolver.check_indices(name, &target.indices, wanted);
             target.indices.iter().map(|index| lowering.resolver.expr(index)).collect()
         };
-        Some(match (fits, environment, own) {
+        Some(match (fits, environment, of_kind) {
             (Arrow::Environment, Some(at), _) => {
                 let wanted = self.resolver.system.environment[at].extents.len();
                 Target::Environment(at, indices(self, wanted))

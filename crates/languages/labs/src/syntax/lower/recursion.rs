@@ -100,7 +100,7 @@ fn report(
 ) {
     let definition = &system.definitions[id];
     let kind = &system.kinds[definition.kind].name;
-    let own = file.sections.iter().filter_map(|section| match section {
+    let of_kind = file.sections.iter().filter_map(|section| match section {
         Section::Agent(section) if section.name.text == *kind => Some(&section.definitions),
         _ => None,
     });
@@ -108,7 +108,7 @@ fn report(
         Section::System(section) => Some(&section.definitions),
         _ => None,
     });
-    let named = own.chain(common).flatten().find(|tree| tree.name.text == definition.name);
+    let named = of_kind.chain(common).flatten().find(|tree| tree.name.text == definition.name);
     let span = named.map_or(Span::default(), |tree| tree.name.span);
     let message = format!("`{}` {what}", definition.name);
     diagnostics.push(Diagnostic::new(code, message, span, "").help(help));

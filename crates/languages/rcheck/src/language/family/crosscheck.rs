@@ -153,9 +153,9 @@ fn explore(
         let mut verdicts = Vec::new();
         for model in systems(agents, id, size, budget) {
             let model = model?;
-            let own = find(&model, &agents.property(id).name)?;
-            let verdict = model.search(own, options, budget)?.0.verdict();
-            others.run(&model, own, verdict, options, budget);
+            let property_id = find(&model, &agents.property(id).name)?;
+            let verdict = model.search(property_id, options, budget)?.0.verdict();
+            others.run(&model, property_id, verdict, options, budget);
             verdicts.push(verdict);
             budget.check()?;
         }
@@ -242,7 +242,7 @@ fn validation(
     {
         let found = attempt.target.family().crosscheck(&attempt.results, 0, &[], &Options::default(), budget);
         if let Some(mismatch) =
-            found.lowering.into_iter().chain(found.validation).find(|own| own.agrees == Some(false))
+            found.lowering.into_iter().chain(found.validation).find(|check| check.agrees == Some(false))
         {
             return Some(mismatch);
         }

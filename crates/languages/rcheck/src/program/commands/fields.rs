@@ -60,9 +60,10 @@ impl Builder<'_> {
             if bounds == ANY && self.integers == Integers::Bounded {
                 return Err(Declined::unbounded(&name));
             }
-            let own: Vec<i64> = initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
-            combinations = combinations.saturating_mul(own.len());
-            self.field(declared(name, &variable.name, bounds, own), few);
+            let starts: Vec<i64> =
+                initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
+            combinations = combinations.saturating_mul(starts.len());
+            self.field(declared(name, &variable.name, bounds, starts), few);
         }
         if combinations == initial.len() {
             return Ok(TRUE);
@@ -78,13 +79,14 @@ impl Builder<'_> {
     }
 
     /// Declares a field. `few` lists its values, unless they are all those within its bounds.
-    fn field(&mut self, own: Variable, few: Option<Vec<i64>>) {
-        if own.least == own.greatest {
-            self.fields.push(number(own.least));
+    fn field(&mut self, declared: Variable, few: Option<Vec<i64>>) {
+        if declared.least == declared.greatest {
+            self.fields.push(number(declared.least));
             return;
         }
-        let slot = self.slots.push(few.map_or(Values::Range(own.least, own.greatest), Values::Listed));
-        self.definitions.structure.variables.push(own);
+        let slot =
+            self.slots.push(few.map_or(Values::Range(declared.least, declared.greatest), Values::Listed));
+        self.definitions.structure.variables.push(declared);
         self.fields.push(variable(slot));
     }
 

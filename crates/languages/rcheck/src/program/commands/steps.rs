@@ -141,20 +141,23 @@ impl<'e> Builder<'e> {
     fn send(&mut self, myself: InstanceId, is_there: &Expression, send: &Send) -> Built<()> {
         let earlier_faults = self.faults.len();
         let machine = self.machine;
-        let own = View::of(myself);
-        let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
+        let sender_view = View::of(myself);
+        let sends = and(
+            self.admits(is_there, &send.edge, sender_view)?,
+            self.fits(&send.edge.data_limits, sender_view)?,
+        );
         if sends == FALSE {
             return Ok(());
         }
 
-        let channel = &self.evaluate(&send.channel, own, &sends)?;
+        let channel = &self.evaluate(&send.channel, sender_view, &sends)?;
         let sent = &self.data(myself, &send.edge, &sends)?;
         let is_broadcast = self.same(channel.clone(), number(BROADCAST));
         let multicasts = and(sends.clone(), not(is_broadcast.clone()));
 
         let mut choices = Vec::new();
         let mut guard = vec![sends.clone()];
-        let mut parts = vec![Part::sure(own, &send.edge)];
+        let mut parts = vec![Part::sure(sender_view, &send.edge)];
         for (yourself, other) in machine.units.enumerate().filter(|(other, _)| *other != myself) {
             let theirs = View { sent, channel, ..View::of(yourself) };
             let listens = self.evaluate(&machine.kinds[other.kind].receive_guard, theirs, &multicasts)?;
@@ -224,11 +227,12 @@ impl<'e> Builder<'e> {
 
         if ranks.len() > 1 {
             let choice = VariableId::new(self.slots.len() + choices.len());
-            let conditions =
-                ranks.iter().map(|own| any(own.iter().map(|position| parts[*position].is_ready.clone())));
+            let conditions = ranks
+                .iter()
+                .map(|positions| any(positions.iter().map(|position| parts[*position].is_ready.clone())));
             choices.push(Choice::of(Values::Among(conditions.collect())));
-            for (rank, own) in (0..).zip(ranks) {
-                for position in own {
+            for (rank, positions) in (0..).zip(ranks) {
+                for position in positions {
                     parts[position].is_taken = and(is(choice, rank), parts[position].is_ready.clone());
                 }
             }
@@ -274,12 +278,12 @@ impl<'e> Builder<'e> {
         if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(());
         }
-        let own = View { sent: &reply, ..View::of(supplier) };
+        let supplier_view = View { sent: &reply, ..View::of(supplier) };
         let theirs = View { sent: &sent, ..theirs };
-        let supplies = self.admits(&meet, &supply.edge, own)?;
+        let supplies = self.admits(&meet, &supply.edge, supplier_view)?;
         let guard = self.admits(&supplies, &get.edge, theirs)?;
         let label = format!("{} to {}", self.title(supplier, &supply.edge), self.title(getter, &get.edge));
-        let parts = vec![Part::sure(own, &supply.edge), Part::sure(theirs, &get.edge)];
+        let parts = vec![Part::sure(supplier_view, &supply.edge), Part::sure(theirs, &get.edge)];
         self.add(Draft { label, guard, choices: Vec::new(), parts, offer_fails: FALSE })
     }
 

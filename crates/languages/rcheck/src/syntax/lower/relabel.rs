@@ -25,7 +25,8 @@ pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &Syste
             let mentioned = condition.properties();
             for (addressee, count) in &counts {
                 let agent = &system.agents[*addressee];
-                let supplies = agent.commands.iter().any(|own| matches!(own.action, Action::Supply { .. }));
+                let supplies =
+                    agent.commands.iter().any(|command| matches!(command.action, Action::Supply { .. }));
                 if *count <= usize::from(sender == addressee) || is_get && !supplies {
                     continue;
                 }

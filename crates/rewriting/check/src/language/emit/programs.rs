@@ -178,8 +178,8 @@ fn with_root_loop(lts: &Lts, label: String) -> Lts {
 /// The safety properties that are checked if none is selected.
 pub(super) fn defaults(model: &RewritingModel) -> Vec<PropertyId> {
     let all = model.properties.iter().zip(&model.goals);
-    let positions = all.positions(|(own, goal)| {
-        own.inclusion != Inclusion::OnRequest
+    let positions = all.positions(|(property, goal)| {
+        property.inclusion != Inclusion::OnRequest
             && matches!(goal, Goal::Safety(_))
             && !depends_on_bounds(model, goal)
     });

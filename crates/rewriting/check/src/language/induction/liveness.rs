@@ -91,12 +91,12 @@ impl Reporter<'_> {
     fn disabled(&self, helpful: &[Helpful]) -> Result<Vec<Fact>, Stop> {
         let protocol = self.interpreter.instance.protocol;
         let mut facts = Vec::new();
-        for action in helpful.iter().map(|own| own.action).sorted().dedup() {
+        for action in helpful.iter().map(|step| step.action).sorted().dedup() {
             let parameters = &protocol.actions[action].parameters;
             let choices = helpful
                 .iter()
-                .filter(|own| own.action == action)
-                .flat_map(|own| &own.components)
+                .filter(|step| step.action == action)
+                .flat_map(|step| &step.components)
                 .collect_vec();
             let reasons = self.reasons(action, |arguments| {
                 let positions = parameters.iter().positions(|parameter| protocol.is_actor(&parameter.ty));

@@ -113,15 +113,18 @@ fn draw_net(
 }
 
 fn parameters(protocol: &Protocol, parameters: &[Local]) -> String {
-    parameters.iter().map(|own| format!("{}: {}", own.name, protocol.type_name(&own.ty))).join(", ")
+    parameters
+        .iter()
+        .map(|parameter| format!("{}: {}", parameter.name, protocol.type_name(&parameter.ty)))
+        .join(", ")
 }
 
 /// The declarations of the variables of a component type, or of the shared variables.
 fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Item = String> {
-    let own = protocol.variables.enumerate().filter(move |(id, own)| {
-        own.owner == owner && !protocol.is_state(*id) && !protocol.is_auxiliary(*id)
+    let variables = protocol.variables.enumerate().filter(move |(id, variable)| {
+        variable.owner == owner && !protocol.is_state(*id) && !protocol.is_auxiliary(*id)
     });
-    own.map(|(id, variable)| {
+    variables.map(|(id, variable)| {
         let indices = variable.indices.iter().map(|ty| protocol.type_name(ty)).join(", ");
         let indices = if indices.is_empty() { indices } else { format!("[{indices}]") };
         format!("var {}{indices}: {}", variable.name, protocol.value_type_name(id))
@@ -146,8 +149,10 @@ fn automaton(model: &RewritingModel, id: TypeId, is_unabridged: bool) -> Automat
         let others = action.parameters.get(1..)?;
         Some((arrow, (!others.is_empty()).then(|| format!("with {}", parameters(protocol, others)))))
     });
-    let ports =
-        protocol.port_transitions.iter().map(|own| (&own.arrow, Some(system.ports[own.port].clone())));
+    let ports = protocol
+        .port_transitions
+        .iter()
+        .map(|transition| (&transition.arrow, Some(system.ports[transition.port].clone())));
     for (arrow, head) in internal.chain(ports).filter(|(arrow, _)| arrow.owner == id) {
         let text = |span| excerpt(Rewriting, &model.core.source.text, span);
         let guard = arrow.guard.map(|guard| format!("when {}", text(guard)));
@@ -201,7 +206,9 @@ pub(in crate::language) fn highlight(
     let mut arrows: Vec<(ComponentId, &Arrow)> = step
         .moves
         .iter()
-        .map(|(own, transition)| (own.component, &protocol.port_transitions[*transition].arrow))
+        .map(|(participant, transition)| {
+            (participant.component, &protocol.port_transitions[*transition].arrow)
+        })
         .collect();
     let handle = match step.origin {
         Origin::Interaction(id) => {
@@ -224,7 +231,7 @@ pub(in crate::language) fn highlight(
     };
     let edges = arrows.into_iter().filter_map(|(component, arrow)| {
         let value = state[instance.state_slot(component)?];
-        let from = protocol.states[arrow.owner].as_ref()?.values.iter().position(|own| *own == value)?;
+        let from = protocol.states[arrow.owner].as_ref()?.values.iter().position(|other| *other == value)?;
         Some(key::edge(arrow.owner.index(), from, arrow.to.map_or(from, Idx::index)))
     });
     event.handles = handle.into_iter().chain(edges).unique().collect();

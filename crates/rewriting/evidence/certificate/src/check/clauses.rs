@@ -105,9 +105,11 @@ impl Invariant {
         budget: &Budget,
     ) -> Result<(), Rejection> {
         compare([("error", certificate.error.clone(), name.to_owned())])?;
-        let own = &self.certificate;
+        let checked = &self.certificate;
         let other = certificate;
-        if (&own.witnesses, &own.clauses, &own.start) != (&other.witnesses, &other.clauses, &other.start) {
+        if (&checked.witnesses, &checked.clauses, &checked.start)
+            != (&other.witnesses, &other.clauses, &other.start)
+        {
             return reject("the certificate has other clauses than those that were checked");
         }
         if let Some(proof) = &certificate.induction {
@@ -287,7 +289,10 @@ impl Checker<'_> {
         let atoms = fields.flat_map(|(id, field)| {
             let tuples = (0..anchors).permutations(field.arguments.len());
             let fits = |tuple: &Vec<usize>| {
-                tuple.iter().zip(&field.arguments).all(|(own, sort)| Some(branch.sorts[*own]) == *sort)
+                tuple
+                    .iter()
+                    .zip(&field.arguments)
+                    .all(|(element, sort)| Some(branch.sorts[*element]) == *sort)
             };
             tuples.filter(fits).map(move |tuple| Atom::new(id, tuple.into_iter().map(element)))
         });

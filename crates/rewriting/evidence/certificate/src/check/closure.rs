@@ -87,10 +87,10 @@ impl Occurrences {
         }
     }
 
-    /// Whether `variable` occurs in a table other than the one whose variables are `own`.
-    fn is_in_other_table(&self, variable: VariableId, own: &[VariableId]) -> bool {
+    /// Whether `variable` occurs in a table other than the one whose variables are `excluded`.
+    fn is_in_other_table(&self, variable: VariableId, excluded: &[VariableId]) -> bool {
         let count = self.0.get(&variable).copied().unwrap_or(0);
-        count > usize::from(own.contains(&variable))
+        count > usize::from(excluded.contains(&variable))
     }
 }
 

@@ -221,18 +221,18 @@ impl QuantifiedInteractions<'_> {
                 let offers = task.offers.get(variable).filter(|_| is_first(*variable));
                 let Some(offers) = offers else { continue };
 
-                let mut own = Vec::new();
+                let mut contributions = Vec::new();
                 for offer in offers {
                     let moves = self.system.types[*component].transitions_on(offer.port);
                     let weights = moves.filter_map(|(_, transition)| weigh(transition.from, transition.to));
-                    own.extend(weights.map(|(pre, post)| Value { picked: offer.bit, pre, post }));
+                    contributions.extend(weights.map(|(pre, post)| Value { picked: offer.bit, pre, post }));
                 }
 
                 // A component may stay out of the step, unless the rule names it or `all` covers it.
                 let must = task.named.contains(variable)
                     || offers.iter().any(|offer| offer.binds(self.system, *component));
-                own.extend((!must).then_some(Value::NEUTRAL));
-                values = scale.times(&values, &own);
+                contributions.extend((!must).then_some(Value::NEUTRAL));
+                values = scale.times(&values, &contributions);
             }
             values
         };

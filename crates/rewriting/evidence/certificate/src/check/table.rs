@@ -169,7 +169,9 @@ impl Plan {
 
         // An item is evaluated as soon as the row has all its variables.
         let mut planned = Vec::new();
-        for (variables, item) in items.extract_if(.., |(own, _)| own.iter().all(|one| joined.contains(one))) {
+        for (variables, item) in
+            items.extract_if(.., |(needed, _)| needed.iter().all(|one| joined.contains(one)))
+        {
             let positions = variables.iter().filter_map(|variable| find(&joined, *variable)).collect();
             planned.push(PlacedItem { positions, item });
         }
@@ -383,9 +385,9 @@ impl Store<'_> {
     fn keeps(&self, plan: &Plan, kind: Kind, parts: &[PartId]) -> bool {
         plan.join.items.iter().all(|PlacedItem { positions, item }| {
             let Item::Interaction { id, .. } = item else { return true };
-            let own: Tuple<&Part> =
+            let participants: Tuple<&Part> =
                 positions.iter().map(|position| self.context.parts.get(parts[*position])).collect();
-            self.context.query.keeps(plan.join.rule, *id, kind, &own)
+            self.context.query.keeps(plan.join.rule, *id, kind, &participants)
         })
     }
 

@@ -295,11 +295,14 @@ impl Automaton {
                 // The variable avoids the component or takes it. A first-order one that avoids it is still to be
                 // placed elsewhere, while a set has made its choice either way.
                 let bit = 1 << variable.index();
-                let not_it = self.leaf(*scope, component, chosen, meter)?;
-                let it = component.map(|_| self.leaf(*scope, component, chosen | bit, meter)).transpose()?;
+                let not_chosen = self.leaf(*scope, component, chosen, meter)?;
+                let chosen_here =
+                    component.map(|_| self.leaf(*scope, component, chosen | bit, meter)).transpose()?;
                 match quantifier.order {
-                    Order::First => self.compound(of, vec![not_it], it.into_iter().collect()),
-                    Order::Second => self.compound(of, Vec::new(), it.into_iter().chain([not_it]).collect()),
+                    Order::First => self.compound(of, vec![not_chosen], chosen_here.into_iter().collect()),
+                    Order::Second => {
+                        self.compound(of, Vec::new(), chosen_here.into_iter().chain([not_chosen]).collect())
+                    }
                 }
             }
         };

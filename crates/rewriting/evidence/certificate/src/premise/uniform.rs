@@ -149,7 +149,7 @@ impl<'a> Search<'a> {
         }
 
         others.iter().filter(|other| !constants.contains(other)).all(|(sort, value)| {
-            let comparable = constants.iter().filter(|(own, _)| own == sort);
+            let comparable = constants.iter().filter(|(other, _)| other == sort);
             comparable.map(|(_, constant)| constant < value).all_equal()
         })
     }

@@ -61,7 +61,9 @@ impl<'a> Case<'a> {
         let assumed = general.iter().chain(&self.singles).map(|at| &self.members[*at]).collect_vec();
         let guards = assumed.iter().map(|members| members.guard).collect_vec();
         while let Some(marking) = self.search.next(&guards)? {
-            let violated = assumed.iter().find_map(|own| Some((own, own.violated(self.net, &marking)?)));
+            let violated = assumed
+                .iter()
+                .find_map(|invariant| Some((invariant, invariant.violated(self.net, &marking)?)));
             let Some((members, set)) = violated else { return Ok(Some(marking)) };
             self.search.keep(members.guard, members.claim, set)?;
         }

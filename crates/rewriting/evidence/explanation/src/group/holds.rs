@@ -109,8 +109,11 @@ fn at_node(
 /// Whether the internal steps and the unquantified interactions of a rule preserve a set with these contents.
 fn keeps(system: &System, kind: InvariantKind, rule: &Rule, bound: &[Content]) -> bool {
     let effects = |port, (component, weights): &Content| {
-        let transitions = system.types[*component].transitions.iter().filter(|own| own.port == port);
-        transitions.map(|own| (weights[own.from.index()], weights[own.to.index()])).collect_vec()
+        let transitions =
+            system.types[*component].transitions.iter().filter(|transition| transition.port == port);
+        transitions
+            .map(|transition| (weights[transition.from.index()], weights[transition.to.index()]))
+            .collect_vec()
     };
 
     let mut all = Vec::new();

@@ -74,11 +74,11 @@ pub(crate) struct Step(pub Vec<Move>);
 
 impl Step {
     pub(super) fn pre(&self) -> Sum {
-        Sum::of(self.0.iter().map(|own| own.from))
+        Sum::of(self.0.iter().map(|local_move| local_move.from))
     }
 
     pub(super) fn post(&self) -> Sum {
-        Sum::of(self.0.iter().map(|own| own.to))
+        Sum::of(self.0.iter().map(|local_move| local_move.to))
     }
 }
 
@@ -235,7 +235,7 @@ impl Neighborhood {
 
     fn add_steps(&mut self, system: &System) -> Option<()> {
         for slot in &self.slots {
-            self.steps.extend(slot.moves(system, None).into_iter().map(|own| Step(vec![own])));
+            self.steps.extend(slot.moves(system, None).into_iter().map(|local_move| Step(vec![local_move])));
         }
 
         for context in &self.contexts {

@@ -110,7 +110,9 @@ impl Links {
             }
         }
 
-        scopes.retain(|scope| scope.applications.iter().all(|own| own.arguments.iter().all_unique()));
+        scopes.retain(|scope| {
+            scope.applications.iter().all(|application| application.arguments.iter().all_unique())
+        });
         Links(scopes)
     }
 }
@@ -161,12 +163,12 @@ impl Scope {
             applications.extend(atoms.map(|atom| Application { rule, arguments: vec![atom.variable] }));
         }
 
-        let mut own = "x".to_owned();
-        while links.0.iter().any(|link| link.parameters.contains(&own)) {
-            own.push('\'');
+        let mut fresh_name = "x".to_owned();
+        while links.0.iter().any(|link| link.parameters.contains(&fresh_name)) {
+            fresh_name.push('\'');
         }
 
-        let mut parameters = vec![own.clone()];
+        let mut parameters = vec![fresh_name.clone()];
         let mut partners = BTreeSet::new();
         for link in &links.0 {
             let positions = 0..link.parameters.len();
@@ -190,7 +192,7 @@ impl Scope {
                 }
 
                 let mut arguments = vec!["_"; link.parameters.len()];
-                arguments[shared] = &own;
+                arguments[shared] = &fresh_name;
                 arguments[other] = &link.parameters[other];
                 parameters.push(format!("{} of `{}({})`", arguments[other], link.name, arguments.join(", ")));
                 partners.extend(found);

@@ -89,8 +89,10 @@ impl Solver {
                 solver.require(constant, &step.pre(), &step.post(), |pre, post| pre == post);
             }
         }
-        for own in &neighborhood.quantified {
-            solver.require(always, &Sum::of([own.from]), &Sum::of([own.to]), |pre, post| pre == post);
+        for local_move in &neighborhood.quantified {
+            solver.require(always, &Sum::of([local_move.from]), &Sum::of([local_move.to]), |pre, post| {
+                pre == post
+            });
         }
         for start in starts.iter().filter(|_| !is_relative(kind)) {
             solver.require(always, &Sum::default(), start, |_, start| kind.admits_initial(start));
@@ -201,17 +203,17 @@ impl Solver {
         }
         if neighborhood.scope.kind == ScopeKind::System {
             for slot in &neighborhood.slots {
-                let own = &mut weights[slot.places.clone()];
-                own.copy_from_slice(&normalized(&system.types[slot.component], own));
+                let of_slot = &mut weights[slot.places.clone()];
+                of_slot.copy_from_slice(&normalized(&system.types[slot.component], of_slot));
             }
             return weights;
         }
 
         let mut negated = Vec::new();
         for slot in &neighborhood.slots {
-            let own = &weights[slot.places.clone()];
-            let largest = own.iter().copied().fold(0, i64::max);
-            negated.extend(own.iter().map(|weight| largest - weight));
+            let of_slot = &weights[slot.places.clone()];
+            let largest = of_slot.iter().copied().fold(0, i64::max);
+            negated.extend(of_slot.iter().map(|weight| largest - weight));
         }
         let is_smaller = (start.value(&negated), &negated) < (start.value(&weights), &weights);
         if is_smaller && neighborhood.is_constant(&weights) { negated } else { weights }

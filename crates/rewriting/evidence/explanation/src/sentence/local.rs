@@ -34,7 +34,7 @@ pub(crate) fn words(system: &System, local: &LocalInvariant, claim: Claim) -> Wo
     }
 
     let mentioned = mentioned(system, local);
-    let terms = mentioned.iter().flat_map(|own| terms(own.name, &own.inside)).collect_vec();
+    let terms = mentioned.iter().flat_map(|mention| terms(mention.name, &mention.inside)).collect_vec();
     let fact = match (claim.kind, &mentioned[..]) {
         // A parameter may stand for any number of partners.
         _ if local.scope().kind == ScopeKind::Component => claim.formula(&terms),
@@ -67,11 +67,15 @@ fn mentioned<'a>(system: &'a System, local: &'a LocalInvariant) -> Vec<Mentioned
         }
 
         let mut states = Vec::new();
-        for (component, own) in &places {
-            if places.iter().any(|(_, other)| other.state == own.state && other.weight != own.weight) {
-                states.push(Weighted { state: format!("{}.{}", component.name, own.state), ..*own });
-            } else if !states.contains(own) {
-                states.push(own.clone());
+        for (component, weighted) in &places {
+            if places
+                .iter()
+                .any(|(_, other)| other.state == weighted.state && other.weight != weighted.weight)
+            {
+                states
+                    .push(Weighted { state: format!("{}.{}", component.name, weighted.state), ..*weighted });
+            } else if !states.contains(weighted) {
+                states.push(weighted.clone());
             }
         }
 
@@ -90,7 +94,7 @@ fn is_in(name: &str, states: &[Weighted]) -> String {
     match states {
         [] => unreachable!("a trivial invariant excludes nothing"),
         [only] => format!("{name} is in `{}`", only.state),
-        _ => format!("{name} is in {{{}}}", states.iter().map(|own| &own.state).join(", ")),
+        _ => format!("{name} is in {{{}}}", states.iter().map(|weighted| &weighted.state).join(", ")),
     }
 }
 
@@ -108,22 +112,22 @@ fn implication(first: &Mentioned<'_>, second: &Mentioned<'_>) -> String {
 /// States a sum with one term for each component, followed by the weights of the states. Returns `None` if
 /// no component has several weights, or if the name of a state does not determine its weight.
 fn with_counters(mentioned: &[Mentioned<'_>], claim: Claim) -> Option<String> {
-    if mentioned.iter().all(|own| by_weight(&own.inside).len() == 1) {
+    if mentioned.iter().all(|mention| by_weight(&mention.inside).len() == 1) {
         return None;
     }
     let mut weights = BTreeMap::new();
     let mut names: BTreeMap<i64, Vec<&str>> = BTreeMap::new();
     let mut terms = Vec::new();
-    for own in mentioned {
-        for Weighted { state, weight } in own.inside.iter().chain(&own.outside) {
+    for mention in mentioned {
+        for Weighted { state, weight } in mention.inside.iter().chain(&mention.outside) {
             match weights.insert(state, weight) {
                 Some(known) if known != weight => return None,
                 None if *weight != 0 => names.entry(*weight).or_default().push(state),
                 _ => {}
             }
         }
-        let [component] = own.types[..] else { return None };
-        terms.push((1, format!("{component}({})", own.name)));
+        let [component] = mention.types[..] else { return None };
+        terms.push((1, format!("{component}({})", mention.name)));
     }
 
     let legend = names.iter().map(|(weight, states)| format!("{weight} for {{{}}}", states.join(", ")));
@@ -135,17 +139,19 @@ fn with_counters(mentioned: &[Mentioned<'_>], claim: Claim) -> Option<String> {
 pub(crate) fn steps(system: &System, local: &LocalInvariant, is_exact: bool) -> Vec<String> {
     let mut lines = BTreeSet::new();
     for step in &local.neighborhood.steps {
-        if !is_exact && step.0.iter().all(|own| local.weights[own.to] <= local.weights[own.from]) {
+        if !is_exact
+            && step.0.iter().all(|local_move| local.weights[local_move.to] <= local.weights[local_move.from])
+        {
             continue;
         }
         let mut effects = Vec::new();
-        for own in &step.0 {
-            let name = &local.scope().parameters[own.parameter];
-            let mover = match own.port {
+        for local_move in &step.0 {
+            let name = &local.scope().parameters[local_move.parameter];
+            let mover = match local_move.port {
                 Some(port) => format!("{}({name})", system.ports[port]),
                 None => format!("an internal step of {name}"),
             };
-            match local.weights[own.to] - local.weights[own.from] {
+            match local.weights[local_move.to] - local.weights[local_move.from] {
                 0 => {}
                 change @ 1.. => effects.push(format!("{mover} adds {change}")),
                 change => effects.push(format!("{mover} subtracts {}", -change)),

@@ -60,12 +60,12 @@ pub(super) fn architecture<'a>(
 
 /// Returns the user's components at and below a node, from left to right.
 fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
-    let own = &instance.net.tree().nodes[node];
+    let current = &instance.net.tree().nodes[node];
     let mut created = (0..).map_while(|atom| instance.net.component_at(node, atom));
-    let mut subtrees = own.children.iter().map(|child| document_order(instance, *child));
+    let mut subtrees = current.children.iter().map(|child| document_order(instance, *child));
 
     let mut order = Vec::new();
-    for atom in &instance.protocol.architecture.rules[own.rule].atoms {
+    for atom in &instance.protocol.architecture.rules[current.rule].atoms {
         match atom {
             Atom::Instance(_) => order.extend(created.next()),
             Atom::Predicate(_) => order.extend(subtrees.next().into_iter().flatten()),
@@ -99,11 +99,11 @@ fn members(instance: &Instance<'_>) -> Vec<Member> {
         let predicate = &system.predicates[system.rules[tree[node].rule].head].name;
         let number = predicate.trim_matches(|letter: char| !letter.is_ascii_digit()).parse();
         let ancestors = std::iter::successors(Some(node), |child| {
-            tree.iter().position(|own| own.children.contains(child))
+            tree.iter().position(|parent| parent.children.contains(child))
         });
         members.push(Member {
             part: number.unwrap_or(usize::from(node > 0)),
-            parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|own| *own == ancestor)),
+            parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|other| *other == ancestor)),
         });
     }
     members
@@ -317,10 +317,12 @@ impl<'a> Decoder<'a> {
             Domain::Bool => Value::Bool(value != 0),
             Domain::Range { .. } => Value::Integer(value),
             Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
-            Domain::Component(own) if protocol.is_passive(ty) && value != NONE => {
+            Domain::Component(passive) if protocol.is_passive(ty) && value != NONE => {
                 match protocol.natural(ty) {
                     Some(_) => Value::Integer(self.number(value) as i64),
-                    None => Value::Opaque(&protocol.architecture.types[*own].name, self.number(value) as i64),
+                    None => {
+                        Value::Opaque(&protocol.architecture.types[*passive].name, self.number(value) as i64)
+                    }
                 }
             }
             Domain::Component(_) => {
@@ -340,7 +342,7 @@ impl<'a> Decoder<'a> {
 
     /// Returns the position of a component in document order.
     pub(super) fn position(&self, component: ComponentId) -> usize {
-        self.order.iter().take_while(|own| **own != component).count()
+        self.order.iter().take_while(|other| **other != component).count()
     }
 
     pub(super) fn text(&self, value: &Value<'_>) -> String {

@@ -175,10 +175,9 @@ impl<'a> Pair<'a> {
     fn describe(&self, edge: &Edge<'_>) -> String {
         let decoder = &self.decoder;
         let arguments = decoder.list(&edge.arguments);
-        let mut ports = edge
-            .participants
-            .iter()
-            .map(|own| format!("{}({})", own.port, decoder.text(&Value::Component(own.component))));
+        let mut ports = edge.participants.iter().map(|participant| {
+            format!("{}({})", participant.port, decoder.text(&Value::Component(participant.component)))
+        });
         let name = match edge.action {
             Some(action) => format!("step `{action}({arguments})`"),
             None if edge.participants.is_empty() => format!("transition of {arguments}"),

@@ -80,10 +80,10 @@ fn groups(system: &System, net: &Net) -> Vec<Vec<u32>> {
     let nodes = &net.tree().nodes;
     let mut groups: Vec<Vec<u32>> = vec![Vec::new(); nodes.len()];
     for (position, node) in nodes.iter().enumerate().rev() {
-        let mut own = (0..).map(|atom| net.component_at(position, atom));
+        let mut created = (0..).map(|atom| net.component_at(position, atom));
         let mut children = node.children.iter();
         let members = system.rules[node.rule].atoms.iter().filter_map(|atom| match atom {
-            Atom::Instance(_) => own.next()?.map(|id| id.index() as u32),
+            Atom::Instance(_) => created.next()?.map(|id| id.index() as u32),
             Atom::Predicate(_) => groups[*children.next()?].first().copied(),
         });
         groups[position] = members.collect();

@@ -129,17 +129,17 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
     let mut most = 0_u64;
     for (id, component) in net.components().enumerate() {
         let first = terms.len();
-        let own = count.weights.iter().filter(|weight| weight.0 == component.component_type);
-        for &(_, state, weight) in own {
+        let of_type = count.weights.iter().filter(|weight| weight.0 == component.component_type);
+        for &(_, state, weight) in of_type {
             let weight = weight.min(cap);
             match terms[first..].iter_mut().find(|term| term.0 == weight) {
                 Some((_, _, states)) => states.push(state),
                 None => terms.push((weight, id, vec![state])),
             }
         }
-        let own = &terms[first..];
-        let states: usize = own.iter().map(|(_, _, states)| states.len()).sum();
-        let weights = own.iter().map(|(weight, ..)| *weight);
+        let added = &terms[first..];
+        let states: usize = added.iter().map(|(_, _, states)| states.len()).sum();
+        let weights = added.iter().map(|(weight, ..)| *weight);
         most = most.saturating_add(weights.clone().max().unwrap_or(0));
         if states == component.state_count {
             least = least.saturating_add(weights.min().unwrap_or(0));

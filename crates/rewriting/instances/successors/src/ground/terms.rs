@@ -203,13 +203,14 @@ impl<'a> Grounder<'a> {
             }
             ExprKind::Count(places) => {
                 self.charge(instance.net.components().len())?;
-                let is_counted =
-                    |own| self.is_in(own, |state| places.contains(&(instance.type_of(own), state)));
+                let is_counted = |component| {
+                    self.is_in(component, |state| places.contains(&(instance.type_of(component), state)))
+                };
                 Term::total(sum(instance
                     .net
                     .components()
                     .indices()
-                    .map(|own| branch(is_counted(own), number(1), number(0)))))
+                    .map(|component| branch(is_counted(component), number(1), number(0)))))
             }
             ExprKind::Formula(formula) => Term::total(self.formula(formula)?),
             ExprKind::Deadlock => {
@@ -407,13 +408,13 @@ impl<'a> Grounder<'a> {
     /// Returns the condition that a component is in a state that satisfies `test`.
     fn is_in(
         &self,
-        own: ComponentId,
+        component: ComponentId,
         test: impl Fn(paramcheck_rewriting_rules::component::StateId) -> bool,
     ) -> Expression {
-        match self.instance.state_slot(own) {
+        match self.instance.state_slot(component) {
             Some(slot) => any(self
                 .instance
-                .state_values(own, test)
+                .state_values(component, test)
                 .into_iter()
                 .map(|value| is(slot_variable(slot), value))),
             None => number(test(Idx::new(0)).into()),

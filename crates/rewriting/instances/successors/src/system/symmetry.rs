@@ -121,10 +121,10 @@ impl<'a> Quotient<'a> {
             return Ok(None);
         }
         let mut counts: IndexVec<_, usize> = instance.protocol.states.iter().map(|_| 0).collect();
-        let offsets = instance.net.components().enumerate().map(|(id, own)| {
-            counts[own.component_type] += 1;
+        let offsets = instance.net.components().enumerate().map(|(id, component)| {
+            counts[component.component_type] += 1;
             let first_slot = instance.slots.as_slice().partition_point(|slot| slot.owner < Some(id));
-            Offsets { first_slot, rank: counts[own.component_type] - 1 }
+            Offsets { first_slot, rank: counts[component.component_type] - 1 }
         });
         let offsets: IndexVec<ComponentId, _> = offsets.collect();
         let mut orbits = (0..offsets.len() as u64).collect_vec();
@@ -144,7 +144,8 @@ impl<'a> Quotient<'a> {
         let sorts: IndexVec<_, _> = sorts.collect();
         let slots = instance.slots.indices().map(|slot| {
             let coordinates = coordinates(instance, slot);
-            let offset: usize = coordinates.iter().map(|own| offsets[own.component].of(own)).sum();
+            let offset: usize =
+                coordinates.iter().map(|coordinate| offsets[coordinate.component].of(coordinate)).sum();
             let content = match instance.slot_type(slot).domain {
                 Domain::Component(_) => Content::Reference,
                 Domain::Sort(sort) => sorts[sort],
@@ -217,11 +218,11 @@ impl<'a> Quotient<'a> {
     /// Like [`Quotient::representative`], but returns the slots and the permutation.
     fn least(&self, state: &Packed, work: &mut usize) -> Arranged {
         let mut values = Vec::new();
-        let mut own = 0;
+        let mut spent = 0;
         self.system.layout.unpack_values(state.words(), &mut values);
-        let least = self.search(&values, self.orbits.clone(), &mut own);
-        *work += own;
-        if own >= MAX_WORK {
+        let least = self.search(&values, self.orbits.clone(), &mut spent);
+        *work += spent;
+        if spent >= MAX_WORK {
             self.is_partial.store(true, Ordering::Relaxed);
         }
         least
@@ -241,7 +242,8 @@ impl<'a> Quotient<'a> {
                 Some(_) => {}
             }
         };
-        for (number, vertex) in colors[..self.offsets.len()].iter().positions(|own| *own == tied).enumerate()
+        for (number, vertex) in
+            colors[..self.offsets.len()].iter().positions(|color| *color == tied).enumerate()
         {
             let mut colors = colors.clone();
             colors[vertex] = [tied].hash();
@@ -265,7 +267,7 @@ impl<'a> Quotient<'a> {
                 Content::Opaque(first) if value != NONE => Some(first + value as usize),
                 _ => None,
             };
-            let vertices = slot.coordinates.iter().map(|own| own.component.index()).chain(held);
+            let vertices = slot.coordinates.iter().map(|coordinate| coordinate.component.index()).chain(held);
             let Some(first) = vertices.clone().next() else { continue };
             let label = [slot.base as u64, if held.is_some() { 0 } else { value as u64 }].hash();
             let hash = vertices.clone().fold(label, |hash, vertex| {
@@ -318,10 +320,13 @@ impl<'a> Quotient<'a> {
     fn renamed(&self, state: &[i64], images: &Permutation) -> Vec<i64> {
         let mut renamed = state.to_vec();
         for (slot, &value) in self.slots.iter().zip(state) {
-            let offset: usize =
-                slot.coordinates.iter().map(|own| self.offsets[images[own.component]].of(own)).sum();
+            let offset: usize = slot
+                .coordinates
+                .iter()
+                .map(|coordinate| self.offsets[images[coordinate.component]].of(coordinate))
+                .sum();
             renamed[slot.base + offset] = match slot.content {
-                Content::Reference => component(value).map_or(NONE, |own| reference(images[own])),
+                Content::Reference => component(value).map_or(NONE, |target| reference(images[target])),
                 _ => value,
             };
         }
@@ -434,8 +439,8 @@ fn coordinates(instance: &Instance<'_>, slot: SlotId) -> Vec<Coordinate> {
     let mut coordinates = Vec::from_iter(slot.owner.map(|component| Coordinate { component, stride: None }));
     let mut stride = 1;
     for (ty, &index) in instance.protocol.variables[slot.variable].indices.iter().zip(&slot.indices).rev() {
-        let own = ty.component().and_then(|_| component(index));
-        coordinates.extend(own.map(|component| Coordinate { component, stride: Some(stride) }));
+        let indexing = ty.component().and_then(|_| component(index));
+        coordinates.extend(indexing.map(|component| Coordinate { component, stride: Some(stride) }));
         stride *= instance.values(ty).count();
     }
     coordinates

@@ -37,7 +37,7 @@ impl SizeSet {
         let words = self.0.as_mut_slice();
         let sources = other.0.as_slice();
         let mut is_changed = false;
-        for (position, own) in words.iter_mut().enumerate().take(bound / BITS + 1).skip(skip) {
+        for (position, target) in words.iter_mut().enumerate().take(bound / BITS + 1).skip(skip) {
             let source = position - skip;
             let mut word = sources[source] << shift;
             if shift > 0 && source > 0 {
@@ -46,8 +46,8 @@ impl SizeSet {
             if position == bound / BITS {
                 word &= usize::MAX >> (BITS - 1 - bound % BITS);
             }
-            is_changed |= word & !*own != 0;
-            *own |= word;
+            is_changed |= word & !*target != 0;
+            *target |= word;
         }
         is_changed
     }

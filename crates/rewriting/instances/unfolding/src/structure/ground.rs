@@ -106,7 +106,8 @@ impl<'a> Grounder<'a> {
             Subformula::Or(parts) => connect(false, parts.iter().map(|&part| self.ground(part))),
             Subformula::Quantified(quantifier, variable, body) => {
                 let values = 0..self.value_count(quantifier.order)?;
-                let cases = values.map(|value| self.with(*variable, value, |this| this.ground(*body)));
+                let cases =
+                    values.map(|value| self.with(*variable, value, |grounder| grounder.ground(*body)));
                 connect(quantifier.is_universal, cases)
             }
         }
@@ -174,7 +175,7 @@ impl<'a> Grounder<'a> {
         match &self.formula.subformulas[id] {
             Subformula::Quantified(quantifier, variable, body) if !quantifier.is_universal => {
                 for value in 0..self.value_count(quantifier.order)? {
-                    if self.with(*variable, value, |this| this.witness(*body, found))? {
+                    if self.with(*variable, value, |grounder| grounder.witness(*body, found))? {
                         found.extend(self.net.components().indices().filter(|id| match quantifier.order {
                             Order::First => value == id.index(),
                             Order::Second => value >> id.index() & 1 == 1,

@@ -130,9 +130,9 @@ impl<'a> Document<'a> {
     }
 
     fn region(&self, node: usize, region: &Region) -> Vec<Range<usize>> {
-        let own = &self.borders[node];
+        let borders = &self.borders[node];
         let (side, within) = match region {
-            Region::In(atoms) => return atoms.iter().map(|&atom| own[atom]..own[atom + 1]).collect(),
+            Region::In(atoms) => return atoms.iter().map(|&atom| borders[atom]..borders[atom + 1]).collect(),
             Region::Around { side, within } => (*side, *within),
         };
         let mut above = std::iter::successors(Some(node), |&node| self.parents[node]);
@@ -142,8 +142,8 @@ impl<'a> Document<'a> {
         let end = top[top.len() - 1];
         vec![match side {
             None => first..end,
-            Some((Side::Left, of)) => first..own[of],
-            Some((Side::Right, of)) => own[of + 1]..end,
+            Some((Side::Left, of)) => first..borders[of],
+            Some((Side::Right, of)) => borders[of + 1]..end,
         }]
     }
 

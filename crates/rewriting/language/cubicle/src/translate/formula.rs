@@ -317,9 +317,10 @@ impl<'a> Translator<'a> {
             // `other` excludes every process in scope, but `forall_other` only the parameters.
             binder.is_other = outer == scope.excluded.len() && !scope.is_definition;
             if !binder.is_other {
-                let own = &binder.names[0];
-                restrictions
-                    .extend(scope.excluded.iter().map(|parameter| build::differs(own, parameter, own.span)));
+                let bound = &binder.names[0];
+                restrictions.extend(
+                    scope.excluded.iter().map(|parameter| build::differs(bound, parameter, bound.span)),
+                );
             }
         }
         let body = self.formula(scope, body)?;
@@ -380,7 +381,7 @@ impl<'a> Translator<'a> {
         let span = predicate.span;
         check_count(name, "arguments", parameters.len(), sorts.len())?;
         let fits = |instance: &&Specialization<'_>| {
-            instance.sorts == sorts && instance.excluded.is_none_or(|own| own == excluded)
+            instance.sorts == sorts && instance.excluded.is_none_or(|other| other == excluded)
         };
         if let Some(instance) = predicate.instances.iter().find(fits) {
             return Ok(instance.clone());

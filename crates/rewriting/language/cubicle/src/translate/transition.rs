@@ -213,26 +213,32 @@ fn sorted(mut assignments: Vec<Assignment<'_>>) -> Vec<Statement> {
     let mut statements = Vec::new();
     let mut names = FxHashSet::default();
     while !assignments.is_empty() {
-        let is_ready =
-            |own: &Assignment<'_>| readers[own.variable] == usize::from(own.reads.contains(own.variable));
+        let is_ready = |assignment: &Assignment<'_>| {
+            readers[assignment.variable] == usize::from(assignment.reads.contains(assignment.variable))
+        };
         let ready = assignments.iter().position(is_ready);
-        let single = assignments.iter().position(|own| own.rounds.is_empty() && !own.reads.is_empty());
+        let single = assignments
+            .iter()
+            .position(|assignment| assignment.rounds.is_empty() && !assignment.reads.is_empty());
         // In a cycle of loops, any loop may come first: the others name its elements by their own indices.
-        let at = ready.or(single).or(assignments.iter().position(|own| !own.rounds.is_empty())).unwrap_or(0);
-        let own = &mut assignments[at];
-        std::mem::take(&mut own.reads)
+        let at = ready
+            .or(single)
+            .or(assignments.iter().position(|assignment| !assignment.rounds.is_empty()))
+            .unwrap_or(0);
+        let assignment = &mut assignments[at];
+        std::mem::take(&mut assignment.reads)
             .into_iter()
             .for_each(|variable| *readers.entry(variable).or_default() -= 1);
         if ready.is_none() && single.is_some() {
-            for read in std::iter::once(&mut own.value).chain(&mut own.condition) {
-                let mut name = format!("{}'", own.variable);
+            for read in std::iter::once(&mut assignment.value).chain(&mut assignment.condition) {
+                let mut name = format!("{}'", assignment.variable);
                 while !names.insert(name.clone()) {
                     name.push('\'');
                 }
-                let value = std::mem::replace(read, build::name(&name, own.span));
+                let value = std::mem::replace(read, build::name(&name, assignment.span));
                 lets.push(Statement {
-                    kind: StatementKind::Let(ident(name, own.span), value),
-                    span: own.span,
+                    kind: StatementKind::Let(ident(name, assignment.span), value),
+                    span: assignment.span,
                 });
             }
         } else {

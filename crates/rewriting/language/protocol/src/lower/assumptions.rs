@@ -180,8 +180,8 @@ fn offset_type(protocol: &Protocol, parameter: VariableId) -> Option<TypeId> {
 /// Returns a lower bound on the number of components of type `ty` in any instance and, if one is found, an upper bound.
 fn size_bounds(system: &System, ty: TypeId) -> (u32, Option<u32>) {
     let created = |rule: &Rule, below: &IndexVec<_, u32>| {
-        let own = rule.instance_atoms().filter(|atom| atom.component == ty).count() as u32;
-        rule.predicate_atoms().map(|call| below[call.predicate]).fold(own, u32::saturating_add)
+        let created = rule.instance_atoms().filter(|atom| atom.component == ty).count() as u32;
+        rule.predicate_atoms().map(|call| below[call.predicate]).fold(created, u32::saturating_add)
     };
     // Both iterations ascend from 0. Every iterate of the minimum is a lower bound, but only a fixpoint of the maximum
     // is an upper bound.

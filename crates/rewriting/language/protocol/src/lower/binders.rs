@@ -108,7 +108,7 @@ impl Scope<'_> {
             let excluded = skipped.iter().map(|outer| outer.value.clone()).collect_vec();
 
             let mut filters = Vec::new();
-            let (own, locals) = if let Range::Elements(sequence) = &range {
+            let (value, locals) = if let Range::Elements(sequence) = &range {
                 let (local, position) = self.position(&format!("{POSITION} of {}", name.text), span)?;
                 filters.push(self.is_used(&sequence.form, &position, span)?);
                 let element = self.cell(&sequence.form, &ty, &position, span)?;
@@ -120,14 +120,13 @@ impl Scope<'_> {
             bound.extend(locals.into_iter().map(|local| (local, None)));
 
             for outer in &excluded {
-                filters.push(self.differs(&own, outer, name.span)?);
+                filters.push(self.differs(&value, outer, name.span)?);
             }
             match &range {
-                Range::Members(set) => {
-                    filters.push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &own, span))?)
-                }
+                Range::Members(set) => filters
+                    .push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &value, span))?),
                 Range::Below(comparison, limit) => filters.push(Expr::compare(
-                    self.scalar(own, span)?,
+                    self.scalar(value, span)?,
                     *comparison,
                     self.copy(limit, span)?,
                     span,
@@ -182,12 +181,12 @@ impl Scope<'_> {
         Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help))
     }
 
-    fn differs(&mut self, own: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
-        match (own, outer) {
-            (Value::Scalar(own), Value::Scalar(outer)) => {
-                Ok(Expr::compare(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
+    fn differs(&mut self, inner: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
+        match (inner, outer) {
+            (Value::Scalar(inner), Value::Scalar(outer)) => {
+                Ok(Expr::compare(Expr::clone(inner), Comparison::NotEqual, self.copy(outer, span)?, span))
             }
-            _ => self.equal(own, outer, span).map(Expr::negated),
+            _ => self.equal(inner, outer, span).map(Expr::negated),
         }
     }
 

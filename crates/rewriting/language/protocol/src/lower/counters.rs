@@ -30,7 +30,7 @@ pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Opti
     }
 
     let others =
-        protocol.architecture.types.iter().map(|ty| ty.name.as_str()).filter(|own| *own != name.text);
+        protocol.architecture.types.iter().map(|ty| ty.name.as_str()).filter(|other| *other != name.text);
     let help = did_you_mean(&name.text, others)
         .unwrap_or_else(|| "the bound of a counter is the number of components of one type".to_owned());
     let message = format!("`{}` is not a component type", name.text);

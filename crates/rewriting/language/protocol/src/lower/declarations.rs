@@ -241,7 +241,7 @@ impl Declarer<'_> {
     /// Declares aliases and records, each after the types that it uses.
     fn derived_types(&mut self, definitions: &[&data::TypeDefinition]) -> Lowering<()> {
         let positions: FxHashMap<&str, usize> =
-            definitions.iter().map(|own| own.name.text.as_str()).zip(0..).collect();
+            definitions.iter().map(|definition| definition.name.text.as_str()).zip(0..).collect();
         let position = |ty| match innermost(ty) {
             data::Type::Named(name) => positions.get(name.text.as_str()).copied(),
             _ => None,

@@ -56,15 +56,15 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     protocol.passive.lemmas = empty_cells(protocol);
 
     let context = protocol.clone();
-    for own in
+    for constraint in
         protocol.initial.iter_mut().skip(context.parameters.conditions).chain(&mut protocol.termination)
     {
-        *own = condition(&context, own, &[])?;
+        *constraint = condition(&context, constraint, &[])?;
     }
     for property in &mut protocol.properties {
         safety(&context, property)?;
     }
-    protocol.responses.iter_mut().try_for_each(|own| response(&context, own))
+    protocol.responses.iter_mut().try_for_each(|property| response(&context, property))
 }
 
 /// Encodes a condition that is not a safety property. `locals` are its free names.

@@ -212,9 +212,9 @@ impl<'a> Scope<'a> {
 
         check_unreserved(name)?;
         let local = self.binding(&name.text).map(|binding| binding.name.span);
-        let own = self.own_variable(&name.text).map(|id| self.protocol.variables[id].span);
+        let field = self.own_variable(&name.text).map(|id| self.protocol.variables[id].span);
         let global = self.protocol.names.globals.get(&name.text).map(|(_, span)| *span);
-        local.or(own).or(global).map_or(Ok(()), |first| Err(hidden(name, first)))
+        local.or(field).or(global).map_or(Ok(()), |first| Err(hidden(name, first)))
     }
 
     pub(super) fn binding(&self, name: &str) -> Option<&Binding> {
@@ -429,13 +429,13 @@ impl<'a> Scope<'a> {
     pub(super) fn unknown(&self, name: &Ident) -> Diagnostic {
         let protocol = self.protocol;
         let text = &name.text;
-        let own = protocol
+        let fields = protocol
             .variables
             .iter()
             .filter(|variable| variable.owner.is_some() && variable.owner == self.visible_owner());
         let known = self.bindings[self.hidden..].iter().map(|binding| binding.name.text.as_str());
         let known =
-            known.chain(own.map(declared_name)).chain(protocol.names.globals.keys().map(String::as_str));
+            known.chain(fields.map(declared_name)).chain(protocol.names.globals.keys().map(String::as_str));
 
         // A name of another kind is a likelier cause than a typo.
         let owner = protocol.names.fields.get(text).and_then(|named| protocol.variables[named[0]].owner);

@@ -55,7 +55,7 @@ impl Scope<'_> {
         let mut locals = Vec::new();
         for group in &definition.parameters {
             let ty = resolve_optional(self.protocol, &group.domain, group.is_optional)?;
-            let is_component = matches!(&ty, DataType::Scalar(own) if own.component().is_some());
+            let is_component = matches!(&ty, DataType::Scalar(scalar) if scalar.component().is_some());
             if !is_component || group.is_optional {
                 return Err(invalid(
                     "the parameters of `longer` must be components",
@@ -153,7 +153,7 @@ impl Pending {
                     && (has_port || value.is_none())
                     && [&self.first, &self.second]
                         .iter()
-                        .any(|own| own.body.mentions(|id| id == place.variable))
+                        .any(|operand| operand.body.mentions(|id| id == place.variable))
                 {
                     found.get_or_insert((place, has_port));
                 }

@@ -81,7 +81,7 @@ impl<'a> Extension<'a> {
         }
 
         model.items.retain(
-            |item| !matches!(item, Item::Type(own) if self.types.iter().any(|ty| ty.name == own.name)),
+            |item| !matches!(item, Item::Type(declared) if self.types.iter().any(|ty| ty.name == declared.name)),
         );
         for Declared { name, .. } in &self.types {
             model.items.push(Item::Component(Component {
@@ -194,7 +194,8 @@ impl<'a> Extension<'a> {
             check_finite_start(protocol, id, &initial)?;
 
             let ty = protocol.variables[id].ty.component();
-            let Some(position) = protocol.passive.types.iter().position(|own| Some(own.ty) == ty) else {
+            let Some(position) = protocol.passive.types.iter().position(|passive| Some(passive.ty) == ty)
+            else {
                 continue;
             };
             protocol.passive.has_free_start |= initial == Initial::Any;
@@ -265,8 +266,8 @@ fn use_of_nat(model: &Model) -> Option<Span> {
         }
     }
 
-    if items!(model, Type).any(|own| own.name.text == NAT)
-        || items!(model, Component).any(|own| own.name.text == NAT)
+    if items!(model, Type).any(|declared| declared.name.text == NAT)
+        || items!(model, Component).any(|component| component.name.text == NAT)
     {
         return None;
     }
@@ -276,10 +277,12 @@ fn use_of_nat(model: &Model) -> Option<Span> {
 /// Returns the names of the types that occur in an index or in a member of a set.
 fn index_names(model: &Model) -> FxHashSet<&str> {
     let bodies: FxHashMap<_, _> =
-        items!(model, Type).map(|own| (own.name.text.as_str(), &own.body)).collect();
+        items!(model, Type).map(|declared| (declared.name.text.as_str(), &declared.body)).collect();
     let mut pending = written_types(model);
     pending.retain(|ty| matches!(ty, data::Type::Set(_)));
-    pending.extend(variables(model).into_iter().flat_map(|own| &own.declared).flat_map(|own| &own.indices));
+    pending.extend(
+        variables(model).into_iter().flat_map(|group| &group.declared).flat_map(|declared| &declared.indices),
+    );
 
     let mut names = FxHashSet::default();
     while let Some(ty) = pending.pop() {

@@ -284,7 +284,7 @@ impl<'a> Scope<'a> {
 
     fn unprefixed(&self, name: &Ident) -> Lowering<(VariableId, Option<Box<Expr>>)> {
         match (self.own_variable(&name.text), self.protocol.names.globals.get(&name.text)) {
-            (Some(own), Some((_, other))) => {
+            (Some(variable), Some((_, other))) => {
                 let diagnostic = Diagnostic::new(
                     &codes::HIDDEN_NAME,
                     format!("`{}` is ambiguous", name.text),
@@ -292,12 +292,12 @@ impl<'a> Scope<'a> {
                     "",
                 );
                 Err(diagnostic
-                    .label(self.protocol.variables[own].span, "a variable of this component")
+                    .label(self.protocol.variables[variable].span, "a variable of this component")
                     .label(*other, "also declared here")
                     .help(format!("rename one of them, or write `self.{}`", name.text)))
             }
-            (Some(own), None) => Ok((
-                own,
+            (Some(variable), None) => Ok((
+                variable,
                 Some(Box::new(Expr {
                     span: name.span,
                     ..self.scalar(self.bindings[0].value.clone(), name.span)?
@@ -371,14 +371,14 @@ pub(super) fn declared_name(variable: &Variable) -> &str {
 pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
     field(protocol, component, &name.text).ok_or_else(|| {
         let ty = &protocol.architecture.types[component];
-        let own = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
-        let own = own.map(declared_name);
+        let fields = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
+        let field_names = fields.map(declared_name);
         let help = match ty.state_named(&name.text) {
             Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
             None if field(protocol, component, name.text.trim_end_matches('\'')).is_some() => {
                 PRIME_HELP.to_owned()
             }
-            None => did_you_mean(&name.text, own)
+            None => did_you_mean(&name.text, field_names)
                 .unwrap_or_else(|| format!("declare it in `{}` with `var`", ty.name)),
         };
         let message = format!("`{}` has no variable `{}`", ty.name, name.text);

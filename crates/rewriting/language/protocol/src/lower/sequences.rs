@@ -304,9 +304,9 @@ impl<'a> Scope<'a> {
             Form::Append(front, added) => {
                 let mut element = self.cell(front, ty, position, span)?;
                 for (offset, value) in (0..).zip(added) {
-                    let own = plus(self.length(front, span)?, offset);
-                    let is_own = Expr::compare(position.clone(), Comparison::Equal, own, span);
-                    element = self.choose_leaves(&is_own, [value, &element], ty, span)?;
+                    let added_at = plus(self.length(front, span)?, offset);
+                    let is_added = Expr::compare(position.clone(), Comparison::Equal, added_at, span);
+                    element = self.choose_leaves(&is_added, [value, &element], ty, span)?;
                     self.charge_copy(element.measure(), span)?;
                 }
                 Ok(element)

@@ -120,7 +120,7 @@ impl<'a> Scope<'a> {
                     members
                         .iter()
                         .zip(written)
-                        .try_for_each(|(own, text)| self.check_sign(own, text.span))?;
+                        .try_for_each(|(value, text)| self.check_sign(value, text.span))?;
                 }
             }
 

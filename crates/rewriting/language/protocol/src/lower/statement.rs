@@ -417,11 +417,11 @@ fn check_rounds(
     Statement::visit(body, &mut |statement| {
         let Statement::Assign { place, .. } = statement else { return };
         let name = |operand: &Expr| if let ExprKind::Local(id) = operand.kind { Some(id) } else { None };
-        let own = (place.variable, place.operands().map(name).collect());
-        if !assigned.contains(&own) {
-            assigned.push(own.clone());
+        let access = (place.variable, place.operands().map(name).collect());
+        if !assigned.contains(&access) {
+            assigned.push(access.clone());
             let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
-            let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other))
+            let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &access.1, other))
                 || protocol.is_set(place.variable)
                     && !updated.contains(&place.variable)
                     && is_monotone(place.variable, body);
@@ -436,8 +436,8 @@ fn check_rounds(
 /// Whether two places are equal only for the same value of `round`. This is so if both have `round` at one position,
 /// or if both match it with the same name that is declared outside the loop, as in `x[j]` and `j.x[self]`.
 fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<LocalId>]) -> bool {
-    let matched = |own: &[Option<LocalId>], other: &[Option<LocalId>]| {
-        let pairs = own.iter().zip(other).filter(|(own, _)| **own == Some(round));
+    let matched = |operands: &[Option<LocalId>], other: &[Option<LocalId>]| {
+        let pairs = operands.iter().zip(other).filter(|(operand, _)| **operand == Some(round));
         pairs.filter_map(|(_, other)| *other).collect::<Vec<_>>()
     };
     let others = matched(right, left);

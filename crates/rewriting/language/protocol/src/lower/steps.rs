@@ -38,7 +38,9 @@ const MAX_LISTED: usize = 8;
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
 pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
     let mut scope = Scope::new(protocol);
-    for definition in items!(model, Definition).filter(|own| history::operands(protocol, own).is_none()) {
+    for definition in
+        items!(model, Definition).filter(|definition| history::operands(protocol, definition).is_none())
+    {
         scope.enter(Context::Definition);
         let bound = definition.parameters.iter().try_for_each(|group| {
             let ty = resolve_optional(protocol, &group.domain, group.is_optional)?;
@@ -438,8 +440,8 @@ impl<'a> Lowerer<'a> {
             values.extend(self.initial_values(variable, value)?);
         }
 
-        if let Some(state) =
-            field(declarations, owner, "state").filter(|state| values.iter().all(|(own, _)| own != state))
+        if let Some(state) = field(declarations, owner, "state")
+            .filter(|state| values.iter().all(|(variable, _)| variable != state))
             && self.protocol.variables[state].initial == Initial::OneOf(Vec::new())
         {
             let error = Diagnostic::new(
@@ -528,9 +530,9 @@ impl<'a> Lowerer<'a> {
         let states = self.states_of(owner, span)?;
         let declarations = self.scope.protocol;
         let ty = &declarations.variables[states.variable].ty;
-        let own = Expr::local(&locals[0], span);
+        let component = Expr::local(&locals[0], span);
         let place =
-            Place { variable: states.variable, owner: Some(Box::new(own)), indices: Vec::new(), span };
+            Place { variable: states.variable, owner: Some(Box::new(component)), indices: Vec::new(), span };
         let value = |state: StateId| {
             Expr::constant(
                 states.values[state],

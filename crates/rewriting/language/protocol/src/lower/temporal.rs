@@ -57,7 +57,9 @@ pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diag
 fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
     let action = |id: ActionId| {
         let parameters = protocol.actions[id].parameters.iter();
-        let first = parameters.filter(|own| !protocol.is_passive(&own.ty)).find_map(|own| own.ty.component());
+        let first = parameters
+            .filter(|parameter| !protocol.is_passive(&parameter.ty))
+            .find_map(|parameter| parameter.ty.component());
         (Subject::Action(id.index()), first)
     };
     let port_of = |owner: TypeId, port| {
@@ -140,7 +142,7 @@ fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowerin
 /// Resolves the name of a port, or else of an action.
 fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
     let ports = || protocol.architecture.ports.enumerate();
-    let port = ports().find(|(_, own)| **own == name.text).map(|(port, _)| Selector::Port(owner, port));
+    let port = ports().find(|(_, known)| **known == name.text).map(|(port, _)| Selector::Port(owner, port));
     port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
         let actions =
             protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
@@ -259,18 +261,18 @@ pub fn lower_ltl(
     protocol: &Protocol,
     definition: &PropertyDefinition,
 ) -> Result<(Ltl, Vec<Diagnostic>), Diagnostic> {
-    let component = |own: &written::Component| {
+    let component = |numbered: &written::Component| {
         Ok::<_, Diagnostic>(Component {
-            component_type: component_type(protocol, &own.component_type)?,
-            number: own.number,
-            span: own.span,
+            component_type: component_type(protocol, &numbered.component_type)?,
+            number: numbered.number,
+            span: numbered.span,
         })
     };
     let step = |kind, port: &written::Port| {
         let owner = match &port.owner {
             written::Owner::Any => Owner::Any,
             written::Owner::Type(name) => Owner::Type(component_type(protocol, name)?),
-            written::Owner::Component(own) => Owner::Component(component(own)?),
+            written::Owner::Component(numbered) => Owner::Component(component(numbered)?),
         };
         let selector = selector(protocol, owner, &port.name)?;
         if matches!(selector, Selector::Port(..)) && action_named(protocol, &port.name.text).is_some() {
@@ -292,10 +294,10 @@ pub fn lower_ltl(
                 .map(Atom::Condition)
                 .map_err(|error| relocated(error, condition.span))
         }
-        PropertyAtom::State(own, name) => {
-            let own = component(own)?;
-            let ty = &protocol.architecture.types[own.component_type];
-            ty.state_named(&name.text).map(|state| Atom::State(own, state)).ok_or_else(|| {
+        PropertyAtom::State(numbered, name) => {
+            let numbered = component(numbered)?;
+            let ty = &protocol.architecture.types[numbered.component_type];
+            ty.state_named(&name.text).map(|state| Atom::State(numbered, state)).ok_or_else(|| {
                 Diagnostic::new(
                     &errors::UNKNOWN_STATE,
                     format!("`{}` has no state `{}`", ty.name, name.text),
@@ -316,8 +318,9 @@ pub fn lower_ltl(
         PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
     };
 
-    let formula =
-        definition.formula.try_map(&mut |own| atom(own).map(Formula::Atom), &mut |own| atom(own))?;
+    let formula = definition
+        .formula
+        .try_map(&mut |written| atom(written).map(Formula::Atom), &mut |observation| atom(observation))?;
     let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;
     let ltl = Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula };
     Ok((ltl, scope.into_inner().warnings))

@@ -114,7 +114,7 @@ impl Collector<'_, '_> {
 
     fn name(&mut self, name: &str) -> Mentions {
         if !self.is_in_definition {
-            if let Some((_, mentions)) = self.scope.lets.iter().find(|(own, _)| own == name) {
+            if let Some((_, mentions)) = self.scope.lets.iter().find(|(bound, _)| bound == name) {
                 return mentions.clone();
             }
             if self.scope.own_variable(name).is_some() {

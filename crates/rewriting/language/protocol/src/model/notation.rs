@@ -57,7 +57,7 @@ pub(crate) struct Part {
 
 /// Looks up a field of a record.
 pub(crate) fn field_named<'a, T>(fields: &'a [(String, T)], name: &str) -> Option<&'a T> {
-    fields.iter().find(|(own, _)| own == name).map(|(_, field)| field)
+    fields.iter().find(|(known, _)| known == name).map(|(_, field)| field)
 }
 
 impl DataType {

@@ -113,8 +113,8 @@ impl Protocol {
 
     /// The inverse of [`Protocol::numeral`].
     pub fn numeral_value(&self, variable: VariableId) -> Option<i64> {
-        let own = &self.variables[variable];
-        own.initial.constant().filter(|value| self.numeral(&own.ty, *value) == Some(variable))
+        let declared = &self.variables[variable];
+        declared.initial.constant().filter(|value| self.numeral(&declared.ty, *value) == Some(variable))
     }
 
     /// Whether `variable` is a numeral or belongs to a [`Natural`], so that the user has not declared it.

@@ -73,10 +73,10 @@ impl Type {
                 (Domain::Range { low, high }, Domain::Range { low: from, high: to }) => {
                     low <= from && to <= high
                 }
-                (Domain::Enumeration(own), Domain::Enumeration(values)) => {
-                    values.iter().all(|value| own.binary_search(value).is_ok())
+                (Domain::Enumeration(included), Domain::Enumeration(values)) => {
+                    values.iter().all(|value| included.binary_search(value).is_ok())
                 }
-                (own, other) => own == other || *other == Domain::Empty,
+                (domain, other) => domain == other || *other == Domain::Empty,
             }
     }
 
@@ -97,12 +97,12 @@ impl Type {
             (Domain::Range { low, high }, Domain::Range { low: from, high: to }) => {
                 Domain::Range { low: *low.min(from), high: *high.max(to) }
             }
-            (Domain::Enumeration(own), Domain::Enumeration(other)) => {
-                Domain::Enumeration(own.iter().merge(other.iter()).dedup().copied().collect())
+            (Domain::Enumeration(values), Domain::Enumeration(other)) => {
+                Domain::Enumeration(values.iter().merge(other.iter()).dedup().copied().collect())
             }
             (Domain::Empty, known @ (Domain::Component(_) | Domain::Sort(_)))
             | (known @ (Domain::Component(_) | Domain::Sort(_)), Domain::Empty) => known.clone(),
-            (own, other) if own == other => own.clone(),
+            (domain, other) if domain == other => domain.clone(),
             _ => return None,
         };
         Some(Type { domain, is_optional: self.is_optional || other.is_optional })

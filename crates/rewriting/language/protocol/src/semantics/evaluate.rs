@@ -343,9 +343,9 @@ impl<'a> Evaluator<'a> {
                 let mut fields = Vec::new();
                 let mut rest = condition;
                 while let ExprKind::Quantified(inner, local, body) = &rest.kind
-                    && let (own, path) = split_path(&local.name)
+                    && let (inner_root, path) = split_path(&local.name)
                     && (fields.is_empty()
-                        || inner == quantifier && own == root && is_new_field(&fields, path))
+                        || inner == quantifier && inner_root == root && is_new_field(&fields, path))
                 {
                     let Some(value) = self.choose(local, body, truth)? else { return Ok(()) };
                     fields.push((path, instance.value_name(&local.ty, value)));

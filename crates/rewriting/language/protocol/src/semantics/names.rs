@@ -100,20 +100,20 @@ impl Instance<'_> {
                     .parameters
                     .iter()
                     .zip(arguments)
-                    .map(|(own, value)| self.value_name(&own.ty, *value));
+                    .map(|(parameter, value)| self.value_name(&parameter.ty, *value));
                 let (names, values): (Vec<_>, Vec<_>) =
                     self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
 
-                let own = arguments
+                let state_slot = arguments
                     .first()
-                    .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
-                let (Some(arrow), Some(own)) = (&action.arrow, own) else {
+                    .and_then(|first| self.state_slot(component(*first).filter(|_| action.arrow.is_some())?));
+                let (Some(arrow), Some(state_slot)) = (&action.arrow, state_slot) else {
                     let sums = self.protocol.numbers.sums_of(&action.name).len();
                     return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));
                 };
 
                 let arrow = state.map_or(action.name.clone(), |state| {
-                    let from = self.protocol.symbol(state[own]);
+                    let from = self.protocol.symbol(state[state_slot]);
                     format!(
                         "{from} -> {}",
                         arrow.to.map_or(from, |to| &system.types[arrow.owner].states[to].name)

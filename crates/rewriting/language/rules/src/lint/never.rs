@@ -284,7 +284,7 @@ impl Approximation {
         self.waits.reserve(interactions);
         for interaction in &rule.interactions {
             let number = self.waits.len();
-            let mut own = Vec::new();
+            let mut positions = Vec::new();
             for part in &interaction.participants {
                 let position = *requirement_of.entry((part.port, part.variable)).or_insert_with(|| {
                     let mut types = types.of_variable(id, part.variable);
@@ -297,18 +297,19 @@ impl Approximation {
                     });
                     self.requirements.len() - 1
                 });
-                own.push(position);
+                positions.push(position);
                 if let Some(requirement) = self.requirements.get_mut(position) {
                     requirement.waiting.push(number);
                 }
             }
-            own.extend(interaction.quantified.iter().map(|part| self.add_quantified(draft, part, number)));
-            let requirements = || own.iter().map(|&requirement| &self.requirements[requirement]);
+            positions
+                .extend(interaction.quantified.iter().map(|part| self.add_quantified(draft, part, number)));
+            let requirements = || positions.iter().map(|&requirement| &self.requirements[requirement]);
             let open = requirements().filter(|requirement| !requirement.is_met).count();
             if open == 0 {
                 self.fires.extend(requirements().flat_map(Requirement::ports));
             }
-            self.waits.push(Wait { span: interaction.span, open, requirements: own });
+            self.waits.push(Wait { span: interaction.span, open, requirements: positions });
         }
     }
 

@@ -60,9 +60,9 @@ fn may_cover(
         matches!(atom.target, Target::Instance(..))
             && interaction.participants.iter().any(|part| atom.arguments == [part.variable])
     };
-    let own = rule.atoms.iter().enumerate();
-    let own = own.filter(|&(position, atom)| quantified.region.covers(position) && !is_named(atom));
-    let mut atoms = own.map(|(_, atom)| atom).collect_vec();
+    let numbered = rule.atoms.iter().enumerate();
+    let covered = numbered.filter(|&(position, atom)| quantified.region.covers(position) && !is_named(atom));
+    let mut atoms = covered.map(|(_, atom)| atom).collect_vec();
     if let Some(beyond) = quantified.region.beyond(rule.head) {
         atoms.extend(atoms_beyond(draft, rules, rule.head, beyond));
     }

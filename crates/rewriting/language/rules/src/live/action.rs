@@ -134,7 +134,8 @@ impl Actions<'_> {
         let rule = &self.system.rules[id];
         let mut units = Vec::new();
         for interactions in self.groups(id) {
-            let named = interactions.iter().flat_map(|own| &rule.interactions[*own].participants);
+            let named =
+                interactions.iter().flat_map(|interaction| &rule.interactions[*interaction].participants);
             let variables = named.map(|(_, variable)| *variable).sorted().dedup().collect();
             units.push(Unit { variables, interactions, exclusion: None });
         }
@@ -193,12 +194,12 @@ impl Actions<'_> {
             let mut types = rule.variables[variable].types.iter();
             types.any(|ty| self.fairness.union_of(Subject::Port(*ty, port)).is_some())
         };
-        let key = |&own: &InteractionId| {
-            let united = rule.interactions[own].participants.iter().find(is_united);
-            match (self.fairness.cases.get(&(id, own)), united) {
+        let key = |&interaction: &InteractionId| {
+            let united = rule.interactions[interaction].participants.iter().find(is_united);
+            match (self.fairness.cases.get(&(id, interaction)), united) {
                 (Some(case), _) => (Some(case.action), case.variables.clone(), None),
                 (None, Some(&(_, variable))) => (None, vec![variable], None),
-                (None, None) => (None, Vec::new(), Some(own)),
+                (None, None) => (None, Vec::new(), Some(interaction)),
             }
         };
         rule.interactions.indices().into_group_map_by(key).into_values().sorted().collect()
@@ -206,7 +207,7 @@ impl Actions<'_> {
 
     fn party(&self, role: Role, moves: &Moves, parameter: Option<usize>) -> Party {
         let numbering = self.numbering;
-        let certain = moves.iter().filter(|own| !self.fairness.uncertain.contains(own));
+        let certain = moves.iter().filter(|transition| !self.fairness.uncertain.contains(transition));
         let types = moves.iter().map(|(ty, _)| *ty).dedup();
         Party {
             role,
@@ -234,7 +235,7 @@ impl Actions<'_> {
                 return vec![conditions.iter().map(guard).collect()];
             }
             Exclusion::Pair { first, second, is_ordered } => (first, second, Role::Some, *is_ordered),
-            Exclusion::Alone { own: Some(own), others } => (own, others, Role::All, false),
+            Exclusion::Alone { own: Some(states), others } => (states, others, Role::All, false),
             Exclusion::Local { .. } | Exclusion::Alone { own: None, .. } => return Vec::new(),
         };
         let mut all = Vec::new();

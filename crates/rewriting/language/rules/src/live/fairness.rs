@@ -134,8 +134,10 @@ impl Fairness {
         type_of: impl Fn(VariableId) -> TypeId,
     ) -> Class {
         let interaction = &system.rules[rule].interactions[id];
-        let named =
-            interaction.participants.iter().map(|&(port, own)| (Subject::Port(type_of(own), port), own));
+        let named = interaction
+            .participants
+            .iter()
+            .map(|&(port, variable)| (Subject::Port(type_of(variable), port), variable));
         let quantified =
             interaction.quantified.iter().cartesian_product(system.types.indices().collect_vec());
         let quantified = quantified.map(|(term, component)| Subject::Port(component, term.port));
@@ -145,7 +147,7 @@ impl Fairness {
         };
         Class {
             strength: declared.unwrap_or(self.otherwise.strength),
-            union: named.clone().find_map(|(subject, own)| Some((self.union_of(subject)?, own))),
+            union: named.clone().find_map(|(subject, variable)| Some((self.union_of(subject)?, variable))),
             is_divided: declared.is_none() && self.otherwise.grouping == Grouping::Each,
         }
     }
@@ -156,7 +158,7 @@ impl Fairness {
             || self
                 .named
                 .get(&Subject::Port(component, port))
-                .is_some_and(|own| own.grouping == Grouping::Each)
+                .is_some_and(|declared| declared.grouping == Grouping::Each)
     }
 
     /// Returns these assumptions capped at the fairness level `most`.

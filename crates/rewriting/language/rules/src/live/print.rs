@@ -14,8 +14,8 @@ pub use paramcheck_rewriting_syntax::ast::live::declaration;
 pub fn fairness(system: &System, fairness: &Fairness) -> String {
     let all = items(system, fairness);
     let line = |strength: Strength| {
-        let own = all.iter().zip(fairness.strengths()).filter(|(_, other)| *other == strength);
-        let text = own.map(|(item, _)| item).unique().join(", ");
+        let items = all.iter().zip(fairness.strengths()).filter(|(_, other)| *other == strength);
+        let text = items.map(|(item, _)| item).unique().join(", ");
         let is_default = strength == Strength::Progress && fairness.otherwise.strength == strength;
         (!text.is_empty() && !is_default).then(|| format!("{} {text};", declaration(strength)))
     };
@@ -27,10 +27,10 @@ pub fn fairness(system: &System, fairness: &Fairness) -> String {
 
 /// Returns a name for a transition that no other one has, such as `Node.idle -take-> busy`.
 pub fn transition(system: &System, (component, id): (TypeId, TransitionId)) -> String {
-    let own = &system.types[component];
+    let ty = &system.types[component];
     let transition = &system.types[component].transitions[id];
     let port = transition.port.map(|port| format!("-{}", system.ports[port])).unwrap_or_default();
-    format!("{} {port}-> {}", system.state_name(component, transition.from), own.states[transition.to].name)
+    format!("{} {port}-> {}", system.state_name(component, transition.from), ty.states[transition.to].name)
 }
 
 /// Returns an item of a declaration for each of the [strengths](Fairness::strengths).
@@ -45,7 +45,7 @@ pub fn items(system: &System, fairness: &Fairness) -> Vec<String> {
         Grouping::Unchanged => name.to_owned(),
         Grouping::Each => format!("each {name}"),
         Grouping::Union(_) => {
-            groupings.iter().positions(|own| *own == grouping).map(|at| &names[at]).unique().join(" | ")
+            groupings.iter().positions(|other| *other == grouping).map(|at| &names[at]).unique().join(" | ")
         }
     };
     let named = names.iter().map(String::as_str).zip(groupings.iter().copied());
@@ -58,24 +58,24 @@ fn name(system: &System, fairness: &Fairness, subject: Subject, declared: Declar
     match subject {
         Subject::Port(component, port) => {
             let mut owners =
-                system.types.enumerate().filter(|(_, own)| own.transitions_on(port).next().is_some());
+                system.types.enumerate().filter(|(_, ty)| ty.transitions_on(port).next().is_some());
             match owners.all(|(other, _)| is_alike(Subject::Port(other, port))) {
                 true => system.ports[port].clone(),
                 false => format!("{}.{}", system.types[component].name, system.ports[port]),
             }
         }
         Subject::Internal(component, id) => {
-            let own = &system.types[component];
-            let mut all = own.internal_transitions().map(|(other, _)| fairness.written(component, other));
+            let ty = &system.types[component];
+            let mut all = ty.internal_transitions().map(|(other, _)| fairness.written(component, other));
             if !matches!(declared.grouping, Grouping::Union(_))
                 && all.all(|other| is_alike(Subject::Internal(component, other)))
             {
-                return format!("{} ->", own.name);
+                return format!("{} ->", ty.name);
             }
             format!(
                 "{} -> {}",
-                system.state_name(component, own.transitions[id].from),
-                own.states[own.transitions[id].to].name
+                system.state_name(component, ty.transitions[id].from),
+                ty.states[ty.transitions[id].to].name
             )
         }
         Subject::Action(position) => format!("action {}", position + 1),

@@ -61,7 +61,7 @@ impl Exclusion {
             !party.is_all() && numbering.at(&party.moves, end).is_subset(&numbering.set(places))
         };
         match self {
-            Exclusion::Local { rule: own, conditions } if *own == rule => {
+            Exclusion::Local { rule: other, conditions } if *other == rule => {
                 conditions.iter().all(|(variable, places)| {
                     parties.iter().any(|party| party.variable() == Some(*variable) && is_in(party, places))
                 })
@@ -117,7 +117,7 @@ impl Liveness {
                 Violation { avoided, is_exhaustive, ..none }
             }
             Liveness::PossibleEach(serving) => {
-                let waiting = places(system).filter(|(own, _)| serving.iter().any(|(other, _)| own == other));
+                let waiting = places(system).filter(|(ty, _)| serving.iter().any(|(other, _)| ty == other));
                 Violation { waiting: Some(waiting.collect()), serving, is_exhaustive, ..none }
             }
         }
@@ -126,7 +126,7 @@ impl Liveness {
 
 /// Returns all states of all types.
 pub fn places(system: &System) -> impl Iterator<Item = (TypeId, StateId)> {
-    system.types.enumerate().flat_map(|(id, own)| own.states.indices().map(move |state| (id, state)))
+    system.types.enumerate().flat_map(|(id, ty)| ty.states.indices().map(move |state| (id, state)))
 }
 
 fn count(
@@ -134,7 +134,7 @@ fn count(
     comparison: Comparison,
     bound: u64,
 ) -> ErrorFormula {
-    match places.into_iter().sorted().dedup().map(|(own, state)| (own, state, 1)).collect_vec() {
+    match places.into_iter().sorted().dedup().map(|(ty, state)| (ty, state, 1)).collect_vec() {
         weights if !weights.is_empty() => ErrorFormula::Count(Count { weights, comparison, bound }),
         _ if comparison.holds(0, bound) => ErrorFormula::And(Vec::new()),
         _ => ErrorFormula::Or(Vec::new()),
@@ -163,16 +163,16 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
                     at_least(&[first, second], 2),
                 ]));
             }
-            Exclusion::Alone { own, others } => {
+            Exclusion::Alone { own: states, others } => {
                 let outside =
                     places(system).filter(|place| others.binary_search(place).is_err()).collect_vec();
                 let at_most = |bound| count(outside.iter().copied(), Comparison::AtMost, bound);
                 formulas.push(ErrorFormula::And(
-                    own.iter().map(|own| at_least(&[own], 1)).chain([at_most(0)]).collect(),
+                    states.iter().map(|states| at_least(&[states], 1)).chain([at_most(0)]).collect(),
                 ));
 
                 let both =
-                    own.iter().flatten().copied().filter(|place| outside.contains(place)).collect_vec();
+                    states.iter().flatten().copied().filter(|place| outside.contains(place)).collect_vec();
                 formulas.extend(
                     (!both.is_empty()).then(|| ErrorFormula::And(vec![at_least(&[&both], 1), at_most(1)])),
                 );
@@ -245,7 +245,7 @@ pub fn excluded(system: &System, exclusions: &[Exclusion]) -> (System, NamedErro
     parts.extend(
         exclusions
             .iter()
-            .any(|own| matches!(own, Exclusion::Local { .. }))
+            .any(|exclusion| matches!(exclusion, Exclusion::Local { .. }))
             .then_some(ErrorFormula::Pattern(group)),
     );
     let formula = if parts.len() == 1 { parts.swap_remove(0) } else { ErrorFormula::Or(parts) };
@@ -271,18 +271,18 @@ impl Violation {
         };
 
         let never = exclusions.iter().filter_map(|exclusion| match exclusion {
-            Exclusion::Local { rule: own, conditions } if *own == rule && conditions.len() == 1 => {
+            Exclusion::Local { rule: other, conditions } if *other == rule && conditions.len() == 1 => {
                 Some(&conditions[0].1).filter(|_| conditions[0].0 == atom.variable)
             }
             _ => None,
         });
         let never = never.collect_vec();
 
-        let own = &system.types[atom.component];
+        let ty = &system.types[atom.component];
         let is_in = |places: &Places, state: StateId| places.binary_search(&(atom.component, state)).is_ok();
         let reach = |start: Vec<StateId>, avoided: &[&Places]| {
             let is_open = |state: &StateId| !never.iter().chain(avoided).any(|places| is_in(places, *state));
-            let successors = |state| own.transitions_from(state).map(|(_, next)| next.to).filter(is_open);
+            let successors = |state| ty.transitions_from(state).map(|(_, next)| next.to).filter(is_open);
             reachable(start.into_iter().filter(is_open), successors).into_iter().sorted().collect_vec()
         };
 
@@ -320,8 +320,10 @@ impl Violation {
 
         let mut unfair = Vec::new();
         let mut needs_deadlock = false;
-        let uncertain =
-            fairness.uncertain.iter().filter_map(|&(ty, own)| system.types[ty].transitions[own].port);
+        let uncertain = fairness
+            .uncertain
+            .iter()
+            .filter_map(|&(ty, transition)| system.types[ty].transitions[transition].port);
         let uncertain: BTreeSet<PortId> = uncertain.collect();
 
         for (id, rule) in
@@ -333,18 +335,22 @@ impl Violation {
                 }
             };
 
-            for (own, interaction) in rule.interactions.enumerate() {
-                let (typings, is_all) = fair_typings(system, fairness, (id, own));
+            for (interaction_id, interaction) in rule.interactions.enumerate() {
+                let (typings, is_all) = fair_typings(system, fairness, (id, interaction_id));
                 let named = interaction.participants.iter().map(|(port, _)| *port);
                 let mut ports = named.chain(interaction.quantified.iter().map(|term| term.port));
                 let is_fair = is_all && !ports.any(|port| uncertain.contains(&port));
-                unfair.extend((!is_fair).then_some((id, own)));
+                unfair.extend((!is_fair).then_some((id, interaction_id)));
                 needs_deadlock |= is_fair && interaction.is_quantified();
                 for types in typings.into_iter().filter(|_| !interaction.is_quantified()) {
                     let ready = |(&(port, variable), ty): (&(PortId, VariableId), TypeId)| {
                         let all = system.types[ty].transitions_on(port);
-                        let certain = all.filter(|(own, _)| !fairness.uncertain.contains(&(ty, *own)));
-                        (variable, certain.map(|(_, own)| (ty, own.from)).sorted().dedup().collect())
+                        let certain =
+                            all.filter(|(transition, _)| !fairness.uncertain.contains(&(ty, *transition)));
+                        (
+                            variable,
+                            certain.map(|(_, transition)| (ty, transition.from)).sorted().dedup().collect(),
+                        )
                     };
                     mark(excused, interaction.participants.iter().zip(types).map(ready).collect());
                 }
@@ -359,10 +365,11 @@ impl Violation {
                         continue;
                     }
                     let internal = system.types[ty].internal_transitions();
-                    let fair = internal.filter(|(own, _)| !is_unfair(fairness, ty, *own));
+                    let fair = internal.filter(|(transition, _)| !is_unfair(fairness, ty, *transition));
                     let outside =
                         places(system).filter(|place| place.0 == ty && inside.binary_search(place).is_err());
-                    let states = fair.map(|(_, own)| (ty, own.from)).chain(outside).sorted().dedup();
+                    let states =
+                        fair.map(|(_, transition)| (ty, transition.from)).chain(outside).sorted().dedup();
                     mark(excused, vec![(atom.variable, states.collect())]);
                 }
             }
@@ -372,14 +379,14 @@ impl Violation {
         parts.extend(self.waiting.as_ref().map(|_| ErrorFormula::Pattern(starves)));
 
         // No pattern can say that a quantified interaction is enabled.
-        let has_room = |&(rule, own): &(RuleId, InteractionId)| {
-            system.rules[rule].interactions[own].quantified.len() < MAX_QUANTIFIED
+        let has_room = |&(rule, interaction): &(RuleId, InteractionId)| {
+            system.rules[rule].interactions[interaction].quantified.len() < MAX_QUANTIFIED
         };
         if needs_deadlock && unfair.iter().all(has_room) {
             derived
                 .types
                 .iter_mut()
-                .flat_map(|own| own.states.iter_mut())
+                .flat_map(|ty| ty.states.iter_mut())
                 .for_each(|state| state.is_final = false);
             add_switch(&mut derived, fairness, unfair);
             parts.push(ErrorFormula::Deadlock);
@@ -396,10 +403,10 @@ fn is_unfair(fairness: &Fairness, component: TypeId, internal: crate::component:
 fn fair_typings(
     system: &System,
     fairness: &Fairness,
-    (id, own): (RuleId, InteractionId),
+    (id, interaction): (RuleId, InteractionId),
 ) -> (Vec<Vec<TypeId>>, bool) {
     let rule = &system.rules[id];
-    let named = &system.rules[id].interactions[own].participants;
+    let named = &system.rules[id].interactions[interaction].participants;
     let types = named.iter().map(|&(port, variable)| {
         rule.variables[variable]
             .types
@@ -411,7 +418,7 @@ fn fair_typings(
     let count = typings.len();
     typings.retain(|types| {
         let type_of = |variable| types[named.iter().take_while(|(_, other)| *other != variable).count()];
-        fairness.class(system, (id, own), type_of).strength != Strength::Unfair
+        fairness.class(system, (id, interaction), type_of).strength != Strength::Unfair
     });
     let is_all = typings.len() == count && count < MAX_TYPINGS;
     (typings, is_all)
@@ -422,12 +429,16 @@ fn fair_typings(
 fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId, InteractionId)>) {
     let lazy = system.ports.push("(unfair)".to_owned());
     for (id, component) in system.types.indices().collect_vec().into_iter().zip(system.types.iter_mut()) {
-        let port =
-            |own, transition: &Transition| transition.port.or(is_unfair(fairness, id, own).then_some(lazy));
+        let port = |transition_id, transition: &Transition| {
+            transition.port.or(is_unfair(fairness, id, transition_id).then_some(lazy))
+        };
         component.transitions = component
             .transitions
             .enumerate()
-            .map(|(own, it)| Transition { port: port(own, it), ..it.clone() })
+            .map(|(transition_id, transition)| Transition {
+                port: port(transition_id, transition),
+                ..transition.clone()
+            })
             .collect();
     }
 
@@ -454,9 +465,9 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
     // Every unfair interaction requires the switch to be on.
     let port = system.ports.push("(on)".to_owned());
     let [on, off] = [0, 1].map(StateId::new);
-    for (rule, own) in unfair {
+    for (rule, interaction) in unfair {
         let region = Region::Around { side: None, within: None };
-        system.rules[rule].interactions[own].quantified.push(Quantified {
+        system.rules[rule].interactions[interaction].quantified.push(Quantified {
             quantifier: Quantifier::All,
             port,
             region,

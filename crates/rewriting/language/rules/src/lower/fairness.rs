@@ -46,7 +46,7 @@ fn misused(strength: Strength, item: &FairItem, subjects: &Resolved) -> Option<D
     let is_port = |(subject, _): &(Subject, _)| matches!(subject, Subject::Port(..));
     let has_star = item.members.iter().any(|member| matches!(member, Transitions::Others(_)));
     let has_one_owner = !subjects.iter().any(is_port)
-        && subjects.iter().map(|own| own.1).all_equal_value().is_ok_and(|own| own.is_some());
+        && subjects.iter().map(|subject| subject.1).all_equal_value().is_ok_and(|owner| owner.is_some());
     let (message, help) = match (item.each.is_some(), item.members.len() > 1) {
         (true, true) => {
             ("`each` cannot be combined with `|`", "`each` divides an action, and `|` unites several")
@@ -76,7 +76,8 @@ impl<'a> Declarations<'a> {
     ) -> Self {
         // The key `None` represents `*`.
         let mut declared: BTreeMap<Option<Subject>, (Declared, &FairItem)> = BTreeMap::new();
-        let items = declarations(model).flat_map(|own| own.items.iter().map(|item| (own.strength, item)));
+        let items = declarations(model)
+            .flat_map(|declaration| declaration.items.iter().map(|item| (declaration.strength, item)));
         for (number, (strength, item)) in
             items.unique_by(|(strength, item)| (*strength, item.to_string())).enumerate()
         {
@@ -105,19 +106,22 @@ impl<'a> Declarations<'a> {
             }));
         }
 
-        let otherwise = declared.remove(&None).map(|(own, _)| own).unwrap_or_default();
-        let all = declared.into_iter().filter_map(|(key, (own, item))| Some(((key?, own), (key?, item))));
+        let otherwise = declared.remove(&None).map(|(declared, _)| declared).unwrap_or_default();
+        let all =
+            declared.into_iter().filter_map(|(key, (declared, item))| Some(((key?, declared), (key?, item))));
         let (mut named, entries): (BTreeMap<_, _>, _) = all.unzip();
 
         // The numbers of the unions do not depend on the order of the declarations.
         let unions = named
             .values()
-            .map(|own| own.grouping)
-            .filter(|own| matches!(own, Grouping::Union(_)))
+            .map(|declared| declared.grouping)
+            .filter(|grouping| matches!(grouping, Grouping::Union(_)))
             .collect_vec();
-        for own in named.values_mut() {
-            own.grouping =
-                unions.iter().position(|first| *first == own.grouping).map_or(own.grouping, Grouping::Union);
+        for declared in named.values_mut() {
+            declared.grouping = unions
+                .iter()
+                .position(|first| *first == declared.grouping)
+                .map_or(declared.grouping, Grouping::Union);
         }
         Declarations { fairness: Fairness { named, otherwise, ..Fairness::default() }, entries }
     }
@@ -138,14 +142,14 @@ impl<'a> Declarations<'a> {
                     .participants
                     .iter()
                     .map(|(port, _)| *port)
-                    .chain(interaction.picked().map(|own| own.port)),
+                    .chain(interaction.picked().map(|term| term.port)),
             );
             covered.extend(
                 interaction
                     .quantified
                     .iter()
-                    .filter(|own| own.quantifier == Quantifier::All)
-                    .map(|own| own.port),
+                    .filter(|term| term.quantifier == Quantifier::All)
+                    .map(|term| term.port),
             );
         }
 
@@ -175,8 +179,8 @@ impl<'a> Declarations<'a> {
         let rule = &system.rules[id];
         let fairness = &self.fairness;
         let mut strengths = BTreeMap::new();
-        let problem = |own: InteractionId, strengths: &mut BTreeMap<_, _>| {
-            let interaction = &rule.interactions[own];
+        let problem = |interaction_id: InteractionId, strengths: &mut BTreeMap<_, _>| {
+            let interaction = &rule.interactions[interaction_id];
             let subjects = |types: &[TypeId], port| {
                 types
                     .iter()
@@ -200,7 +204,7 @@ impl<'a> Declarations<'a> {
             let united = named.iter().filter_map(union_at).collect_vec();
             let item = self.entry(*united.last()?)?;
             let is_divided =
-                |(ty, port)| self.entry(Subject::Port(ty, port)).is_some_and(|own| own.each.is_some());
+                |(ty, port)| self.entry(Subject::Port(ty, port)).is_some_and(|entry| entry.each.is_some());
             if united.len() > 1 {
                 let message =
                     format!("an interaction of rule {} is in a union by two of its participants", rule.label);
@@ -219,7 +223,7 @@ impl<'a> Declarations<'a> {
                     types[interaction.participants.iter().take_while(|(_, other)| *other != variable).count()]
                         .0
                 };
-                let class = fairness.class(system, (id, own), type_of);
+                let class = fairness.class(system, (id, interaction_id), type_of);
                 class
                     .union
                     .is_some_and(|union| *strengths.entry(union).or_insert(class.strength) != class.strength)
@@ -227,7 +231,7 @@ impl<'a> Declarations<'a> {
             let help = "an interaction has the strongest fairness of its ports; give the other ports the same or a weaker one";
             differs.then(|| misuse(item, "the members of this union have different kinds of fairness", help))
         };
-        rule.interactions.indices().find_map(|own| problem(own, &mut strengths))
+        rule.interactions.indices().find_map(|interaction| problem(interaction, &mut strengths))
     }
 }
 

@@ -66,7 +66,9 @@ pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
     let rest = input.advance();
     let (input, item) = match input.word() {
         "action" => return action.map(Item::Action).parse(input),
-        "assume" => return constraint(start, rest).map(|(rest, own)| (rest, Item::Assumption(own))),
+        "assume" => {
+            return constraint(start, rest).map(|(rest, assumption)| (rest, Item::Assumption(assumption)));
+        }
         "param" => {
             let (rest, names) = names("a name for the parameter").parse(rest)?;
             (rest, Item::Parameters(ModelParameters { names, span: rest.span_from(start) }))

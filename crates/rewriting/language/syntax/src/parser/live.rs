@@ -168,8 +168,8 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     let mut bound = None;
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
-        let (rest, (own, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
-        (input, bound) = (rest, Some(own));
+        let (rest, (parsed, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
+        (input, bound) = (rest, Some(parsed));
     }
     if begins_quantifier(input) {
         let message = "it is unclear whether this quantifier extends over `~>`";

@@ -69,7 +69,7 @@ impl<'a> Printer<'a> {
         let mut parts = Vec::new();
         for (position, next) in elements.iter().enumerate() {
             let tail = if position + 1 == elements.len() { tail } else { ",".len() };
-            let content = |this: &mut Self| element(this, next, tail);
+            let content = |printer: &mut Self| element(printer, next, tail);
             match position {
                 0 => parts.push(content(self)),
                 _ => parts.extend([text(","), self.filled(start(next), tail, content)]),
@@ -128,7 +128,7 @@ impl<'a> Printer<'a> {
         };
 
         let first = indented(self.typed(&binder.names, separator, &binder.domain, 1));
-        let others = self.filled(next.names[0].span.start, tail, |this| this.bound_names(next, tail));
+        let others = self.filled(next.names[0].span.start, tail, |printer| printer.bound_names(next, tail));
         Doc::group(vec![first, text(","), indented(others)])
     }
 
@@ -228,7 +228,7 @@ impl<'a> Printer<'a> {
         if matches!(operator, Operator::Implies | Operator::Iff) {
             return vec![self.operand("", left, 0), self.line(at), self.operand(&sign, right, tail)];
         }
-        vec![self.expression(left, 0), self.filled(at, tail, |this| this.operand(&sign, right, tail))]
+        vec![self.expression(left, 0), self.filled(at, tail, |printer| printer.operand(&sign, right, tail))]
     }
 
     /// Lays out `if … then … else if …`. If it needs several lines, each `else` starts one.
@@ -249,11 +249,13 @@ impl<'a> Printer<'a> {
     fn body(&mut self, mut rest: &Expression, tail: usize) -> Doc {
         let mut parts = Vec::new();
         while let Kind::Quantified(quantifier, binder, body) = &rest.kind {
-            parts.push(self.filled(rest.span.start, 1, |this| this.binder(quantifier.word(), binder, 1)));
+            parts.push(
+                self.filled(rest.span.start, 1, |printer| printer.binder(quantifier.word(), binder, 1)),
+            );
             parts.push(text(":"));
             rest = body;
         }
-        parts.push(self.filled(rest.span.start, tail, |this| this.expression(rest, tail)));
+        parts.push(self.filled(rest.span.start, tail, |printer| printer.expression(rest, tail)));
         Doc::group(parts)
     }
 
@@ -281,7 +283,8 @@ impl<'a> Printer<'a> {
     pub(super) fn response(&mut self, definition: &ResponseDefinition) -> Doc {
         let head = text(format!("live {} =", definition.name.text));
         let first = definition.from.as_ref().unwrap_or(&definition.to);
-        let line = self.line(definition.binder.as_ref().map_or(first.span, |own| own.names[0].span).start);
+        let line =
+            self.line(definition.binder.as_ref().map_or(first.span, |binder| binder.names[0].span).start);
         let formula = indented(Doc::group(vec![line, self.leads_to(definition)]));
         Doc::group(vec![head, formula, self.hints(&definition.hints), text(";")])
     }
@@ -295,7 +298,11 @@ impl<'a> Printer<'a> {
     /// Lays out `by NAME, …`, unless there is no name.
     fn hints(&mut self, hints: &[Ident]) -> Doc {
         let Some(first) = hints.first() else { return text("") };
-        indented(self.filled(first.span.start, 1, |this| Doc::group(vec![text("by "), this.names(hints, 1)])))
+        indented(
+            self.filled(first.span.start, 1, |printer| {
+                Doc::group(vec![text("by "), printer.names(hints, 1)])
+            }),
+        )
     }
 
     /// Lays out `forall c in T: A ~> B`.
@@ -346,9 +353,9 @@ impl<'a> Printer<'a> {
             &variables.declared,
             ": ".len() + unbreakable_width(&variables.domain) + end.len(),
             |declared| declared.name.span.start,
-            |this, declared, tail| {
+            |printer, declared, tail| {
                 let indices =
-                    this.list(&declared.indices, tail + 1, |index| index.span().start, Self::domain);
+                    printer.list(&declared.indices, tail + 1, |index| index.span().start, Self::domain);
                 let [open, close] = if declared.indices.is_empty() { ["", ""] } else { ["[", "]"] };
                 Doc::group(vec![text(&declared.name.text), text(open), indices, text(close)])
             },

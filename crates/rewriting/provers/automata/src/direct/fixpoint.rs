@@ -418,10 +418,10 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         let Production { left, right: Some(right), .. } = self.frame.grammar.productions[production] else {
             unreachable!("a production with partners has two parts")
         };
-        let (own, opposite) = if IS_LEFT { (left, right) } else { (right, left) };
-        let ordered = |own: u32, other: u32| if IS_LEFT { (own, other) } else { (other, own) };
-        let cell = self.configuration(own, id).cell;
-        let key = self.frame.key(own, cell, position);
+        let (own_side, opposite) = if IS_LEFT { (left, right) } else { (right, left) };
+        let ordered = |current: u32, other: u32| if IS_LEFT { (current, other) } else { (other, current) };
+        let cell = self.configuration(own_side, id).cell;
+        let key = self.frame.key(own_side, cell, position);
         for index in 0.. {
             let Some(&partner) = self.frame.partners(production, IS_LEFT.into(), key).get(index) else {
                 break;

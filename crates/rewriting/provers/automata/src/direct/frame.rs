@@ -324,7 +324,9 @@ impl<'a, E: Extension> Frame<'a, E> {
         let mut patterns = 0u64;
         let live = self.error.tracks_deadlock()
             && production.interactions.iter().any(|participants| {
-                participants.iter().all(|own| self.places.offers(bound[own.slot], own.port))
+                participants
+                    .iter()
+                    .all(|participant| self.places.offers(bound[participant.slot], participant.port))
             });
         for (bit, group) in self.error.groups().iter().enumerate() {
             let occurs = production.patterns.iter().any(|pattern| {

@@ -513,11 +513,11 @@ impl<'a> Waiting<'a> {
     /// by the number of markings that the join enumerates.
     fn width(&self, left: &Part, next: usize) -> f64 {
         let part = &self.parts[next];
-        let own = part.distinct();
+        let variables = part.distinct();
         // Find the conditions whose only unbound variables are in this part.
         let mut missing: FxHashMap<ConditionId, usize> = FxHashMap::default();
         let mut closed_of: FxHashMap<VariableId, usize> = FxHashMap::default();
-        for &variable in own.iter().filter(|&&variable| !self.is_bound[variable]) {
+        for &variable in variables.iter().filter(|&&variable| !self.is_bound[variable]) {
             for &condition in &self.conditions_of[variable] {
                 let missing = missing.entry(condition).or_insert(self.unbound[condition]);
                 *missing -= 1;
@@ -530,10 +530,10 @@ impl<'a> Waiting<'a> {
         }
         let is_needed = |variable: VariableId| {
             variable.index() < self.rule.parameter_count
-                || self.in_parts[variable] > usize::from(own.binary_search(&variable).is_ok())
+                || self.in_parts[variable] > usize::from(variables.binary_search(&variable).is_ok())
                 || self.open_of[variable] > closed_of.get(&variable).copied().unwrap_or(0)
         };
-        let bound = distinct(left.variables.iter().chain(&own).copied());
+        let bound = distinct(left.variables.iter().chain(&variables).copied());
         let kept: f64 = bound.iter().filter(|&&v| is_needed(v)).map(|&v| self.weights[v]).sum();
         let joined: f64 = bound.iter().map(|&v| self.weights[v]).sum();
         kept + 0.01 * joined

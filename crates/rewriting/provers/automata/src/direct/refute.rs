@@ -88,7 +88,12 @@ pub fn refuting_set(
         return Ok(None);
     };
     let mut weights = weights.into_iter().map(i64::from);
-    Ok(Some(net.components().iter().map(|own| weights.by_ref().take(own.state_count).collect()).collect()))
+    Ok(Some(
+        net.components()
+            .iter()
+            .map(|component| weights.by_ref().take(component.state_count).collect())
+            .collect(),
+    ))
 }
 
 /// The groups of components on which a *uniform* set contains the same states.
@@ -119,9 +124,9 @@ pub(super) fn find_uniform(
             matches!(uniform, Uniform::ByAtom).then(|| (tree.nodes[component.node].rule, component.atom));
         let first = *first_of.entry((component.component_type, atom)).or_insert(id);
         for state in (0..component.state_count).map(StateId::new) {
-            let [own, other] = [id, first].map(|id| encoder.members[net.place(id, state).index()]);
-            encoder.clause([own, !other]);
-            encoder.clause([!own, other]);
+            let [member, other] = [id, first].map(|id| encoder.members[net.place(id, state).index()]);
+            encoder.clause([member, !other]);
+            encoder.clause([!member, other]);
         }
     }
     encoder.refuting(net, kind, marking)

@@ -106,10 +106,10 @@ impl Parts {
 
     fn pairs(&self, id: PartId, port: PortId) -> impl Iterator<Item = (i64, i64)> {
         let all = &self.by_port[id.0 as usize];
-        let own = all[all.partition_point(|entry| entry.0 < port)..]
+        let on_port = all[all.partition_point(|entry| entry.0 < port)..]
             .iter()
             .take_while(move |entry| entry.0 == port);
-        own.map(|&(_, from, to)| (from.into(), to.into()))
+        on_port.map(|&(_, from, to)| (from.into(), to.into()))
     }
 }
 

@@ -80,8 +80,12 @@ impl<'a> Plan<'a> {
         for (id, rule) in
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
         {
-            quantified
-                .extend(rule.interactions.iter().filter(|own| own.is_quantified()).map(|own| (id, own)));
+            quantified.extend(
+                rule.interactions
+                    .iter()
+                    .filter(|interaction| interaction.is_quantified())
+                    .map(|interaction| (id, interaction)),
+            );
         }
         if quantified.is_empty() {
             return Ok(None);

@@ -86,9 +86,9 @@ pub fn confirm(
     budget: &Budget,
 ) -> Result<Option<Example>, Stop> {
     with_search(monitor, samples, granted, &Hints::default(), budget, |search| {
-        for own in &argument.lemmas {
-            let guess = own.claim.try_map(|set| {
-                let sampled = match own.claim {
+        for lemma in &argument.lemmas {
+            let guess = lemma.claim.try_map(|set| {
+                let sampled = match lemma.claim {
                     Claim::Disabled { action, .. } => search.sampled_choices(&monitor.actions[action], set),
                     _ => search.sampled(set),
                 };

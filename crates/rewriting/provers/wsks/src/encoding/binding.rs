@@ -241,7 +241,7 @@ impl Encoder<'_> {
     ) -> FormulaId {
         let (node, parameter) = match (self.below(state), self.parameter(state)) {
             (Some((child, below)), _) => (self.child(child), below),
-            (None, Some(own)) if !self.paths.is_final(state) => (self.node, own),
+            (None, Some(set)) if !self.paths.is_final(state) => (self.node, set),
             (None, _) => return self.accepts(property, state),
         };
         // The components of the other parameters have other types.
@@ -321,7 +321,7 @@ impl Encoder<'_> {
         let state = State { rule, variable };
         let (node, parameter) = match (self.parameter(state), self.below(state)) {
             // A parameter's own set needs no successor.
-            (Some(own), _) if !self.paths.is_final(state) => (self.node, own),
+            (Some(set), _) if !self.paths.is_final(state) => (self.node, set),
             (_, Some((child, below))) => (self.child(child), below),
             (_, None) => return self.accepts(property, state),
         };

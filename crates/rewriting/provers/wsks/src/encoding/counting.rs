@@ -156,9 +156,9 @@ impl Encoder<'_> {
         for (b, &set) in (1..=bound).zip(&sets) {
             // The ways in which own part and children's sums reach b.
             let mut disjuncts = Vec::new();
-            for own in 0..=b {
-                let here = self.at_least_of(conditions, own);
-                let below = self.children_at_least(&sets, b - own);
+            for at_node in 0..=b {
+                let here = self.at_least_of(conditions, at_node);
+                let below = self.children_at_least(&sets, b - at_node);
                 disjuncts.push(self.store.and([here, below]));
             }
             let sum = self.store.or(disjuncts);

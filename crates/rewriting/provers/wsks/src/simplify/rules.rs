@@ -256,8 +256,8 @@ fn factor(graph: &mut Graph, none: Id) -> Vec<Id> {
         let rest: Vec<Id> = lists
             .iter()
             .map(|list| {
-                let own: Vec<Id> = list.iter().copied().filter(|part| !common.contains(part)).collect();
-                conjunction(graph, own)
+                let rest: Vec<Id> = list.iter().copied().filter(|part| !common.contains(part)).collect();
+                conjunction(graph, rest)
             })
             .collect();
         let some = disjunction(graph, &rest);

@@ -107,9 +107,9 @@ impl Binders<'_> {
                 let first = self.next;
                 let mut pinned = Vec::new();
                 for part in parts.iter() {
-                    let mut own = Binders { next: first, ..*self };
-                    pinned.push(own.pin(part));
-                    self.next = self.next.max(own.next);
+                    let mut binders = Binders { next: first, ..*self };
+                    pinned.push(binders.pin(part));
+                    self.next = self.next.max(binders.next);
                 }
                 Formula::any(pinned)
             }

@@ -55,13 +55,13 @@ impl<'a> Weakener<'a> {
     }
 
     fn term(&self, name: Name) -> Term {
-        let entry = self.scope.iter().rfind(|(own, _)| *own == name);
+        let entry = self.scope.iter().rfind(|(bound, _)| *bound == name);
         entry.unwrap_or_else(|| unreachable!("{name:?} is not in scope")).1.clone()
     }
 
     /// Returns the sort of a name, if it is in scope.
     fn sort(&self, name: Name) -> Option<SortId> {
-        self.scope.iter().any(|(own, _)| *own == name).then(|| self.term(name).sort(self.theory))
+        self.scope.iter().any(|(bound, _)| *bound == name).then(|| self.term(name).sort(self.theory))
     }
 
     fn value(&self, atom: &Atom) -> Term {
@@ -75,7 +75,7 @@ impl<'a> Weakener<'a> {
             return Formula::constant(true);
         }
 
-        let own = element(self.scope.len());
+        let fresh = element(self.scope.len());
         match *formula {
             Formula::And(ref parts) => Formula::all(parts.iter().map(|part| self.formula(part))),
             Formula::Or(ref parts) => Formula::any(parts.iter().map(|part| self.formula(part))),
@@ -92,10 +92,10 @@ impl<'a> Weakener<'a> {
                 self.every_value(name, sort, body)
             }
             Formula::Exists(name, sort, ref body) => {
-                Formula::exists(own, sort, self.with(name, Term::Bound(own, sort), body))
+                Formula::exists(fresh, sort, self.with(name, Term::Bound(fresh, sort), body))
             }
             Formula::Forall(name, sort, ref body) => {
-                Formula::forall(own, sort, self.with(name, Term::Bound(own, sort), body))
+                Formula::forall(fresh, sort, self.with(name, Term::Bound(fresh, sort), body))
             }
         }
     }
@@ -120,10 +120,10 @@ impl<'a> Weakener<'a> {
             return Formula::all([is_set, self.with(name, value, body)]);
         }
 
-        let own = element(self.scope.len());
-        let is_target = self.compare(&value, &Term::Bound(own, sort), &Ordering::is_eq);
-        let body = self.with(name, Term::Bound(own, sort), body);
-        Formula::all([is_set, Formula::exists(own, sort, Formula::all([is_target, body]))])
+        let fresh = element(self.scope.len());
+        let is_target = self.compare(&value, &Term::Bound(fresh, sort), &Ordering::is_eq);
+        let body = self.with(name, Term::Bound(fresh, sort), body);
+        Formula::all([is_set, Formula::exists(fresh, sort, Formula::all([is_target, body]))])
     }
 
     /// Claims that some value satisfies `body`. It is the pivot, or less, or greater.
@@ -142,7 +142,7 @@ impl<'a> Weakener<'a> {
         // `forall v: v != t | F` is about `t`. Any other instance would be sound too.
         for part in body.subformulas() {
             match *part {
-                Formula::Same(own, other, false) if own == name && self.sort(other) == Some(sort) => {
+                Formula::Same(left, other, false) if left == name && self.sort(other) == Some(sort) => {
                     return self.with(name, self.term(other), body);
                 }
                 Formula::Test(ref atom, Values { ref names, is_complement: true, .. })

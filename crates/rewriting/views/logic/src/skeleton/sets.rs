@@ -29,7 +29,7 @@ impl Builder<'_> {
     fn abstracted(&mut self, whole: &Abstraction, part: &Formula, scope: &[Name]) -> SubformulaId {
         let level = whole.sets.len() + scope.len();
         let next = variable(level);
-        let lookup = |name: &Name| match scope.iter().rposition(|own| own == name) {
+        let lookup = |name: &Name| match scope.iter().rposition(|bound| bound == name) {
             Some(position) => variable(whole.sets.len() + position),
             None => unreachable!("an abstraction is closed"),
         };

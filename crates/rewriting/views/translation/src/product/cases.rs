@@ -219,14 +219,16 @@ impl<'a> Splitter<'a> {
 
             let interactions = protocol.architecture.rules.iter().flat_map(|rule| &rule.interactions);
             let used: BTreeSet<PortId> = interactions
-                .flat_map(|own| {
-                    own.participants
+                .flat_map(|interaction| {
+                    interaction
+                        .participants
                         .iter()
                         .map(|(port, _)| *port)
-                        .chain(own.quantified.iter().map(|part| part.port))
+                        .chain(interaction.quantified.iter().map(|part| part.port))
                 })
                 .collect();
-            let ports = protocol.port_transitions.iter().map(|own| (own.arrow.owner, own.port));
+            let ports =
+                protocol.port_transitions.iter().map(|transition| (transition.arrow.owner, transition.port));
             let ports = ports.filter(|(_, port)| used.contains(port)).unique();
             let ports = ports.map(|(ty, port)| self.port_parts(ty, port)).flatten_ok().try_collect()?;
 

@@ -85,9 +85,12 @@ fn slice(protocol: &Protocol, kept: &BTreeSet<VariableId>, block: &mut Vec<State
 /// Whether the types allow a fault in a statement, or in one that is nested in it.
 pub(super) fn can_fault(protocol: &Protocol, statement: &Statement) -> bool {
     let mut can_fault = false;
-    Statement::visit(std::slice::from_ref(statement), &mut |own| {
-        can_fault |= protocol.is_unsafe_statement(own)
-            || own.expressions().iter().any(|it| it.contains(&|part| protocol.has_own_fault(part)));
+    Statement::visit(std::slice::from_ref(statement), &mut |inner| {
+        can_fault |= protocol.is_unsafe_statement(inner)
+            || inner
+                .expressions()
+                .iter()
+                .any(|expression| expression.contains(&|part| protocol.has_own_fault(part)));
     });
     can_fault
 }

@@ -119,7 +119,7 @@ pub(crate) fn originals(net: &Net, projected: &Net) -> IndexVec<ComponentId, Opt
     let added = net.tree().nodes.len() - projected.tree().nodes.len();
     net.components()
         .iter()
-        .map(|own| projected.component_at(own.node.checked_sub(added)?, own.atom))
+        .map(|component| projected.component_at(component.node.checked_sub(added)?, component.atom))
         .collect()
 }
 

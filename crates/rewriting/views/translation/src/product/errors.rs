@@ -147,7 +147,7 @@ impl Builder<'_> {
                 return self.condition(inner, !truth, behavior);
             } else if let ExprKind::And(operands) | ExprKind::Or(operands) = &condition.kind {
                 let parts: Vec<_> =
-                    operands.iter().map(|it| self.condition(it, truth, behavior)).try_collect()?;
+                    operands.iter().map(|operand| self.condition(operand, truth, behavior)).try_collect()?;
                 return Ok(junction(matches!(condition.kind, ExprKind::And(_)) == truth, parts));
             }
         }
@@ -206,7 +206,7 @@ impl Builder<'_> {
     fn possible_deadlock(&mut self, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
         assert!(self.splitter.tests_certainty, "the cases record whether they are certain");
         let cases = behavior.actions.iter().flat_map(|cases| &cases.regular);
-        let is_ready = |own: &PortMoves| own.moves.iter().all(|(from, _)| own.ready.contains(from));
+        let is_ready = |offer: &PortMoves| offer.moves.iter().all(|(from, _)| offer.ready.contains(from));
         if behavior.ports.iter().all(is_ready) && cases.clone().all(|case| !case.premises.is_uncertain) {
             return Ok(ErrorFormula::Deadlock);
         }
@@ -237,8 +237,8 @@ impl Builder<'_> {
                 for &(port, variable) in &interaction.participants {
                     let types = &rule.variables[variable].types;
                     let ports =
-                        behavior.ports.iter().filter(|own| own.port == port && types.contains(&own.ty));
-                    let ready = ports.flat_map(|own| own.ready.iter().map(|state| (own.ty, *state)));
+                        behavior.ports.iter().filter(|offer| offer.port == port && types.contains(&offer.ty));
+                    let ready = ports.flat_map(|offer| offer.ready.iter().map(|state| (offer.ty, *state)));
                     conditions.push((shifted(variable), ready.sorted().collect_vec()));
                 }
                 if conditions.iter().all(|(_, ready)| !ready.is_empty()) {
@@ -284,7 +284,7 @@ impl Builder<'_> {
                     written.get(*port).is_none() && *variable != hidden()
                 };
                 let mut interactions = self.system.rules.iter().flat_map(|rule| &rule.interactions);
-                interactions.all(|own| own.participants.iter().filter(is_added).count() < 2)
+                interactions.all(|interaction| interaction.participants.iter().filter(is_added).count() < 2)
             }
             Relation::Link(_) => false,
         }
@@ -395,9 +395,10 @@ impl Builder<'_> {
     /// Adds the conditions that a participant of a rule's interaction has a fault, and the named ones are ready.
     fn add_port_faults(&self, behavior: &Behavior, union: &mut Union) {
         let places = |port: PortId, is_ready: bool| -> Places {
-            let own = behavior.ports.iter().filter(|own| own.port == port);
-            let moves = own.flat_map(|own| {
-                sources(own.ty, &own.faulty).chain(sources(own.ty, &own.moves).filter(move |_| is_ready))
+            let offers = behavior.ports.iter().filter(|offer| offer.port == port);
+            let moves = offers.flat_map(|offer| {
+                sources(offer.ty, &offer.faulty)
+                    .chain(sources(offer.ty, &offer.moves).filter(move |_| is_ready))
             });
             moves.sorted().dedup().collect()
         };
@@ -411,7 +412,7 @@ impl Builder<'_> {
                 let ports = named
                     .iter()
                     .map(|(port, _)| *port)
-                    .chain(interaction.quantified.iter().map(|own| own.port));
+                    .chain(interaction.quantified.iter().map(|term| term.port));
                 for (culprit, port) in ports.enumerate().filter(|(_, port)| !places(*port, false).is_empty())
                 {
                     let condition = |(at, &&(port, variable)): (usize, &&(PortId, VariableId))| {

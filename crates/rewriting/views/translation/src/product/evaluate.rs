@@ -298,7 +298,8 @@ impl<'r, 'a> Run<'r, 'a> {
                 match ty.component() {
                     _ if !layout.kept.contains(&place.variable) => {
                         // A cell with two components, or of a component of the rest, has no key of its own.
-                        let components = place.operands().filter(|it| it.ty.component().is_some()).count();
+                        let components =
+                            place.operands().filter(|operand| operand.ty.component().is_some()).count();
                         (who != GENERIC && components < 2).then_some(()).ok_or(Exit::Unknown)?;
                         self.assumed_value((who, cell), ty)?
                     }

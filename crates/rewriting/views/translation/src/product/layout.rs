@@ -135,7 +135,7 @@ impl<'a> Layout<'a> {
 
     /// Returns the position of a cell of `ty`.
     pub(super) fn position(&self, ty: TypeId, cell: &Cell) -> usize {
-        let position = self.cells[ty].iter().position(|own| own == cell);
+        let position = self.cells[ty].iter().position(|other| other == cell);
         position.unwrap_or_else(|| unreachable!("every variable that is read is kept"))
     }
 
@@ -173,7 +173,7 @@ impl<'a> Layout<'a> {
             let variable = &self.protocol.variables[*id];
             match overrides
                 .iter()
-                .find(|(own, _)| own == id)
+                .find(|(variable, _)| variable == id)
                 .map_or(&variable.initial, |(_, initial)| initial)
             {
                 _ if variable.ty.component().is_some() => Ok(vec![0]),
@@ -199,7 +199,7 @@ impl<'a> Layout<'a> {
     pub(super) fn control_state(&self, ty: TypeId, valuation: &Valuation) -> StateId {
         let position = self.protocol.states[ty].as_ref().and_then(|states| {
             let value = valuation[self.position(ty, &Cell::Element(states.variable, Vec::new()))];
-            states.values.iter().position(|own| *own == value)
+            states.values.iter().position(|other| *other == value)
         });
         StateId::new(position.unwrap_or(0))
     }

@@ -131,7 +131,8 @@ impl LiveProduct {
             && (locals.len() > 1 || locals.iter().any(|local| local.ty.component().is_none()))
         {
             return unsupported("the property quantifies over more than one component, or over values");
-        } else if conditions.iter().any(|own| own.contains(&|part| compared_sort(part).is_some())) {
+        } else if conditions.iter().any(|condition| condition.contains(&|part| compared_sort(part).is_some()))
+        {
             return unsupported("the property compares opaque or ordered values");
         }
         let cone = Cone::new(protocol, &conditions, (Variables::Cone, omitted), budget)?;
@@ -182,15 +183,22 @@ impl LiveProduct {
     /// Returns fairness assumptions for the product that follow from the assumptions `granted` for the protocol.
     pub fn fairness(&self, granted: &Fairness) -> Fairness {
         // Strong fairness to each part of an interaction implies strong fairness to the whole, but weak fairness does not.
-        let is_divided =
-            granted.named.values().chain([&granted.otherwise]).any(|own| own.grouping == Grouping::Each);
+        let is_divided = granted
+            .named
+            .values()
+            .chain([&granted.otherwise])
+            .any(|declared| declared.grouping == Grouping::Each);
         let undivided =
             |strength| if is_divided && strength == Strength::Weak { Strength::Progress } else { strength };
-        let whole = |own: &Declared| match self.drops_each {
-            false => *own,
+        let whole = |declared: &Declared| match self.drops_each {
+            false => *declared,
             true => Declared {
-                strength: undivided(own.strength),
-                grouping: if own.grouping == Grouping::Each { Grouping::Unchanged } else { own.grouping },
+                strength: undivided(declared.strength),
+                grouping: if declared.grouping == Grouping::Each {
+                    Grouping::Unchanged
+                } else {
+                    declared.grouping
+                },
             },
         };
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
@@ -202,7 +210,7 @@ impl LiveProduct {
             (Subject::Action(number), Declared { strength: strength(origin), grouping: Grouping::Unchanged })
         });
         Fairness {
-            named: ports.map(|(subject, own)| (*subject, whole(own))).chain(actions).collect(),
+            named: ports.map(|(subject, declared)| (*subject, whole(declared))).chain(actions).collect(),
             otherwise: whole(&granted.otherwise),
             ..self.system.fairness.clone()
         }
@@ -253,24 +261,24 @@ impl Builder<'_> {
     /// that is in it.
     fn siphon(&self, mut states: BTreeSet<(TypeId, StateId)>) -> Places {
         let on = |port| {
-            self.system
-                .types
-                .enumerate()
-                .flat_map(move |(id, ty)| ty.transitions_on(port).map(move |(_, own)| (id, own)))
+            self.system.types.enumerate().flat_map(move |(id, ty)| {
+                ty.transitions_on(port).map(move |(_, transition)| (id, transition))
+            })
         };
         loop {
             let count = states.len();
             for interaction in self.system.rules.iter().flat_map(|rule| &rule.interactions) {
                 let named = || interaction.participants.iter().map(|(port, _)| *port);
                 let mut needed = named().chain(interaction.picked().map(|term| term.port));
-                if needed.any(|port| on(port).all(|(ty, own)| states.contains(&(ty, own.from)))) {
+                if needed.any(|port| on(port).all(|(ty, transition)| states.contains(&(ty, transition.from))))
+                {
                     continue;
                 }
-                for (ty, own) in
+                for (ty, transition) in
                     named().chain(interaction.quantified.iter().map(|term| term.port)).flat_map(on)
                 {
-                    if !states.contains(&(ty, own.from)) {
-                        states.remove(&(ty, own.to));
+                    if !states.contains(&(ty, transition.from)) {
+                        states.remove(&(ty, transition.to));
                     }
                 }
             }
@@ -327,10 +335,10 @@ impl Builder<'_> {
             ([] | [1], 0, [], _) => violation.serving.extend(sources(&named[starving])),
             // The case is about a component other than the starving one.
             (&[who], 1, [], _) if who == others.start => {
-                let own = sources(&named[who]);
+                let states = sources(&named[who]);
                 let is_covered =
                     |place: &(TypeId, _)| place.0 != named[starving].ty || violation.serving.contains(place);
-                own.iter().all(is_covered).then(|| violation.avoided.extend(own))?;
+                states.iter().all(is_covered).then(|| violation.avoided.extend(states))?;
             }
             (_, 1, [], _) if starving == SHARED => {
                 let [first, second] = [SHARED, 1].map(|who| sources(&named[who]));

@@ -124,8 +124,11 @@ pub(super) fn is_region(system: &System, ty: TypeId, relation: TreeRelation) -> 
         |predicate: PredicateId| system.predicates[predicate].rules.iter().map(|id| &system.rules[*id]);
     let calls = |predicate| rules(predicate).flat_map(Rule::predicate_atoms).map(|call| call.predicate);
     let outside = reachable([system.root], |predicate| calls(predicate).filter(move |_| predicate != bound));
-    let mut atoms =
-        outside.into_iter().filter(|own| *own != bound).flat_map(rules).flat_map(Rule::instance_atoms);
+    let mut atoms = outside
+        .into_iter()
+        .filter(|predicate| *predicate != bound)
+        .flat_map(rules)
+        .flat_map(Rule::instance_atoms);
     atoms.all(|atom| atom.component != ty) && !reachable(calls(bound), calls).contains(&bound)
 }
 
@@ -151,8 +154,8 @@ impl<'a> Builder<'a> {
             combinations: 0,
         };
 
-        behavior.ports.iter().for_each(|own| {
-            builder.add_moves(own.ty, own.port, &own.moves, |from| own.ready.contains(&from))
+        behavior.ports.iter().for_each(|offer| {
+            builder.add_moves(offer.ty, offer.port, &offer.moves, |from| offer.ready.contains(&from))
         });
         protocol.architecture.rules.indices().try_for_each(|rule| builder.adapt_rule(rule, behavior))?;
         builder.add_root(behavior);
@@ -294,9 +297,9 @@ impl<'a> Builder<'a> {
     /// Returns the product's states for a state of the architecture.
     pub(super) fn copies(&self, (ty, state): (TypeId, StateId)) -> Places {
         let control =
-            |own: &StateId| self.splitter.layout.control_state(ty, self.splitter.valuation(ty, *own));
-        let copies = self.splitter.states(ty).filter(|own| control(own) == state);
-        copies.map(|own| (ty, own)).collect()
+            |copy: &StateId| self.splitter.layout.control_state(ty, self.splitter.valuation(ty, *copy));
+        let copies = self.splitter.states(ty).filter(|copy| control(copy) == state);
+        copies.map(|copy| (ty, copy)).collect()
     }
 
     /// Gives a rule of the architecture the hidden component and the product's states, and removes its links.
@@ -357,7 +360,10 @@ impl<'a> Builder<'a> {
             predicate.parameters.insert(0, Parameter { ownership: Ownership::Borrowed, types: vec![shared] });
         }
 
-        let name = fresh(format!("{}Product", system.name()), system.predicates.iter().map(|own| &own.name));
+        let name = fresh(
+            format!("{}Product", system.name()),
+            system.predicates.iter().map(|predicate| &predicate.name),
+        );
         let head = PredicateId::new(system.predicates.len());
         let rule = system.rules.push(Rule {
             head,
@@ -446,7 +452,7 @@ impl<'a> Builder<'a> {
                 .named
                 .iter()
                 .enumerate()
-                .filter(|(who, _)| site.variables.iter().all(|(own, _)| own != who));
+                .filter(|(who, _)| site.variables.iter().all(|(named, _)| named != who));
             let record = origin.map(|action| {
                 let parameter = |(who, _)| Some(who).filter(|who| *who <= self.origins[action].parameters);
                 let variables = site.variables.iter().map(|(_, variable)| *variable).collect();
@@ -467,7 +473,7 @@ impl<'a> Builder<'a> {
             if !rule
                 .interactions
                 .enumerate()
-                .any(|(id, own)| *own == interaction && cases.get(&(site.rule, id)) == record.as_ref())
+                .any(|(id, known)| *known == interaction && cases.get(&(site.rule, id)) == record.as_ref())
             {
                 self.count_combinations(&interaction)?;
                 let id = self.system.rules[site.rule].interactions.push(interaction);
@@ -481,8 +487,11 @@ impl<'a> Builder<'a> {
     fn add_internal(&mut self, party: &Party) -> Result<(), NoProduct> {
         let transitions = &mut self.system.types[party.ty].transitions;
         self.splitter.spend(transitions.len())?;
-        let known: Moves =
-            transitions.iter().filter(|own| own.port.is_none()).map(|own| (own.from, own.to)).collect();
+        let known: Moves = transitions
+            .iter()
+            .filter(|transition| transition.port.is_none())
+            .map(|transition| (transition.from, transition.to))
+            .collect();
         for &(from, to) in party.moves.difference(&known) {
             transitions.push(Transition { from, port: None, to });
         }
@@ -496,7 +505,8 @@ impl<'a> Builder<'a> {
         };
         let anchor = case.premises.anchor?;
         let (_, variable) = site.variables.iter().find(|(who, _)| *who == anchor.participant)?;
-        let creates = |atom: &Atom| matches!(atom, Atom::Instance(own) if own.variable == *variable);
+        let creates =
+            |atom: &Atom| matches!(atom, Atom::Instance(instance) if instance.variable == *variable);
         let atom = self.system.rules[site.rule].atoms.iter().position(creates)?;
         if let TreeRelation::Within(bound) = anchor.relation {
             return is_related.then_some(Region::Around { side: None, within: Some(bound) });
@@ -513,7 +523,7 @@ impl<'a> Builder<'a> {
             .participants
             .iter()
             .map(|(port, _)| *port)
-            .chain(interaction.picked().map(|own| own.port));
+            .chain(interaction.picked().map(|term| term.port));
         let count = |port| self.system.types.iter().map(|ty| ty.transitions_on(port).count()).sum();
         let combinations = ports.map(count).fold(1, usize::saturating_mul);
         self.count_transitions(if interaction.quantified.len() > MAX_QUANTIFIED {
@@ -540,7 +550,7 @@ fn component_type(splitter: &Splitter<'_>, ty: TypeId) -> ComponentType {
         name: layout.state_name(ty, valuation),
         is_final: ty == layout.shared || types[ty].states[layout.control_state(ty, valuation)].is_final,
     });
-    let shared = || fresh("Shared".to_owned(), types.iter().map(|own| &own.name));
+    let shared = || fresh("Shared".to_owned(), types.iter().map(|ty| &ty.name));
     ComponentType {
         name: types.get(ty).map_or_else(shared, |written| written.name.clone()),
         states: states.collect(),

@@ -57,8 +57,8 @@ impl Translation<'_> {
         let mut condition = Formula::any([others.fault, others.holds]);
         if is_deadlock {
             let types = &self.protocol.architecture.types;
-            let is_running = self.some_component(&mut |own, x| {
-                Ok(own.state_in(x, |state| !types[x.1].states[state].is_final))
+            let is_running = self.some_component(&mut |translation, x| {
+                Ok(translation.state_in(x, |state| !types[x.1].states[state].is_final))
             })?;
             condition = Formula::all([condition, is_running]);
         }
@@ -84,11 +84,12 @@ impl Translation<'_> {
         let chosen = states.indices().filter(|state| test(*state)).collect_vec();
         let field = self.protocol.states[ty]
             .as_ref()
-            .map(|own| (own, self.variables.get(&(own.variable, Vec::new()))));
+            .map(|control| (control, self.variables.get(&(control.variable, Vec::new()))));
         match field {
             _ if chosen.is_empty() || chosen.len() == states.len() => Formula::constant(!chosen.is_empty()),
-            Some((own, Some(field))) => {
-                let bits = chosen.iter().map(|state| bit(&self.sources[field].values, own.values[*state]));
+            Some((control, Some(field))) => {
+                let bits =
+                    chosen.iter().map(|state| bit(&self.sources[field].values, control.values[*state]));
                 Atom::new(*field, [name]).within(bits.sum())
             }
             _ => unreachable!("`Translation::new` rejects a type with too many states"),
@@ -181,9 +182,11 @@ impl Translation<'_> {
                 let rules = self.protocol.architecture.rules.enumerate();
                 let patterns =
                     rules.flat_map(|(id, rule)| rule.patterns.iter().map(move |pattern| (id, pattern)));
-                let own = patterns.filter(|(_, pattern)| pattern.group == *group);
+                let in_group = patterns.filter(|(_, pattern)| pattern.group == *group);
                 Formula::any(
-                    own.map(|(rule, pattern)| self.pattern(rule, pattern)).collect::<Translated<Vec<_>>>()?,
+                    in_group
+                        .map(|(rule, pattern)| self.pattern(rule, pattern))
+                        .collect::<Translated<Vec<_>>>()?,
                 )
             }
         };
@@ -244,9 +247,10 @@ impl Translation<'_> {
             structure::Atom::In(x, set) => self.member(scope[x.index()], set),
             structure::Atom::Same(x, y) => Formula::same(scope[x.index()].0, scope[y.index()].0, true),
             structure::Atom::Subset(left, right) => {
-                let is_outside =
-                    |own: &Self, x| Formula::all([own.member(x, left), own.member(x, right).negated()]);
-                self.some_component(&mut |own, x| Ok(is_outside(own, x)))?.negated()
+                let is_outside = |translation: &Self, x| {
+                    Formula::all([translation.member(x, left), translation.member(x, right).negated()])
+                };
+                self.some_component(&mut |translation, x| Ok(is_outside(translation, x)))?.negated()
             }
             structure::Atom::Related(x, structure::Relation::Meets(p, q), y) => {
                 self.meets([(scope[x.index()], *p), (scope[y.index()], *q)])?
@@ -265,8 +269,9 @@ impl Translation<'_> {
         match set {
             Set::States(places) => self.state_in(x, |state| places.contains(&(x.1, state))),
             Set::CreatedBy(head) => {
-                let is_own = |meaning: &Meaning| matches!(meaning, Meaning::CreatedBy(own) if own == head);
-                let fields = self.theory.fields.iter().positions(|field| is_own(&field.meaning));
+                let is_creator =
+                    |meaning: &Meaning| matches!(meaning, Meaning::CreatedBy(creator) if creator == head);
+                let fields = self.theory.fields.iter().positions(|field| is_creator(&field.meaning));
                 Formula::any(fields.map(|field| Atom::new(FieldId::new(field), [x.0]).within(TRUE)))
             }
             Set::Variable(_) => unreachable!("the quantifier of a set has been rejected"),

@@ -76,7 +76,9 @@ impl Linear {
         let mut linear = self.clone();
         for count in &mut linear.counts {
             count.condition = count.condition.map_literals(&|literal| match literal {
-                Formula::Test(own, values) if own == atom => Formula::constant(values.bits() & value != 0),
+                Formula::Test(tested, values) if tested == atom => {
+                    Formula::constant(values.bits() & value != 0)
+                }
                 _ => literal.clone(),
             });
         }
@@ -261,7 +263,7 @@ impl Translation<'_> {
                 other.factor == -count.factor
                     && other.sort == count.sort
                     && other.anchors == count.anchors
-                    && ![other, &count].iter().any(|own| intervals::is_inexact(&own.condition))
+                    && ![other, &count].iter().any(|summand| intervals::is_inexact(&summand.condition))
                     && normal(other) == normal(&count)
             });
             match opposite {

@@ -125,7 +125,7 @@ pub(super) fn update(cases: &Cases, leaf: impl Fn(&Term) -> Update) -> Update {
 /// Returns the formula that a reference that is not `none` denotes the element `name`.
 pub(super) fn denotes(term: &Term, name: Name) -> Formula {
     match term {
-        Term::Element(own) => Formula::same(*own, name, true),
+        Term::Element(element) => Formula::same(*element, name, true),
         Term::Reference(atom) => atom.points_to(name),
         _ => Formula::constant(false),
     }
@@ -158,8 +158,8 @@ impl Translation<'_> {
         let mut all = Vec::new();
         for Case { premises, result } in cases {
             self.budget.check()?;
-            let rest =
-                result.map_or_else(|| Ok(when([(Formula::constant(true), None)])), |own| next(self, own))?;
+            let rest = result
+                .map_or_else(|| Ok(when([(Formula::constant(true), None)])), |value| next(self, value))?;
             all.extend(
                 rest.into_iter()
                     .map(|case| Case { premises: [&premises[..], &case.premises].concat(), ..case }),
@@ -193,11 +193,9 @@ impl Translation<'_> {
     /// Splits a term that reads a field into the cases in which it does not.
     pub(super) fn resolved(&mut self, term: Term) -> Cases {
         match term {
-            Term::Table(atom, table) => {
-                when(table.iter().unique().map(|&value| {
-                    (self.select(&atom, &table, |own| own == value), Some(Term::Constant(value)))
-                }))
-            }
+            Term::Table(atom, table) => when(table.iter().unique().map(|&value| {
+                (self.select(&atom, &table, |entry| entry == value), Some(Term::Constant(value)))
+            })),
             Term::Reference(atom) => {
                 let name = self.fresh();
                 let mut cases = when([(self.is_none(&atom), Some(Term::Constant(NONE)))]);
@@ -214,13 +212,13 @@ impl Translation<'_> {
     /// Evaluates an expression whose value must be in `ty`.
     pub(super) fn checked(&mut self, expression: &Expr, ty: &Type) -> Translated<Cases> {
         let cases = self.term(expression)?;
-        self.then(cases, |own, term| {
+        self.then(cases, |translation, term| {
             let is_outside = match &term {
                 Term::Constant(value) => Formula::constant(!ty.contains(*value)),
-                Term::Table(atom, table) => own.select(atom, table, |value| !ty.contains(value)),
+                Term::Table(atom, table) => translation.select(atom, table, |value| !ty.contains(value)),
                 Term::Interval(interval) if !ty.includes(&expression.ty) => interval.leaves(ty),
                 Term::Linear(linear) => return linear.declined("is stored, or used as an index"),
-                Term::Reference(atom) if !ty.is_optional => own.is_none(atom),
+                Term::Reference(atom) if !ty.is_optional => translation.is_none(atom),
                 _ => Formula::constant(false),
             };
             Ok(when([(is_outside.negated(), Some(term)), (is_outside, None)]))
@@ -236,18 +234,18 @@ impl Translation<'_> {
         let mut cases = only(Vec::new());
         for (operand, ty) in place.operands().zip(owner.iter().chain(&variable.indices)) {
             let values = self.checked(operand, ty)?;
-            let values = self.then(values, |own, term| own.index(term, ty))?;
-            cases = self.then(cases, |own, before: Vec<Term>| {
-                own.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
+            let values = self.then(values, |translation, term| translation.index(term, ty))?;
+            cases = self.then(cases, |translation, before: Vec<Term>| {
+                translation.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
             })?;
         }
 
         // The constants select the field, and the components are its arguments.
-        self.then(cases, |own, mut operands| {
+        self.then(cases, |translation, mut operands| {
             let fixed = |term: &Term| if let Term::Constant(value) = term { Some(*value) } else { None };
             let indices = operands[usize::from(owner.is_some())..].iter().map(fixed).collect_vec();
             operands.retain(|term| fixed(term).is_none());
-            Ok(only((own.variables.get(&(place.variable, indices)).copied(), operands)))
+            Ok(only((translation.variables.get(&(place.variable, indices)).copied(), operands)))
         })
     }
 
@@ -275,10 +273,10 @@ impl Translation<'_> {
     /// Names the targets of some references. The result is `None` if one of them is `none`.
     fn elements(&mut self, terms: Vec<Term>) -> Translated<Cases<Option<Vec<Name>>>> {
         terms.into_iter().try_fold(only(Some(Vec::new())), |cases, term| {
-            self.then(cases, |own, before| {
+            self.then(cases, |translation, before| {
                 let Some(before) = before else { return Ok(only(None)) };
-                let resolved = own.resolved(term.clone());
-                own.then(resolved, |_, term| {
+                let resolved = translation.resolved(term.clone());
+                translation.then(resolved, |_, term| {
                     Ok(only(if let Term::Element(name) = term {
                         Some([&before[..], &[name]].concat())
                     } else {
@@ -296,21 +294,23 @@ impl Translation<'_> {
         }
 
         let address = self.address(place)?;
-        self.then(address, |own, (field, arguments)| {
+        self.then(address, |translation, (field, arguments)| {
             // A variable without a field can have any value.
             let Some(field) = field else {
-                if own.protocol.is_arithmetic(place.variable) {
+                if translation.protocol.is_arithmetic(place.variable) {
                     return unsupported(
                         "the property subtracts in an index, and is not declared in the model",
                     );
                 }
-                return Ok(only(Interval::of(&own.protocol.variables[place.variable].ty).term()));
+                return Ok(only(Interval::of(&translation.protocol.variables[place.variable].ty).term()));
             };
 
             // The address has excluded `none`.
-            let mut names = own.elements(arguments)?;
+            let mut names = translation.elements(arguments)?;
             names.retain(|case| !matches!(case.result, Some(None)));
-            own.then(names, |own, names| Ok(own.stored(Atom::new(field, names.into_iter().flatten()))))
+            translation.then(names, |translation, names| {
+                Ok(translation.stored(Atom::new(field, names.into_iter().flatten())))
+            })
         })
     }
 
@@ -331,8 +331,8 @@ impl Translation<'_> {
     fn terms(&mut self, expressions: &[Expr]) -> Translated<Cases<Vec<Term>>> {
         expressions.iter().try_fold(only(Vec::new()), |cases, expression| {
             let values = self.term(expression)?;
-            self.then(cases, |own, before| {
-                own.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
+            self.then(cases, |translation, before| {
+                translation.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
             })
         })
     }
@@ -351,11 +351,13 @@ impl Translation<'_> {
             }
             ExprKind::Arithmetic(operator, both) => {
                 let operands = self.terms(&both[..])?;
-                self.then(operands, |own, operands| own.arithmetic(*operator, &operands[0], &operands[1]))
+                self.then(operands, |translation, operands| {
+                    translation.arithmetic(*operator, &operands[0], &operands[1])
+                })
             }
             ExprKind::If(parts) => {
                 let truth = self.truth(&parts[0])?;
-                self.then(truth, |own, truth| own.term(&parts[if truth { 1 } else { 2 }]))
+                self.then(truth, |translation, truth| translation.term(&parts[if truth { 1 } else { 2 }]))
             }
 
             // A condition is the number 0 or 1.
@@ -401,8 +403,9 @@ impl Translation<'_> {
                 Term::Table(atom.clone(), table.iter().map(|right| apply(*left, *right)).try_collect()?)
             }
             (Term::Table(..), ..) | (_, Term::Table(..), _) => {
-                return self
-                    .split_table(left, right, |own, left, right| own.arithmetic(operator, left, right));
+                return self.split_table(left, right, |translation, left, right| {
+                    translation.arithmetic(operator, left, right)
+                });
             }
 
             // A count of states keeps its form where it can, because quantifiers can compare it.
@@ -431,10 +434,9 @@ impl Translation<'_> {
     ) -> Translated<Cases<T>> {
         let is_left = matches!(left, Term::Table(..));
         let values = self.resolved(if is_left { left } else { right }.clone());
-        self.then(
-            values,
-            |own, value| if is_left { next(own, &value, right) } else { next(own, left, &value) },
-        )
+        self.then(values, |translation, value| {
+            if is_left { next(translation, &value, right) } else { next(translation, left, &value) }
+        })
     }
 
     /// Compares two terms. `sort` is that of their values, if they are not numbers.
@@ -465,8 +467,9 @@ impl Translation<'_> {
             (Table(atom, table), Constant(right)) => self.select(atom, table, |left| holds(left.cmp(right))),
             (Constant(left), Table(atom, table)) => self.select(atom, table, |right| holds(left.cmp(&right))),
             (Table(..), _) | (_, Table(..)) => {
-                return self
-                    .split_table(left, right, |own, left, right| own.compare(comparison, left, right, sort));
+                return self.split_table(left, right, |translation, left, right| {
+                    translation.compare(comparison, left, right, sort)
+                });
             }
 
             // The remaining numbers are counts, linear terms and intervals.
@@ -507,11 +510,13 @@ impl Translation<'_> {
             // Any other comparison names the targets first.
             (Reference(_), _) => {
                 let targets = self.resolved(left.clone());
-                return self.then(targets, |own, left| own.compare(comparison, &left, right, sort));
+                return self
+                    .then(targets, |translation, left| translation.compare(comparison, &left, right, sort));
             }
             (_, Reference(_)) => {
                 let targets = self.resolved(right.clone());
-                return self.then(targets, |own, right| own.compare(comparison, left, &right, sort));
+                return self
+                    .then(targets, |translation, right| translation.compare(comparison, left, &right, sort));
             }
         }))
     }
@@ -560,7 +565,7 @@ impl Translation<'_> {
 
             // The body is evaluated for every value, so any of them can cause a fault.
             ExprKind::Quantified(quantifier, local, body) => {
-                let (bound, parts) = self.for_each(local, |own| own.condition(body))?;
+                let (bound, parts) = self.for_each(local, |translation| translation.condition(body))?;
                 let (holds, faults): (Vec<_>, Vec<_>) =
                     parts.into_iter().map(|part| (part.holds, part.fault)).unzip();
                 let holds = quantify(*quantifier == Quantifier::Forall, bound, holds);
@@ -605,10 +610,10 @@ impl Translation<'_> {
         let members: Vec<_> = subset_members(*mask, possible).collect();
 
         let values = self.term(subject)?;
-        self.then(values, |own, value| {
+        self.then(values, |translation, value| {
             let mut equalities = Vec::new();
             for &member in &members {
-                let cases = own.compare(Comparison::Equal, &value, &Term::Constant(member), None)?;
+                let cases = translation.compare(Comparison::Equal, &value, &Term::Constant(member), None)?;
                 equalities.push(formula(&cases, |result| match result {
                     Some(holds) => holds.clone(),
                     None => unreachable!("a comparison has no fault"),
@@ -628,13 +633,13 @@ impl Translation<'_> {
 
                 let operands = self.terms(&both[..])?;
                 let sort = both.iter().find_map(|side| self.sort(&side.ty));
-                self.then(operands, |own, operands| {
-                    own.compare(*comparison, &operands[0], &operands[1], sort)
+                self.then(operands, |translation, operands| {
+                    translation.compare(*comparison, &operands[0], &operands[1], sort)
                 })
             }
             ExprKind::Member(both) => {
                 let masks = self.term(&both[0])?;
-                self.then(masks, |own, mask| own.in_subset(&mask, both))
+                self.then(masks, |translation, mask| translation.in_subset(&mask, both))
             }
             ExprKind::Related(relation, arguments) => {
                 let Some(&field) = self.relations.get(relation) else {
@@ -647,8 +652,8 @@ impl Translation<'_> {
             }
             _ => {
                 let values = self.term(expression)?;
-                self.then(values, |own, term| {
-                    own.compare(Comparison::NotEqual, &term, &Term::Constant(0), None)
+                self.then(values, |translation, term| {
+                    translation.compare(Comparison::NotEqual, &term, &Term::Constant(0), None)
                 })
             }
         }

@@ -36,7 +36,7 @@ impl Translation<'_> {
         let Some((first, others)) = free.split_first() else {
             return Ok((Vec::new(), self.condition(body)?.holds));
         };
-        let (outer, mut cases) = self.for_each(first, |own| own.with_free(others, body))?;
+        let (outer, mut cases) = self.for_each(first, |translation| translation.with_free(others, body))?;
         assert!(outer.is_some() && cases.len() == 1, "a component type is not enumerated");
 
         let (inner, formula) = cases.remove(0);

@@ -92,12 +92,13 @@ fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec
     let (ports, mut variables): (Vec<_>, Vec<_>) = interaction.participants.iter().copied().unzip();
 
     // A component that the rule creates stands for its node. A participant is best, since it needs no further argument.
-    let created = rule.instance_atoms().map(|atom| atom.variable).min_by_key(|own| !variables.contains(own));
+    let created =
+        rule.instance_atoms().map(|atom| atom.variable).min_by_key(|variable| !variables.contains(variable));
     let mut position = |variable| {
         if !variables.contains(&variable) {
             variables.push(variable);
         }
-        variables.iter().take_while(|own| **own != variable).count()
+        variables.iter().take_while(|other| **other != variable).count()
     };
 
     // A bound that no relation expresses is omitted, which makes the region inexact.
@@ -238,7 +239,8 @@ impl Translation<'_> {
         }
 
         // Without a named participant, the rule or the participants may be missing from an instance.
-        let is_exact = !shape.ports.is_empty() && shape.collectives.iter().all(|it| it.is_exact);
+        let is_exact =
+            !shape.ports.is_empty() && shape.collectives.iter().all(|collective| collective.is_exact);
         Draft {
             name: shape.name(&self.protocol.architecture),
             parameters: names.iter().copied().zip_eq(types.iter().copied().map(component_sort)).collect(),
@@ -269,7 +271,7 @@ impl Translation<'_> {
         for Meeting { field, ports, types } in self.meetings.clone() {
             let [first, second] = both.map(|((_, ty), wanted)| {
                 let fits =
-                    |own: &usize| wanted.is_none_or(|port| port == ports[*own]) && types[*own].contains(&ty);
+                    |at: &usize| wanted.is_none_or(|port| port == ports[*at]) && types[*at].contains(&ty);
                 (0..ports.len()).filter(fits).collect_vec()
             });
             for (first, second) in
@@ -277,8 +279,8 @@ impl Translation<'_> {
             {
                 let mut names = types.iter().map(|_| self.fresh()).collect_vec();
                 (names[first], names[second]) = (both[0].0.0, both[1].0.0);
-                let others = (0..names.len()).filter(|own| ![first, second].contains(own));
-                let others = others.map(|own| types[own].iter().map(|ty| (names[own], *ty)).collect_vec());
+                let others = (0..names.len()).filter(|at| ![first, second].contains(at));
+                let others = others.map(|at| types[at].iter().map(|ty| (names[at], *ty)).collect_vec());
                 let related = Atom::new(field, names.iter().copied()).within(TRUE);
                 parts.extend(others.multi_cartesian_product().map(|others| exists(&others, related.clone())));
             }

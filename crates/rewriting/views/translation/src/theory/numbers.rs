@@ -90,7 +90,7 @@ impl Translation<'_> {
             let mut low = zero;
             let mut low_value = 0;
             for (numeral, variable) in
-                self.protocol.passive.numerals.iter().filter(|(own, _)| own.ty == passive.ty)
+                self.protocol.passive.numerals.iter().filter(|(numeral, _)| numeral.ty == passive.ty)
             {
                 let high = self.arithmetic_field(*variable);
                 axioms.extend(self.gap_axioms(
@@ -196,7 +196,7 @@ impl Translation<'_> {
             );
         }
 
-        let [zero, up] = [natural.zero, natural.up].map(|own| self.arithmetic_field(own));
+        let [zero, up] = [natural.zero, natural.up].map(|variable| self.arithmetic_field(variable));
         let mut name = self.fresh();
         let mut formula = atom.points_to(name);
         for _ in 0..number {

@@ -105,16 +105,17 @@ fn assigning(source: &Source, term: &Term) -> Update {
         }
         Term::Element(name) => Update::Element(*name),
         Term::Reference(atom) => Update::Copy(atom.clone()),
-        Term::Table(atom, table) => {
-            Update::Table(atom.clone(), table.iter().map(|own| source.mask(Interval::point(*own))).collect())
-        }
+        Term::Table(atom, table) => Update::Table(
+            atom.clone(),
+            table.iter().map(|entry| source.mask(Interval::point(*entry))).collect(),
+        ),
         Term::New(_) | Term::Count(..) | Term::Linear(_) => unreachable!("no such term is assigned"),
     }
 }
 
 /// Returns the substitution of `name` for the first [`argument`].
 fn at(name: Name) -> impl Fn(Name) -> Name {
-    move |own| if own == argument(0) { name } else { own }
+    move |other| if other == argument(0) { name } else { other }
 }
 
 pub(super) fn choice(condition: &Formula, update: Update) -> Option<Update> {
@@ -150,7 +151,7 @@ impl Translation<'_> {
         let finite = action
             .parameters
             .iter()
-            .filter(|own| self.sort(&own.ty).is_none() && !subsets::is_eliminated(own));
+            .filter(|parameter| self.sort(&parameter.ty).is_none() && !subsets::is_eliminated(parameter));
         let sizes = finite
             .map(|parameter| finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |all| all.len()));
         // If there are many combinations, a parameter with many values is an unknown value of its type.
@@ -336,7 +337,7 @@ impl Translation<'_> {
                 }
                 Statement::Fail(..) => faults.push(Formula::constant(true)),
                 Statement::For(local, body) => {
-                    let (bound, rounds) = self.for_each(local, |own| own.fault(body))?;
+                    let (bound, rounds) = self.for_each(local, |translation| translation.fault(body))?;
                     faults.push(quantify(false, bound, rounds));
                 }
             }
@@ -396,7 +397,9 @@ impl Translation<'_> {
             }
             Frame::For(local) if local.ty.component().is_none() => {
                 return self
-                    .for_each(local, |own| own.assign(inner, path.clone(), place, value, updates))
+                    .for_each(local, |translation| {
+                        translation.assign(inner, path.clone(), place, value, updates)
+                    })
                     .map(drop);
             }
             Frame::For(local) => {
@@ -436,7 +439,7 @@ impl Translation<'_> {
         // The assignment applies to the arguments of a field that the address denotes.
         for field in address.iter().filter_map(|case| case.result.as_ref()?.0).unique() {
             let is_hit = expression::formula(&address, |address| match address {
-                Some((own, arguments)) if *own == Some(field) => Formula::all(
+                Some((assigned, arguments)) if *assigned == Some(field) => Formula::all(
                     arguments.iter().enumerate().map(|(position, term)| denotes(term, argument(position))),
                 ),
                 _ => Formula::constant(false),

@@ -26,7 +26,12 @@ pub(super) fn is_eliminated(parameter: &Local) -> bool {
 /// Returns an action in whose body each [eliminated](is_eliminated) parameter is a Boolean that stands for `unknown`.
 /// Returns `None` if there is no such parameter.
 pub(super) fn eliminate(protocol: &Protocol, action: &Action) -> Option<Action> {
-    let sets = action.parameters.iter().filter(|own| is_eliminated(own)).map(|own| own.id).collect_vec();
+    let sets = action
+        .parameters
+        .iter()
+        .filter(|parameter| is_eliminated(parameter))
+        .map(|parameter| parameter.id)
+        .collect_vec();
     if sets.is_empty() {
         return None;
     }
@@ -192,7 +197,7 @@ impl Eliminator<'_> {
                 if conjunct.uses(&self.sets) && matches!(sides[0].ty.domain, Domain::Range { .. }) =>
             {
                 let kinds = [Comparison::AtLeast, Comparison::AtMost]
-                    .map(|own| ExprKind::Compare(own, sides.clone()));
+                    .map(|comparison| ExprKind::Compare(comparison, sides.clone()));
                 kinds.map(|kind| Expr::condition(kind, conjunct.span)).into()
             }
             _ => vec![conjunct.clone()],

@@ -71,7 +71,7 @@ impl Translation<'_> {
     /// Returns the update of `field` that chooses any of `cases` whose condition holds.
     pub(super) fn tabulated(&self, field: FieldId, cases: impl Iterator<Item = (Formula, Update)>) -> Update {
         let Field { arguments, range, .. } = &self.theory.fields[field];
-        let own = Atom::new(field, (0..arguments.len()).map(argument));
+        let target = Atom::new(field, (0..arguments.len()).map(argument));
         let mut tables = IndexMap::<Row, Vec<Vec<Mask>>, FxBuildHasher>::default();
         let mut kept = Vec::new();
         let mut others = Vec::new();
@@ -81,8 +81,8 @@ impl Translation<'_> {
                 // A case fits a table if it tests a finite field, and assigns a constant or keeps that very field.
                 let row = self.row(&part);
                 let value = constant(&update).filter(|_| range.sort().is_none());
-                let is_own = |(row, _): &(Row, Mask)| row.atom == own && update == Update::Keep;
-                let Some((row, mask)) = row.filter(|row| value.is_some() || is_own(row)) else {
+                let is_unchanged = |(row, _): &(Row, Mask)| row.atom == target && update == Update::Keep;
+                let Some((row, mask)) = row.filter(|row| value.is_some() || is_unchanged(row)) else {
                     match update {
                         Update::Keep => kept.push(part),
                         _ => others.extend(choice(&part, update.clone())),
@@ -116,7 +116,10 @@ impl Translation<'_> {
 /// Returns formulas whose disjunction is `formula`. A conjunction is multiplied out if it has only one disjunction.
 fn distributed(formula: &Formula) -> Vec<Formula> {
     let (choices, rest): (Vec<_>, Vec<_>) =
-        conjuncts(formula).iter().partition(|it| matches!(it, Formula::Or(_)));
+        conjuncts(formula).iter().partition(|conjunct| matches!(conjunct, Formula::Or(_)));
     let [choices] = choices[..] else { return vec![formula.clone()] };
-    disjuncts(choices).iter().map(|own| Formula::all(rest.iter().copied().chain([own]).cloned())).collect()
+    disjuncts(choices)
+        .iter()
+        .map(|choice| Formula::all(rest.iter().copied().chain([choice]).cloned()))
+        .collect()
 }

@@ -33,8 +33,8 @@ impl Tally {
     fn plus(self, other: Tally) -> Tally {
         let mut at_least = Vec::new();
         for total in 0..self.at_least.len() {
-            let shares =
-                (0..=total).map(|own| [self.at_least[own].clone(), other.at_least[total - own].clone()]);
+            let shares = (0..=total)
+                .map(|share| [self.at_least[share].clone(), other.at_least[total - share].clone()]);
             at_least.push(Formula::any(shares.map(Formula::all)));
         }
         Tally { at_least, fault: Formula::any([self.fault, other.fault]) }
@@ -122,9 +122,9 @@ impl Translation<'_> {
         let next = self.fresh();
         let mut ways = Vec::new();
         for share in 1..=needed {
-            let own = each.at_least[share].renamed(&|other| if other == name { next } else { other });
+            let of_next = each.at_least[share].renamed(&|other| if other == name { next } else { other });
             let rest = self.contribute(each, name, sort, needed - share, &[used, &[next]].concat());
-            ways.push(Formula::all([own, rest]));
+            ways.push(Formula::all([of_next, rest]));
         }
 
         let distinct = used.iter().map(|other| Formula::same(*other, next, false));

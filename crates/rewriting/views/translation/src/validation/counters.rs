@@ -83,7 +83,7 @@ impl Comparison<'_> {
 
     /// Whether the image of `state` violates an obligation with this claim.
     fn violates(&self, claim: Claim, state: &State) -> Compared<bool> {
-        for obligation in self.reduction.obligations.iter().filter(|own| own.claim == claim) {
+        for obligation in self.reduction.obligations.iter().filter(|obligation| obligation.claim == claim) {
             if self.reduced.holds(&obligation.error, &self.image(state))? != Ok(false) {
                 return Ok(true);
             }

@@ -57,8 +57,8 @@ pub fn lnt(
     rules: Rules,
     budget: &Budget,
 ) -> Result<String, Unsupported> {
-    let own = program(system, text, rules, Goal::Fault, None, budget)?;
-    let writer = Writer::new(system, &own, undefined(rules.width));
+    let emulation = program(system, text, rules, Goal::Fault, None, budget)?;
+    let writer = Writer::new(system, &emulation, undefined(rules.width));
     let signals = format!(
         "signals:   ASSIGN !id !\"variable\" !value, DONE, FAULT (undefined is {})",
         writer.undefined
@@ -101,10 +101,10 @@ struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    fn new(system: &'a System, own: &'a AgentProgram, undefined: i64) -> Self {
-        let structure = &own.structure;
+    fn new(system: &'a System, program: &'a AgentProgram, undefined: i64) -> Self {
+        let structure = &program.structure;
         let mut cells = vec![None; structure.variables.len()];
-        for (number, place) in own.cells.places.iter().enumerate() {
+        for (number, place) in program.cells.places.iter().enumerate() {
             if let Place::Variable { id, .. } = place {
                 cells[id.index()] = Some(number);
             }
@@ -146,7 +146,7 @@ impl<'a> Writer<'a> {
         };
         let slots = structure.variables.enumerate().map(slot).collect();
         let counters = structure.counters.iter().map(|counter| take(counter.agent as usize, 4)).collect();
-        Writer { system, own, slots, counters, cells, extents, environment, shared, undefined }
+        Writer { system, own: program, slots, counters, cells, extents, environment, shared, undefined }
     }
 
     fn structure(&self) -> &'a Structure {
@@ -278,8 +278,8 @@ impl<'a> Writer<'a> {
     fn shown(&self, id: VariableId, value: &str) -> String {
         let place = self.cells[id.index()].map(|number| &self.own.cells.places[number]);
         match place {
-            Some(Place::Variable { undefined: Some(own), .. }) => {
-                format!("ite ({value} == {}, {}, {value})", literal(*own), literal(self.undefined))
+            Some(Place::Variable { undefined: Some(marker), .. }) => {
+                format!("ite ({value} == {}, {}, {value})", literal(*marker), literal(self.undefined))
             }
             _ => value.to_owned(),
         }
@@ -321,7 +321,8 @@ impl<'a> Writer<'a> {
             };
             let _ = writeln!(text, "    {};", Self::write(self.slots[id], &value));
         }
-        let assumption = structure.assumption.as_ref().map_or("true".to_owned(), |own| self.condition(own));
+        let assumption =
+            structure.assumption.as_ref().map_or("true".to_owned(), |assumption| self.condition(assumption));
         let _ = writeln!(text, "    only if {assumption} then");
         for (number, place) in self.own.cells.places.iter().enumerate() {
             let value = match place {
@@ -385,9 +386,9 @@ impl<'a> Writer<'a> {
         lines.extend(triple.exit.iter().map(|(counter, location)| self.goto(*counter, *location)));
         lines.push("eval settle (!?s)".to_owned());
         for (number, one) in &assignments {
-            if let Some(own) = self.cells[one.variable.index()] {
+            if let Some(cell) = self.cells[one.variable.index()] {
                 let value = self.shown(one.variable, &format!("n{number}"));
-                lines.push(format!("if n{number} != o{number} then {} end if", self.signal(own, &value)));
+                lines.push(format!("if n{number} != o{number} then {} end if", self.signal(cell, &value)));
             }
         }
         lines.push(self.done());

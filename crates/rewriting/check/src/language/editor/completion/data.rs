@@ -86,16 +86,16 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
 
 /// Suggests the variables of the component type `owner`, or the global entities if `owner` is empty.
 pub(super) fn entities(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
-    for ((_, name), entity) in environment.entities.iter().filter(|((own, _), _)| *own == owner) {
+    for ((_, name), entity) in environment.entities.iter().filter(|((declarer, _), _)| *declarer == owner) {
         cursor.add_typed(entity.kind, owner, name, &entity.signature);
     }
 }
 
 /// Suggests the variables that are declared as sets and need no prefix.
 fn sets(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
-    for ((own, name), entity) in &environment.entities {
-        if entity.is_set && [owner, ""].contains(own) {
-            cursor.add_typed(entity.kind, own, name, &entity.signature);
+    for ((declarer, name), entity) in &environment.entities {
+        if entity.is_set && [owner, ""].contains(declarer) {
+            cursor.add_typed(entity.kind, declarer, name, &entity.signature);
         }
     }
 }
@@ -197,8 +197,8 @@ impl<'a> Scope<'a> {
     fn type_of(&self, environment: &Environment<'a>, name: &'a str) -> TypeName<'a> {
         let bound = self.bindings.iter().rfind(|binding| binding.name == name).map(|binding| binding.ty);
         let declared = [self.owner, ""].into_iter().find_map(|owner| environment.entity(owner, name));
-        let own = Some(self.owner).filter(|owner| name == "self" && !owner.is_empty());
-        bound.or(declared.map(|entity| entity.ty)).unwrap_or(own)
+        let self_type = Some(self.owner).filter(|owner| name == "self" && !owner.is_empty());
+        bound.or(declared.map(|entity| entity.ty)).unwrap_or(self_type)
     }
 
     fn punctuation(&mut self, before: &[&str], token: &str) {

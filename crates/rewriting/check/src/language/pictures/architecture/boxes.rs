@@ -63,8 +63,8 @@ impl Diagram<'_> {
     /// The chips of a component, each with its width.
     fn chips(&self, component: ComponentId) -> impl Iterator<Item = (Chip, f64)> {
         let states = &self.scene.type_of(component).states;
-        let own = self.view.chips.iter().filter(move |chip| chip.component == component);
-        own.map(|&chip| (chip, SMALL.name_width(&states[chip.state].name) + 8.0))
+        let chips = self.view.chips.iter().filter(move |chip| chip.component == component);
+        chips.map(|&chip| (chip, SMALL.name_width(&states[chip.state].name) + 8.0))
     }
 
     fn chips_width(&self, component: ComponentId) -> f64 {

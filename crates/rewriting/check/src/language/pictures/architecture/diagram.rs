@@ -116,7 +116,7 @@ pub(in crate::language::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         link.descriptions.extend(description.clone());
         let named = transition
             .interaction
-            .and_then(|own| system.rules[transition.rule].interactions[own].link.as_ref());
+            .and_then(|id| system.rules[transition.rule].interactions[id].link.as_ref());
         match named.filter(|_| protocol.is_none()) {
             Some(named) => {
                 let name = named.name.as_str();
@@ -147,16 +147,18 @@ fn join_parts(links: &mut Vec<Link<'_>>) {
         }
     }
     for index in (0..links.len()).filter(|&index| !links[index].has_unnamed).collect_vec() {
-        let own = links[index].participants.clone();
+        let participants = links[index].participants.clone();
         for relation in std::mem::take(&mut links[index].relations) {
             let candidates = wide[&(relation.name, relation.last)].iter().copied();
-            let supersets =
-                candidates.filter(|&other| own.iter().all(|id| links[other].participants.contains(id)));
+            let supersets = candidates
+                .filter(|&other| participants.iter().all(|id| links[other].participants.contains(id)));
             match supersets
                 .max_by_key(|&other| links[other].participants.len())
                 .filter(|&other| other != index)
             {
-                Some(widest) => links[widest].parts.push(Part { participants: own.clone(), relation }),
+                Some(widest) => {
+                    links[widest].parts.push(Part { participants: participants.clone(), relation })
+                }
                 None => links[index].relations.push(relation),
             }
         }
@@ -211,14 +213,16 @@ impl<'a> Diagram<'a> {
             let annotated: FxHashSet<_> =
                 view.chips.iter().map(|chip| &chip.component).chain(&view.marked).chain(targets).collect();
             groups = repetitions::omitted(tree, |node| {
-                let own = (0..tree.nodes[node].initial.len()).filter_map(|atom| net.component_at(node, atom));
+                let created =
+                    (0..tree.nodes[node].initial.len()).filter_map(|atom| net.component_at(node, atom));
                 // An annotated component differs from all others, so it is never omitted.
                 let identity = |id: ComponentId| if annotated.contains(&id) { id.index() + 1 } else { 0 };
                 let values = |id| {
-                    valuation
-                        .map(|own| own.slots(Some(id)).iter().map(|slot| &own.values[*slot]).collect_vec())
+                    valuation.map(|valuation| {
+                        valuation.slots(Some(id)).iter().map(|slot| &valuation.values[*slot]).collect_vec()
+                    })
                 };
-                own.map(|id| (identity(id), marking[id], values(id))).collect_vec()
+                created.map(|id| (identity(id), marking[id], values(id))).collect_vec()
             });
         }
         let group_of = |id: ComponentId| groups[net.components()[id].node];
@@ -257,8 +261,9 @@ impl<'a> Diagram<'a> {
                         link.ports.clear()
                     }
                 }
-                let relation =
-                    |own: &Relation<'_>| (font::shortened(own.name), self.box_of[own.last.index()]);
+                let relation = |relation: &Relation<'_>| {
+                    (font::shortened(relation.name), self.box_of[relation.last.index()])
+                };
                 let mut links = link.relations.iter().map(relation).collect_vec();
                 if let [only] = ends[..] {
                     self.boxes[only].shared_labels.extend(links.drain(..).map(|(name, _)| name));

@@ -66,8 +66,9 @@ impl Placement {
         let mut areas = vec![Area::default(); sizes.len()];
         let mut top = 0.0;
         for members in order.chunk_by(|first, second| type_of(first) == type_of(second)) {
-            let own = Graph { sizes: members.iter().map(|&index| sizes[index]).collect(), edges: Vec::new() };
-            let cell = own.max_size() + point(gap, gap);
+            let subgraph =
+                Graph { sizes: members.iter().map(|&index| sizes[index]).collect(), edges: Vec::new() };
+            let cell = subgraph.max_size() + point(gap, gap);
             let rows = members.len().div_ceil((width / cell.x).max(1.0) as usize);
             let columns = members.len().div_ceil(rows);
             for row in members.chunks(columns) {

@@ -149,7 +149,7 @@ impl Diagram<'_> {
         for pointer in pointers {
             let owner = instance.slots[pointer.slot].owner.map(|owner| self.box_of[owner.index()]);
             let (rows, area) =
-                owner.map_or((&self.shared, shared), |own| (&self.boxes[own].rows, areas[own]));
+                owner.map_or((&self.shared, shared), |owner| (&self.boxes[owner].rows, areas[owner]));
             let Ok(number) = rows.slots.binary_search(&pointer.slot) else { continue };
             let y = rows.row(area, number).center.y;
             let target = areas[self.box_of[pointer.target.index()]];

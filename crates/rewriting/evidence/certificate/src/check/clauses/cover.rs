@@ -62,7 +62,7 @@ impl Renamings<'_> {
             Some(sort) => {
                 // The number of images grows quickly only for large cubes.
                 (level == 4).then(|| self.tableau.budget.check()).transpose()?;
-                for element in self.branch.sorts.iter().positions(|own| own == sort) {
+                for element in self.branch.sorts.iter().positions(|other| other == sort) {
                     if !self.image.contains(&element) {
                         self.image.push(element);
                         if self.extend(clause)? {
@@ -142,8 +142,8 @@ fn refute(
                 match refute(tableau, case, open.clone(), depth + 1)? {
                     None => return Ok(None),
                     // An argument that does not need the distinction holds in both cases.
-                    Some(own) if !own.contains(&place) => break 'search own,
-                    Some(own) => needed.extend(own),
+                    Some(support) if !support.contains(&place) => break 'search support,
+                    Some(support) => needed.extend(support),
                 }
             }
             break needed;

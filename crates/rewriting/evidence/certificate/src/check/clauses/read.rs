@@ -19,7 +19,7 @@ pub(super) fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
 fn find<'a>(names: impl IntoIterator<Item = &'a String>, name: &str, what: &str) -> Read<usize> {
     names
         .into_iter()
-        .position(|own| own == name)
+        .position(|known| known == name)
         .map_or_else(|| reject(format!("unknown {what} `{name}`")), Ok)
 }
 
@@ -31,7 +31,7 @@ pub(super) fn invariant(
     let mut theory = original.clone();
     for data::Witness { name, anchors, cubes } in &certificate.witnesses {
         let anchors = sorts(original, anchors)?;
-        let cubes = cubes.iter().map(|own| cube(original, own)).collect::<Read<Vec<_>>>()?;
+        let cubes = cubes.iter().map(|written| cube(original, written)).collect::<Read<Vec<_>>>()?;
         let is_new = theory.fields.iter().all(|field| field.name != *name);
         if !is_new || anchors.len() > MAX_ARITY || cubes.iter().any(|cube| !cube.sorts.starts_with(&anchors))
         {
@@ -41,7 +41,7 @@ pub(super) fn invariant(
         let meaning = Meaning::Witness(cubes);
         theory.fields.push(Field { name: name.clone(), arguments, range: Range::boolean(), meaning });
     }
-    let clauses: Vec<Cube> = certificate.clauses.iter().map(|own| cube(&theory, own)).try_collect()?;
+    let clauses: Vec<Cube> = certificate.clauses.iter().map(|clause| cube(&theory, clause)).try_collect()?;
     let mut literals = clauses.iter().flat_map(|cube| &cube.literals);
     if literals.any(|(atom, values)| theory.fields[atom.field].witness().is_some() && values.bits() != FALSE)
     {

@@ -51,7 +51,7 @@ pub(super) struct Tableau<'a> {
 }
 
 fn lookup(names: &[(Name, usize)], name: Name) -> usize {
-    names.iter().rfind(|(own, _)| *own == name).map_or_else(|| position(name), |(_, element)| *element)
+    names.iter().rfind(|(bound, _)| *bound == name).map_or_else(|| position(name), |(_, element)| *element)
 }
 
 fn bind(names: &Names, name: Name, element: usize) -> Names {
@@ -121,7 +121,7 @@ impl Tableau<'_> {
         let arguments = packed.to_le_bytes();
         if arity > 1
             && field.is_irreflexive()
-            && (1..arity).any(|own| arguments[..own].contains(&arguments[own]))
+            && (1..arity).any(|at| arguments[..at].contains(&arguments[at]))
         {
             Err(mask & FALSE != 0)
         } else if arity == 2 && arguments[0] > arguments[1] && field.is_order() {
@@ -165,8 +165,12 @@ impl Tableau<'_> {
 
     /// Returns each element of a sort with `branch`, and a new one with a larger branch.
     fn choose(&self, branch: Branch, sort: SortId) -> Result<Vec<(usize, Branch)>, Rejection> {
-        let mut all =
-            branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec();
+        let mut all = branch
+            .sorts
+            .iter()
+            .positions(|other| *other == sort)
+            .map(|element| (element, branch.clone()))
+            .collect_vec();
         let mut larger = branch;
         larger.sorts.push(sort);
         let is_small = larger.sorts.len() <= MAX_ELEMENTS;
@@ -182,8 +186,10 @@ impl Tableau<'_> {
     ) -> Result<Vec<Branch>, Rejection> {
         parameters.iter().try_fold(vec![branch], |branches, &(name, sort)| {
             let choices = branches.into_iter().map(|branch| self.choose(branch, sort)).flatten_ok();
-            let placed = choices
-                .map_ok(|(own, branch)| Branch { parameters: bind(&branch.parameters, name, own), ..branch });
+            let placed = choices.map_ok(|(element, branch)| Branch {
+                parameters: bind(&branch.parameters, name, element),
+                ..branch
+            });
             let placed: Vec<_> = placed.take(MAX_CASES).try_collect()?;
             if placed.len() < MAX_CASES { Ok(placed) } else { Err(Rejection::Stopped(Stop::Work)) }
         })
@@ -229,7 +235,7 @@ impl Tableau<'_> {
                     open.extend(
                         self.choose(branch, *sort)?
                             .into_iter()
-                            .map(|(own, branch)| then(branch, body, &bind(&names, *name, own))),
+                            .map(|(element, branch)| then(branch, body, &bind(&names, *name, element))),
                     );
                 }
 
@@ -240,10 +246,10 @@ impl Tableau<'_> {
                         .unwrap_or_else(|| unreachable!("it is a reference"));
                     // The name may occur in the atom, where it has its outer meaning.
                     let target = place(atom, |name| lookup(&names, name));
-                    for (own, mut branch) in self.choose(branch, sort)? {
-                        if branch.decides(self.theory, (target, 2 << own)) != Some(false) {
-                            branch.assume(self.theory, (target, 2 << own));
-                            open.push(then(branch, body, &bind(&names, *name, own)));
+                    for (element, mut branch) in self.choose(branch, sort)? {
+                        if branch.decides(self.theory, (target, 2 << element)) != Some(false) {
+                            branch.assume(self.theory, (target, 2 << element));
+                            open.push(then(branch, body, &bind(&names, *name, element)));
                         }
                     }
                 }
@@ -269,9 +275,9 @@ impl Tableau<'_> {
                 let new = branch
                     .sorts
                     .iter()
-                    .positions(|own| own == sort)
-                    .filter(|own| (branch.eligible & !*applied) >> own & 1 == 1);
-                branch.open.extend(new.map(|own| (Formula::clone(body), bind(names, *name, own))));
+                    .positions(|other| other == sort)
+                    .filter(|element| (branch.eligible & !*applied) >> element & 1 == 1);
+                branch.open.extend(new.map(|element| (Formula::clone(body), bind(names, *name, element))));
                 *applied = branch.eligible;
             }
             match branch.open.is_empty() {
@@ -316,15 +322,15 @@ fn outcome(update: &Update, atom: &Atom, values: &Values) -> Formula {
         Update::Constant(value) => Formula::constant(is_listed(*value)),
         Update::Element(name) => Formula::junction(
             values.is_complement,
-            values.names.iter().map(|own| Formula::same(*name, *own, !values.is_complement)),
+            values.names.iter().map(|member| Formula::same(*name, *member, !values.is_complement)),
         ),
         Update::Table(source, table) => {
             source.within(table.iter().rfold(0, |mask, value| mask << 1 | Mask::from(is_listed(*value))))
         }
-        Update::Choice(all) => Formula::any(all.iter().map(|own| outcome(own, atom, values))),
-        Update::If(condition, own) => Formula::all([condition.clone(), outcome(own, atom, values)]),
-        Update::Target(name, source, own) => {
-            Formula::target(*name, source.clone(), outcome(own, atom, values))
+        Update::Choice(all) => Formula::any(all.iter().map(|choice| outcome(choice, atom, values))),
+        Update::If(condition, inner) => Formula::all([condition.clone(), outcome(inner, atom, values)]),
+        Update::Target(name, source, inner) => {
+            Formula::target(*name, source.clone(), outcome(inner, atom, values))
         }
     }
 }

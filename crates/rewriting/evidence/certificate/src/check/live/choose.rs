@@ -52,7 +52,7 @@ fn laws(deriver: &mut Deriver<'_>, junction: &Junction, types: &[TypeId]) -> Res
     for unit in &junction.units {
         let under = |fairness| {
             Actions { fairness, ..query.actions() }
-                .of(junction.rule, unit, &|it| types[junction.slot(it)])
+                .of(junction.rule, unit, &|variable| types[junction.slot(variable)])
                 .ok_or(Stop::Work)
         };
         for (assumed, granted) in under(&query.fairness)?.iter().zip(under(&query.granted)?) {
@@ -83,7 +83,7 @@ impl<'c> Chooser<'c> {
         let needs = query
             .features
             .iter()
-            .filter_map(|it| if let Feature::Need(moves) = it { Some(moves) } else { None });
+            .filter_map(|feature| if let Feature::Need(moves) = feature { Some(moves) } else { None });
         let mut allowed = vec![query.numbering.moves(needs.flat_map(Set::ones)); types.len()];
         let kept = junction.slots(&junction.result);
         kept.iter().zip(contexts).for_each(|(slot, context)| allowed[*slot] |= context);
@@ -96,15 +96,18 @@ impl<'c> Chooser<'c> {
             let slots = allowed
                 .iter()
                 .zip(types)
-                .map(|(it, ty)| Slot { allowed: it.clone(), ..Slot::free(query, *ty) });
+                .map(|(moves, ty)| Slot { allowed: moves.clone(), ..Slot::free(query, *ty) });
             slots.map(|slot| store.slots.intern(query, slot)).collect_vec()
         };
         let mut to_come = vec![intern(&allowed)];
         let outside = kept.iter().map(|slot| to_come[0][*slot]).collect();
 
-        for (parties, _) in laws.iter().flat_map(|own| &own.steps).rev() {
+        for (parties, _) in laws.iter().flat_map(|action| &action.steps).rev() {
             for party in parties {
-                party.variable().into_iter().for_each(|it| allowed[junction.slot(it)] |= &party.moves);
+                party
+                    .variable()
+                    .into_iter()
+                    .for_each(|variable| allowed[junction.slot(variable)] |= &party.moves);
             }
             to_come.push(intern(&allowed));
             hold(to_come.len(), types.len())?;
@@ -115,7 +118,7 @@ impl<'c> Chooser<'c> {
 
     /// Returns the participants of each step.
     pub(super) fn steps(&self) -> impl Iterator<Item = &[Party]> {
-        self.laws.iter().flat_map(|own| &own.steps).map(|(parties, _)| &parties[..])
+        self.laws.iter().flat_map(|action| &action.steps).map(|(parties, _)| &parties[..])
     }
 
     /// Returns all choices for components with these demands.
@@ -128,8 +131,12 @@ impl<'c> Chooser<'c> {
         let mut position = 0;
         for Laws { steps, cases } in &self.laws {
             for (_, law) in steps {
-                let firing =
-                    satisfying(query, store, law, choices.iter().map(|(own, _)| own.clone()).collect())?;
+                let firing = satisfying(
+                    query,
+                    store,
+                    law,
+                    choices.iter().map(|(outline, _)| outline.clone()).collect(),
+                )?;
                 choices.retain(|_| !forced.contains(&position));
                 choices.extend(firing.into_iter().map(|outline| (outline, true)));
                 position += 1;
@@ -178,8 +185,8 @@ impl<'c> Chooser<'c> {
         let numbering = self.query.numbering;
 
         // The witness must determine the state of every slot.
-        let slots = outline.slots.iter().map(|own| store.slots.get(*own).clone()).collect_vec();
-        let start: Option<Vec<_>> = slots.iter().map(|own| own.witness.ones().exactly_one().ok()).collect();
+        let slots = outline.slots.iter().map(|number| store.slots.get(*number).clone()).collect_vec();
+        let start: Option<Vec<_>> = slots.iter().map(|slot| slot.witness.ones().exactly_one().ok()).collect();
         let Some(start) = start else { return Ok(BTreeSet::new()) };
 
         // Collect the steps among named components, and the internal transitions of those components.
@@ -200,8 +207,10 @@ impl<'c> Chooser<'c> {
             edges.iter().for_each(|(slot, ends)| next[*slot] = ends[TARGET]);
             next
         };
-        let ahead =
-            slots.iter().enumerate().flat_map(|(slot, own)| own.ahead.ones().map(move |it| (slot, [it; 2])));
+        let ahead = slots
+            .iter()
+            .enumerate()
+            .flat_map(|(slot, demands)| demands.ahead.ones().map(move |place| (slot, [place; 2])));
         let mut newest = ahead.map(|edge| changed(&start, &[edge])).chain([start.clone()]).collect_vec();
         let mut reached = BTreeSet::from_iter(newest.clone());
         let mut forced = BTreeSet::new();
@@ -260,9 +269,9 @@ fn satisfying(
         &Law::Demands(slot, more) => {
             outlines
                 .iter_mut()
-                .for_each(|own| own.slots[slot] = store.slots.and(query, own.slots[slot], more));
+                .for_each(|outline| outline.slots[slot] = store.slots.and(query, outline.slots[slot], more));
         }
-        Law::Facts(facts) => outlines.iter_mut().for_each(|own| own.add(facts)),
+        Law::Facts(facts) => outlines.iter_mut().for_each(|outline| outline.add(facts)),
     }
     Ok(outlines)
 }

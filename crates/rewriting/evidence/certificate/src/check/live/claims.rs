@@ -73,7 +73,8 @@ impl Claims {
 
     pub(super) fn implies(&self, weaker: &Claims, sets: &Sets) -> bool {
         weaker.0.iter().all(|&(set, value)| {
-            self.values(set).any(|own| own == value || (own > value && sets.get(set).kind.is_lower_bound()))
+            self.values(set)
+                .any(|claimed| claimed == value || (claimed > value && sets.get(set).kind.is_lower_bound()))
         })
     }
 
@@ -102,7 +103,7 @@ impl Unions {
         for left in sets[junction.parts[0].symbol].iter() {
             let mut unions = Vec::new();
             for (number, right) in
-                (0..).zip(&rights).filter(|(_, it)| it.is_none_or(|it| it.kind == left.kind))
+                (0..).zip(&rights).filter(|(_, set)| set.is_none_or(|set| set.kind == left.kind))
             {
                 let united = unite(query, junction, choosers, left, *right)?;
                 unions

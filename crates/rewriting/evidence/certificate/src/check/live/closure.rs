@@ -48,8 +48,10 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
     for junction in &grammar.junctions {
         let mut choosers = Choosers::default();
         let contexts = &grammar.contexts[junction.result.symbol];
-        let types =
-            junction.variables.iter().map(|it| system.rules[junction.rule].variables[*it].types.clone());
+        let types = junction
+            .variables
+            .iter()
+            .map(|variable| system.rules[junction.rule].variables[*variable].types.clone());
         for types in types.multi_cartesian_product() {
             query.spend(64 * types.len())?;
             choosers.insert(types.clone(), Chooser::new(query, &mut store, (junction, contexts), &types)?);
@@ -81,26 +83,33 @@ impl Checker<'_> {
     /// Whether an outline of the root may be that of a whole limit, which satisfies `whole`.
     fn is_limit(&self, root: &Outline, whole: &Law) -> bool {
         let query = self.query;
-        let mut pending = root.requirements.iter().map(|it| self.store.requirements.get(*it));
+        let mut pending = root.requirements.iter().map(|number| self.store.requirements.get(*number));
         root.flags.has_steps
             && (root.flags.waits || query.violation.waiting.is_none())
             && (root.flags.rank % 2 == 1 || query.witness.is_none())
-            && pending.all(|own| !query.is_asset(own.feature) || own.count == 0)
-            && (0..query.features.len()).all(|it| !query.is_need(it) || root.groups[0].count(it) == 0)
+            && pending.all(|requirement| !query.is_asset(requirement.feature) || requirement.count == 0)
+            && (0..query.features.len())
+                .all(|feature| !query.is_need(feature) || root.groups[0].count(feature) == 0)
             && self.may_hold(whole, root)
     }
 
     fn may_hold(&self, law: &Law, root: &Outline) -> bool {
         let is_met = |number: &u32| {
-            let own = self.store.requirements.get(*number);
-            let found = root.groups[0].count(own.feature);
-            if self.query.is_asset(own.feature) { found >= own.count } else { found <= own.count }
+            let requirement = self.store.requirements.get(*number);
+            let found = root.groups[0].count(requirement.feature);
+            if self.query.is_asset(requirement.feature) {
+                found >= requirement.count
+            } else {
+                found <= requirement.count
+            }
         };
         match law {
             Law::And(parts) => parts.iter().all(|part| self.may_hold(part, root)),
             Law::Or(parts) => parts.iter().any(|part| self.may_hold(part, root)),
             Law::Demands(..) => true,
-            Law::Facts(it) => it.flags.opened & !root.flags.opened == 0 && it.requirements.iter().all(is_met),
+            Law::Facts(facts) => {
+                facts.flags.opened & !root.flags.opened == 0 && facts.requirements.iter().all(is_met)
+            }
         }
     }
 
@@ -142,8 +151,11 @@ impl Checker<'_> {
             for (places, start) in domain.places.chunks(size).cartesian_product(&starts) {
                 query.spend(self.sets[symbol].iter().count())?;
                 let state = places.iter().exactly_one().ok().map(|(_, state)| *state);
-                let claims =
-                    Claims::of_component(&self.sets[symbol], domain.component, start.map(|it| (it, state)));
+                let claims = Claims::of_component(
+                    &self.sets[symbol],
+                    domain.component,
+                    start.map(|initial| (initial, state)),
+                );
                 let slot =
                     Slot::new(query.numbering, domain.component, within.clone(), query.numbering.set(places));
                 let mut outline = Outline {
@@ -174,8 +186,12 @@ impl Checker<'_> {
         }
 
         let positions = junction.parts.iter().flat_map(|part| junction.slots(part)).collect_vec();
-        let creators =
-            junction.result.variables.iter().map(|it| query.system.creator(rule, *it)).collect_vec();
+        let creators = junction
+            .result
+            .variables
+            .iter()
+            .map(|variable| query.system.creator(rule, *variable))
+            .collect_vec();
         let mut known = FxHashMap::default();
         let mut followed = FxHashMap::default();
 
@@ -183,7 +199,7 @@ impl Checker<'_> {
             query.spend(junction.variables.len())?;
             let given = rows.iter().flat_map(|row| &row.0.slots).zip(&positions);
             let Some(slots) = self.merged(junction.variables.len(), given) else { continue };
-            let types = slots.iter().map(|own| self.store.slots.get(*own).component).collect_vec();
+            let types = slots.iter().map(|slot| self.store.slots.get(*slot).component).collect_vec();
             // A borrowing predicate may have assumed a type that this rule never passes.
             let Some(chooser) = choosers.get(&types) else { continue };
 
@@ -229,11 +245,11 @@ impl Checker<'_> {
     ) -> Option<Vec<u32>> {
         let slots = &mut self.store.slots;
         let mut all = vec![None; width];
-        for (&own, &position) in given {
-            if let Some(known) = all[position].replace(own) {
+        for (&demands, &position) in given {
+            if let Some(known) = all[position].replace(demands) {
                 // Different types have no state in common.
-                (!slots.get(known).witness.is_disjoint(&slots.get(own).witness)).then_some(())?;
-                all[position] = Some(slots.and(self.query, known, own));
+                (!slots.get(known).witness.is_disjoint(&slots.get(demands).witness)).then_some(())?;
+                all[position] = Some(slots.and(self.query, known, demands));
             }
         }
         all.into_iter().collect()

@@ -76,7 +76,9 @@ impl Grammar {
                 Some(Symbol::Predicate(predicate.name.clone())),
                 predicate.parameters.len(),
             );
-            for slot in predicate.parameters.iter().positions(|own| own.ownership == Ownership::Borrowed) {
+            for slot in
+                predicate.parameters.iter().positions(|parameter| parameter.ownership == Ownership::Borrowed)
+            {
                 grammar.contexts[symbol][slot].insert_range(..);
             }
         }
@@ -91,7 +93,8 @@ impl Grammar {
         // The certificate chooses only the order in which the parts of a rule are joined.
         for (id, order) in cuts {
             let rule = &query.system.rules[id];
-            let unpassed = unpassed_parameters(query.system, rule).map(|it| RulePart::Parameter(it.index()));
+            let unpassed = unpassed_parameters(query.system, rule)
+                .map(|parameter| RulePart::Parameter(parameter.index()));
             let all = (0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed);
             if order.is_empty() || !all.eq(order.iter().copied().sorted()) {
                 return Err(malformed(
@@ -157,8 +160,9 @@ impl Grammar {
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
             let present: BTreeSet<_> = parts.iter().flat_map(|part| part.variables.iter().copied()).collect();
             query.spend(all.len() + waiting.len()).and(hold(count, present.len()))?;
-            let units =
-                waiting.extract_if(.., |unit| unit.variables.iter().all(|it| present.contains(it))).collect();
+            let units = waiting
+                .extract_if(.., |unit| unit.variables.iter().all(|variable| present.contains(variable)))
+                .collect();
 
             // The last junction yields the head. An earlier one also keeps the variables that are still needed.
             let mut symbol = rule.head.index();
@@ -196,16 +200,17 @@ impl Grammar {
         for Junction { rule, parts, units, result, .. } in self.junctions.iter().rev() {
             let interactions = units.iter().flat_map(|unit| &unit.interactions);
             let named = interactions.flat_map(|id| &query.system.rules[*rule].interactions[*id].participants);
-            let slots =
-                parts.iter().flat_map(|part| part.variables.iter().enumerate().map(|it| (part.symbol, it)));
+            let slots = parts
+                .iter()
+                .flat_map(|part| part.variables.iter().enumerate().map(|slot| (part.symbol, slot)));
             for (symbol, (slot, variable)) in slots.clone() {
                 query.spend(query.numbering.ends.len())?;
-                let ports = named.clone().filter(|(_, own)| own == variable).map(|(port, _)| Some(*port));
+                let ports = named.clone().filter(|(_, other)| other == variable).map(|(port, _)| Some(*port));
                 let mut more = query.actions().moves_on(&ports.collect_vec());
-                for at in result.variables.iter().positions(|own| own == variable) {
+                for at in result.variables.iter().positions(|other| other == variable) {
                     more |= &self.contexts[result.symbol][at];
                 }
-                if slots.clone().filter(|(_, (_, own))| *own == variable).count() > 1 {
+                if slots.clone().filter(|(_, (_, other))| *other == variable).count() > 1 {
                     more.insert_range(..);
                 }
                 has_changed |= !more.is_subset(&self.contexts[symbol][slot]);

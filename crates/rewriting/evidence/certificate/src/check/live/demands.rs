@@ -106,8 +106,9 @@ impl Slot {
     /// Returns the needs that the component may have, each with its position. A self-loop matters only to an atom that
     /// tests for it.
     fn possible_needs(&self, query: &Query<'_>) -> Vec<(usize, Set)> {
-        let is_tested =
-            |edge| query.features.iter().any(|it| matches!(it, Feature::Atom { takes, .. } if takes[edge]));
+        let is_tested = |edge| {
+            query.features.iter().any(|feature| matches!(feature, Feature::Atom { takes, .. } if takes[edge]))
+        };
         let needs = query.features.iter().enumerate().filter_map(|(position, feature)| {
             let Feature::Need(moves) = feature else { return None };
             Some((position, moves & &query.numbering.moves_of(self.component)))
@@ -169,7 +170,7 @@ impl Slots {
     }
 
     pub(super) fn kin(&self, slots: &[u32]) -> Kin {
-        slots.iter().map(|own| self.kin_of[*own as usize]).collect()
+        slots.iter().map(|slot| self.kin_of[*slot as usize]).collect()
     }
 
     /// Returns the demands of two slots of one type together.
@@ -180,9 +181,9 @@ impl Slots {
         })
     }
 
-    pub(super) fn implies(&mut self, own: u32, weaker: u32) -> bool {
-        let compare = || self.all.get(own).implies(self.all.get(weaker));
-        own == weaker || *self.implied.entry([own, weaker]).or_insert_with(compare)
+    pub(super) fn implies(&mut self, stronger: u32, weaker: u32) -> bool {
+        let compare = || self.all.get(stronger).implies(self.all.get(weaker));
+        stronger == weaker || *self.implied.entry([stronger, weaker]).or_insert_with(compare)
     }
 
     /// Whether each component can satisfy its demands if it is also allowed the transitions of its slot in `more`.
@@ -192,8 +193,8 @@ impl Slots {
         slots: &[u32],
         more: &[u32],
     ) -> Result<bool, Rejection> {
-        for (own, more) in slots.iter().zip(more) {
-            let sum = self.and(query, *own, *more);
+        for (slot, more) in slots.iter().zip(more) {
+            let sum = self.and(query, *slot, *more);
             hold(self.sums.len(), self.get(sum).allowed.len() / 512)?;
             if !self.feasible.contains_key(&sum) {
                 self.feasible.insert(sum, !self.get(sum).cycles(query)?.is_empty());
@@ -230,7 +231,7 @@ impl Slots {
                 if let Feature::Atom { test: Test::Within, places, .. } = feature
                     && cycles
                         .iter()
-                        .any(|it| !it.visited.is_subset(places) && !it.visited.is_disjoint(places))
+                        .any(|cycle| !cycle.visited.is_subset(places) && !cycle.visited.is_disjoint(places))
                 {
                     open.push((slot.clone().passing(Test::Within, places), at + 1, needed));
                 }

@@ -68,24 +68,25 @@ fn flags(flags: Flags) -> Law {
 
 /// Returns the law that the limit has a kind of witness with this priority, whose own witness satisfies `law`.
 fn ranked(priority: usize, law: Law) -> Law {
-    let [other, own] = [0, 1].map(|is_own| Flags { rank: 2 * priority as u32 + is_own, ..Flags::default() });
-    Law::Or(vec![Law::And(vec![flags(own), law]), flags(other)])
+    let [other_kind, this_kind] =
+        [0, 1].map(|is_own| Flags { rank: 2 * priority as u32 + is_own, ..Flags::default() });
+    Law::Or(vec![Law::And(vec![flags(this_kind), law]), flags(other_kind)])
 }
 
 /// Unites two ways that are about the states in one marking. Returns `None` if no marking satisfies both.
 fn at_once(one: &Way, other: &Way) -> Option<Way> {
     let both = one | other;
-    let bounds = |own: &Statement, bound: &Statement| match (&own.subject, &bound.subject) {
+    let bounds = |statement: &Statement, bound: &Statement| match (&statement.subject, &bound.subject) {
         (Role::Named(x), Role::Named(y)) => x == y,
         (Role::Some(x), Role::All(y)) => x == y && bound.count == 0,
-        (Role::All(x), Role::All(y)) => x == y && own.count + bound.count == 0,
+        (Role::All(x), Role::All(y)) => x == y && statement.count + bound.count == 0,
         _ => false,
     };
-    let each = both.iter().map(|own| {
-        let bounding = both.iter().filter(|bound| bounds(own, bound));
-        let places = bounding.fold(own.places.clone(), |places, bound| &places & &bound.places);
-        (!places.is_clear() || matches!(own.subject, Role::All(_)))
-            .then(|| Statement { places, ..own.clone() })
+    let each = both.iter().map(|statement| {
+        let bounding = both.iter().filter(|bound| bounds(statement, bound));
+        let places = bounding.fold(statement.places.clone(), |places, bound| &places & &bound.places);
+        (!places.is_clear() || matches!(statement.subject, Role::All(_)))
+            .then(|| Statement { places, ..statement.clone() })
     });
     each.collect()
 }
@@ -99,7 +100,7 @@ impl Deriver<'_> {
     ) -> Option<Law> {
         let rule = &self.query.system.rules[self.rule];
         let requirement = Requirement {
-            feature: self.query.features.iter().position(|own| own == feature)?,
+            feature: self.query.features.iter().position(|known| known == feature)?,
             count: count as u8,
             atoms: (0..rule.atoms.len()).filter(|atom| region.covers(*atom)).collect(),
             named,
@@ -168,7 +169,7 @@ impl Deriver<'_> {
         parties.iter().all(|party| party.is_all() || party.moves.ones().any(|edge| !inside(edge)[other]))
             && parties
                 .iter()
-                .flat_map(|it| it.moves.ones())
+                .flat_map(|party| party.moves.ones())
                 .any(|edge| inside(edge)[one] && !inside(edge)[other])
     }
 
@@ -177,8 +178,9 @@ impl Deriver<'_> {
         let query = self.query;
         let numbering = self.query.numbering;
         query.spend(parties.len() * numbering.states.len() * (1 + query.exclusions.len()))?;
-        let is_excluded =
-            |end| query.exclusions.iter().any(|it| it.contains(numbering, self.rule, parties, end));
+        let is_excluded = |end| {
+            query.exclusions.iter().any(|exclusion| exclusion.contains(numbering, self.rule, parties, end))
+        };
         if is_excluded(SOURCE) || is_excluded(TARGET) {
             return Ok(Law::Or(Vec::new()));
         }
@@ -197,8 +199,10 @@ impl Deriver<'_> {
         let mut laws = vec![flags(Flags { has_steps: true, opened, ..Flags::default() })];
         laws.push(self.taking_part(parties, &moving, SOURCE, Test::Meets));
 
-        for (party, _) in
-            parties.iter().zip(&moving).filter(|(it, own)| it.parameter.is_some() || !own.is_clear())
+        for (party, _) in parties
+            .iter()
+            .zip(&moving)
+            .filter(|(party, moves)| party.parameter.is_some() || !moves.is_clear())
         {
             if let Role::Some(scope) | Role::All(scope) = party.role.clone() {
                 let offer = self.requirement(scope, &Feature::Need(party.moves.clone()), 0);
@@ -210,7 +214,7 @@ impl Deriver<'_> {
 
         if query.witness.is_some() {
             let [before, after] =
-                [Moment::Before, Moment::After].map(|it| self.priority(it, parties).unwrap_or(1));
+                [Moment::Before, Moment::After].map(|moment| self.priority(moment, parties).unwrap_or(1));
             let none = vec![numbering.moves([]); parties.len()];
             let end = if after > before { TARGET } else { SOURCE };
             laws.push(ranked(before.max(after), self.taking_part(parties, &none, end, Test::Witness)));
@@ -226,11 +230,15 @@ impl Deriver<'_> {
             Role::All(scope) => self.states(Role::Some(scope), 1, &others & &party.states),
             Role::Some(scope) => {
                 // Each other pick that competes for the same components may take one that is ready.
-                let picks =
-                    parties.iter().filter(|it| it.is_picked() && !it.states.is_disjoint(&party.states));
+                let picks = parties
+                    .iter()
+                    .filter(|other| other.is_picked() && !other.states.is_disjoint(&party.states));
                 let mut all = self.states(Role::All(scope), picks.count().clamp(1, 3) - 1, others);
                 all.takes.extend(
-                    exempt.iter().filter(|it| Some(it.0) == party.parameter).flat_map(|it| it.1.ones()),
+                    exempt
+                        .iter()
+                        .filter(|exemption| Some(exemption.0) == party.parameter)
+                        .flat_map(|exemption| exemption.1.ones()),
                 );
                 all
             }
@@ -253,7 +261,7 @@ impl Deriver<'_> {
             return if strength == Strength::Weak { self.one_of(ways, Test::Meets) } else { TRUTH };
         }
         let each = parties.iter().map(|party| self.unready(parties, party, exempt));
-        let of_all = each.clone().filter(|it| matches!(it.subject, Role::Some(_)));
+        let of_all = each.clone().filter(|statement| matches!(statement.subject, Role::Some(_)));
         let of_all = of_all.map(|statement| Way::from([Statement { count: 2, ..statement }]));
         let two = each.combinations(2).map(Way::from_iter).chain(of_all).collect_vec();
         let in_witness = self.query.witness.as_ref().map(|_| self.one_of(ways.clone(), Test::Witness));
@@ -265,10 +273,10 @@ impl Deriver<'_> {
     fn disabled_at_once(&mut self, members: &[&[Party]]) -> Result<Law, Rejection> {
         let mut ways = BTreeSet::from([Way::new()]);
         for parties in members {
-            let own = self.disabled(parties, None);
-            self.query.spend(ways.len() * own.len() * self.query.numbering.states.len())?;
+            let reasons = self.disabled(parties, None);
+            self.query.spend(ways.len() * reasons.len() * self.query.numbering.states.len())?;
             for way in std::mem::take(&mut ways) {
-                let all: BTreeSet<Way> = own.iter().filter_map(|more| at_once(&way, more)).collect();
+                let all: BTreeSet<Way> = reasons.iter().filter_map(|more| at_once(&way, more)).collect();
                 ways.extend(if all.contains(&way) { [way].into() } else { all });
             }
             hold(ways.len(), members.len())?;
@@ -290,14 +298,15 @@ impl Deriver<'_> {
             true => party
                 .moves
                 .ones()
-                .map(|it| Party { moves: query.numbering.moves([it]), ..party.clone() })
+                .map(|edge| Party { moves: query.numbering.moves([edge]), ..party.clone() })
                 .collect(),
             false => vec![party.clone()],
         };
 
         // An exclusion has no transitions, so it never fires.
-        for parties in
-            members.iter().filter(|parties| parties.iter().all(|it| it.is_all() || !it.moves.is_clear()))
+        for parties in members
+            .iter()
+            .filter(|parties| parties.iter().all(|party| party.is_all() || !party.moves.is_clear()))
         {
             for step in parties.iter().map(split).multi_cartesian_product() {
                 let law = self.firing(&step)?;
@@ -311,9 +320,10 @@ impl Deriver<'_> {
             members.iter().copied().flatten().filter_map(|party| Some((party.parameter?, &party.moves)));
         for (parameter, labels) in parameters.into_group_map().into_iter().sorted() {
             let takes = query.numbering.moves(labels.into_iter().flat_map(Set::ones));
-            let own =
-                members.iter().filter(|parties| parties.iter().any(|it| it.parameter == Some(parameter)));
-            busy.extend(own.map(|parties| self.idle(parties, *strength, Some((parameter, &takes)))));
+            let picking = members
+                .iter()
+                .filter(|parties| parties.iter().any(|party| party.parameter == Some(parameter)));
+            busy.extend(picking.map(|parties| self.idle(parties, *strength, Some((parameter, &takes)))));
         }
 
         let idle = match strength {
@@ -326,8 +336,10 @@ impl Deriver<'_> {
     /// Returns the laws for a whole instance. The witness marks each trap or siphon that the limit preserves and visits.
     pub(super) fn whole(&mut self) -> Law {
         let global = self.query.actions().global(&self.query.exclusions);
-        let mut laws =
-            global.iter().map(|it| self.idle(&it.members[0].parties, it.strength, None)).collect_vec();
+        let mut laws = global
+            .iter()
+            .map(|action| self.idle(&action.members[0].parties, action.strength, None))
+            .collect_vec();
         for (position, set) in self.query.witness.iter().flat_map(|witness| &witness.closed).enumerate() {
             laws.push(Law::Or(vec![
                 flags(Flags { opened: 1 << position, ..Flags::default() }),

@@ -57,10 +57,10 @@ pub(super) struct Outline {
 impl Outline {
     /// Adds all facts of `other` but its slots.
     pub(super) fn add(&mut self, other: &Outline) {
-        let own = &mut self.flags;
+        let flags = &mut self.flags;
         let more = other.flags;
-        (own.waits, own.has_steps) = (own.waits | more.waits, own.has_steps | more.has_steps);
-        (own.rank, own.opened) = (own.rank.max(more.rank), own.opened | more.opened);
+        (flags.waits, flags.has_steps) = (flags.waits | more.waits, flags.has_steps | more.has_steps);
+        (flags.rank, flags.opened) = (flags.rank.max(more.rank), flags.opened | more.opened);
         self.groups.extend_from_slice(&other.groups);
         self.requirements.extend_from_slice(&other.requirements);
         self.requirements.sort_unstable();
@@ -82,63 +82,76 @@ pub(super) struct Store {
 
 impl Store {
     /// Returns the outline that has only this requirement.
-    pub(super) fn require(&mut self, query: &Query<'_>, own: Requirement) -> Outline {
-        self.doubles |= u128::from(own.count > u8::from(query.is_asset(own.feature))) << own.feature;
-        Outline { requirements: [self.requirements.intern(own)][..].into(), ..Outline::default() }
+    pub(super) fn require(&mut self, query: &Query<'_>, requirement: Requirement) -> Outline {
+        self.doubles |= u128::from(requirement.count > u8::from(query.is_asset(requirement.feature)))
+            << requirement.feature;
+        Outline { requirements: [self.requirements.intern(requirement)][..].into(), ..Outline::default() }
     }
 
-    /// Whether `own` implies `weaker`, which has the same symbol.
-    pub(super) fn implies(&mut self, query: &Query<'_>, own: &Outline, weaker: &Outline) -> bool {
-        let counts = |(own, weaker): (&Group, &Group)| {
-            query.is_as_good(weaker.once, own.once)
-                && query.is_as_good(weaker.twice & self.doubles, own.twice & self.doubles)
+    /// Whether `stronger` implies `weaker`, which has the same symbol.
+    pub(super) fn implies(&mut self, query: &Query<'_>, stronger: &Outline, weaker: &Outline) -> bool {
+        let counts = |(stronger, weaker): (&Group, &Group)| {
+            query.is_as_good(weaker.once, stronger.once)
+                && query.is_as_good(weaker.twice & self.doubles, stronger.twice & self.doubles)
         };
 
         // The greatest rank in the whole limit must be odd.
-        let is_ranked = match (own.flags.rank % 2, weaker.flags.rank % 2) {
-            (0, 0) => weaker.flags.rank <= own.flags.rank,
-            (1, 1) => weaker.flags.rank >= own.flags.rank,
+        let is_ranked = match (stronger.flags.rank % 2, weaker.flags.rank % 2) {
+            (0, 0) => weaker.flags.rank <= stronger.flags.rank,
+            (1, 1) => weaker.flags.rank >= stronger.flags.rank,
             (parity, _) => parity == 0,
         };
 
         let is_offer = |number: &u32| query.is_need(self.requirements.get(*number).feature);
         let follows = |number: &u32| {
             let weaker = self.requirements.get(*number);
-            own.requirements.iter().map(|number| self.requirements.get(*number)).any(|own| {
-                (own.feature, &own.atoms, &own.named, own.beyond)
+            stronger.requirements.iter().map(|number| self.requirements.get(*number)).any(|stronger| {
+                (stronger.feature, &stronger.atoms, &stronger.named, stronger.beyond)
                     == (weaker.feature, &weaker.atoms, &weaker.named, weaker.beyond)
-                    && if query.is_asset(own.feature) {
-                        own.count >= weaker.count
+                    && if query.is_asset(stronger.feature) {
+                        stronger.count >= weaker.count
                     } else {
-                        own.count <= weaker.count
+                        stronger.count <= weaker.count
                     }
             })
         };
 
-        own.groups.iter().zip(&weaker.groups).all(counts)
+        stronger.groups.iter().zip(&weaker.groups).all(counts)
             && is_ranked
-            && own.flags.waits <= weaker.flags.waits
-            && own.flags.has_steps <= weaker.flags.has_steps
-            && own.flags.opened & !weaker.flags.opened == 0
+            && stronger.flags.waits <= weaker.flags.waits
+            && stronger.flags.has_steps <= weaker.flags.has_steps
+            && stronger.flags.opened & !weaker.flags.opened == 0
             && weaker
                 .requirements
                 .iter()
-                .all(|it| own.requirements.contains(it) || is_offer(it) || follows(it))
-            && own.requirements.iter().all(|it| weaker.requirements.contains(it) || !is_offer(it))
-            && own.slots.iter().zip(&weaker.slots).all(|(own, weaker)| self.slots.implies(*own, *weaker))
+                .all(|number| stronger.requirements.contains(number) || is_offer(number) || follows(number))
+            && stronger
+                .requirements
+                .iter()
+                .all(|number| weaker.requirements.contains(number) || !is_offer(number))
+            && stronger
+                .slots
+                .iter()
+                .zip(&weaker.slots)
+                .all(|(stronger, weaker)| self.slots.implies(*stronger, *weaker))
     }
 
     /// Restates the outline of a predicate for a rule that has it as the atom at position `at`.
     pub(super) fn lift(&mut self, rule: &Rule, at: usize, outline: &mut Outline) {
         outline.groups.iter_mut().for_each(|group| group.atom = at);
         for number in &mut outline.requirements {
-            let mut own = self.requirements.get(*number).clone();
-            own.atoms = (0..rule.atoms.len())
-                .filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, at)))
+            let mut requirement = self.requirements.get(*number).clone();
+            requirement.atoms = (0..rule.atoms.len())
+                .filter(|atom| requirement.beyond.is_some_and(|region| region.covers(*atom, at)))
                 .collect();
-            own.named = own.named.iter().map(|it| rule.atoms[at].variables()[it.index()]).sorted().collect();
-            own.beyond = own.beyond.and_then(|beyond| beyond.above(rule.head));
-            *number = self.requirements.intern(own);
+            requirement.named = requirement
+                .named
+                .iter()
+                .map(|parameter| rule.atoms[at].variables()[parameter.index()])
+                .sorted()
+                .collect();
+            requirement.beyond = requirement.beyond.and_then(|beyond| beyond.above(rule.head));
+            *number = self.requirements.intern(requirement);
         }
     }
 
@@ -154,23 +167,23 @@ impl Store {
         let mut groups = std::mem::take(&mut outline.groups);
         let mut open = Vec::new();
         for number in std::mem::take(&mut outline.requirements) {
-            let own = self.requirements.get(number);
+            let requirement = self.requirements.get(number);
             let mut found = 0;
-            for group in groups.iter_mut().filter(|group| own.atoms.contains(&group.atom)) {
-                if group.variable.is_some_and(|variable| own.named.contains(&variable)) {
+            for group in groups.iter_mut().filter(|group| requirement.atoms.contains(&group.atom)) {
+                if group.variable.is_some_and(|variable| requirement.named.contains(&variable)) {
                     continue;
                 }
-                if query.is_need(own.feature) {
-                    group.once &= !(1 << own.feature);
-                    group.twice &= !(1 << own.feature);
+                if query.is_need(requirement.feature) {
+                    group.once &= !(1 << requirement.feature);
+                    group.twice &= !(1 << requirement.feature);
                 } else {
-                    found = group.count(own.feature).saturating_add(found);
+                    found = group.count(requirement.feature).saturating_add(found);
                 }
             }
-            if found > own.count && !query.is_asset(own.feature) {
+            if found > requirement.count && !query.is_asset(requirement.feature) {
                 return Ok(Vec::new());
             }
-            open.push(Requirement { count: own.count.saturating_sub(found), ..own.clone() });
+            open.push(Requirement { count: requirement.count.saturating_sub(found), ..requirement.clone() });
         }
 
         // The groups merge into the interior of the head.
@@ -183,27 +196,27 @@ impl Store {
 
         // Apply the rest of each requirement to the parameters that its atoms create, by cases.
         let mut all = vec![outline];
-        for mut own in open {
-            let mut cases = all.drain(..).map(|outline| (outline, own.count)).collect_vec();
-            let atoms = std::mem::take(&mut own.atoms);
+        for mut requirement in open {
+            let mut cases = all.drain(..).map(|outline| (outline, requirement.count)).collect_vec();
+            let atoms = std::mem::take(&mut requirement.atoms);
             for slot in creators.iter().positions(|atom| atom.is_some_and(|atom| atoms.contains(&atom))) {
-                if !own.named.contains(&VariableId::new(slot)) {
+                if !requirement.named.contains(&VariableId::new(slot)) {
                     cases = cases
                         .into_iter()
-                        .flat_map(|case| self.apply(query, own.feature, slot, case))
+                        .flat_map(|case| self.apply(query, requirement.feature, slot, case))
                         .collect();
                     query.spend(cases.len()).and(hold(cases.len(), creators.len()))?;
                 }
             }
 
             // A requirement that reaches beyond the rule stays pending. Any other must be met by now.
-            own.named.retain(|variable| creators.get(variable.index()) == Some(&None));
+            requirement.named.retain(|variable| creators.get(variable.index()) == Some(&None));
             for (mut outline, count) in cases {
-                let is_unmet = query.is_asset(own.feature) && count > 0;
-                if own.beyond.is_some() && (is_unmet || !query.is_asset(own.feature)) {
-                    outline.add(&self.require(query, Requirement { count, ..own.clone() }));
+                let is_unmet = query.is_asset(requirement.feature) && count > 0;
+                if requirement.beyond.is_some() && (is_unmet || !query.is_asset(requirement.feature)) {
+                    outline.add(&self.require(query, Requirement { count, ..requirement.clone() }));
                 }
-                if own.beyond.is_some() || !is_unmet {
+                if requirement.beyond.is_some() || !is_unmet {
                     all.push(outline);
                 }
             }

@@ -85,13 +85,13 @@ impl<'a> Reader<'a> {
     /// strengths.
     fn fairness(&self, granted: &Fairness, given: &[data::FairItem]) -> Result<Fairness, Rejection> {
         let items = print::items(self.system, granted);
-        if !items.iter().eq(given.iter().map(|own| &own.item)) {
+        if !items.iter().eq(given.iter().map(|entry| &entry.item)) {
             return Err(malformed("fairness", "it is for other declarations than those of the model"));
         }
-        let strengths = Section::Main.read_each("fairness", given, |own| {
+        let strengths = Section::Main.read_each("fairness", given, |entry| {
             let mut all =
                 [Strength::Unfair, Strength::Progress, Strength::Weak, Strength::Strong].into_iter();
-            all.find(|it| print::declaration(*it) == own.strength)
+            all.find(|strength| print::declaration(*strength) == entry.strength)
                 .ok_or_else(|| "there is no such strength".to_owned())
         })?;
         // The junctions compare whole actions, but the ending asks of each member of a union whether it is unfair.
@@ -134,8 +134,8 @@ impl<'a> Reader<'a> {
             data::Exclusion::Pair { first, second, is_ordered } => {
                 Exclusion::Pair { first: some(first)?, second: some(second)?, is_ordered: *is_ordered }
             }
-            data::Exclusion::Alone { own, others } => {
-                Exclusion::Alone { own: own.as_ref().map(some).transpose()?, others: self.places(others)? }
+            data::Exclusion::Alone { own: states, others } => {
+                Exclusion::Alone { own: states.as_ref().map(some).transpose()?, others: self.places(others)? }
             }
         })
     }
@@ -155,23 +155,23 @@ impl<'a> Reader<'a> {
         };
 
         let witness = Section::Main
-            .read_each("witness", witness, |own| {
-                require(own.closed.len() <= u32::BITS as usize, "too many sets are closed")
-                    .and(own.try_map(&mut self.entries()))
+            .read_each("witness", witness, |witness| {
+                require(witness.closed.len() <= u32::BITS as usize, "too many sets are closed")
+                    .and(witness.try_map(&mut self.entries()))
             })?
             .pop();
-        let features = Section::Main.read_each("features", features, |own| {
+        let features = Section::Main.read_each("features", features, |feature| {
             require(
-                witness.is_some() || !matches!(own, Feature::Atom { test: Test::Witness, .. }),
+                witness.is_some() || !matches!(feature, Feature::Atom { test: Test::Witness, .. }),
                 "there is no witness",
             )?;
-            own.try_map(&mut self.entries())
+            feature.try_map(&mut self.entries())
         })?;
         if features.len() > u128::BITS as usize || !features.iter().all_unique() {
             return Err(malformed("features", "there are too many, or one is repeated"));
         }
 
-        let is_asset = |own: &_| matches!(own, Feature::Atom { is_negated: false, .. });
+        let is_asset = |feature: &_| matches!(feature, Feature::Atom { is_negated: false, .. });
         Ok(Query {
             system: claim.system,
             numbering: &self.numbering,
@@ -182,7 +182,7 @@ impl<'a> Reader<'a> {
             lemmas,
             labels: *labels,
             witness,
-            assets: features.iter().rfold(0, |bits, own| bits << 1 | u128::from(is_asset(own))),
+            assets: features.iter().rfold(0, |bits, feature| bits << 1 | u128::from(is_asset(feature))),
             features,
             budget,
             work: Cell::new(0),
@@ -210,14 +210,14 @@ impl<'a> Reader<'a> {
             Section::Main.read_each("configurations", &self.certificate.configurations, |given| {
                 let predicate = self.names.predicate(&given.predicate)?;
                 let symbol = predicate.index();
-                let own = &sets[predicate.index()];
+                let of_symbol = &sets[predicate.index()];
                 let claim = |&data::Claim { set, marked }| match numbers.get(set) {
-                    Some(&(at, number)) if at == symbol && own.get(number).kind.is_marked(marked) => {
+                    Some(&(at, number)) if at == symbol && of_symbol.get(number).kind.is_marked(marked) => {
                         Ok((number, marked))
                     }
                     _ => Err(format!("the claim is not valid for set {set}")),
                 };
-                let claims = Claims::new(own, given.claims.iter().map(claim).try_collect()?);
+                let claims = Claims::new(of_symbol, given.claims.iter().map(claim).try_collect()?);
                 Ok((symbol, self.outline(query, &mut store, predicate, given)?, claims))
             })?;
         Ok(Listed { store, sets, configurations })
@@ -258,8 +258,9 @@ impl<'a> Reader<'a> {
         }
 
         // A pending requirement is about the context, so it can name only borrowed parameters.
-        let is_borrowed =
-            |at: &usize| parameters.get(*at).is_some_and(|it| it.ownership == Ownership::Borrowed);
+        let is_borrowed = |at: &usize| {
+            parameters.get(*at).is_some_and(|parameter| parameter.ownership == Ownership::Borrowed)
+        };
         for &data::Pending { feature, count, is_left, ref within, ref named } in &given.pending {
             let is_valid = feature < query.features.len() && count <= 2 && named.iter().all(is_borrowed);
             require(is_valid, "an entry of `pending` is malformed")?;

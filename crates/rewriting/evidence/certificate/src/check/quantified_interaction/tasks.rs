@@ -91,7 +91,7 @@ impl<'a> QuantifiedInteractions<'a> {
         for &rule in followed {
             for interaction in system.rules[rule].interactions.iter().filter(|one| one.is_quantified()) {
                 budget.check()?;
-                all.own(rule, interaction)?;
+                all.add_interaction(rule, interaction)?;
             }
         }
 
@@ -117,7 +117,7 @@ impl<'a> QuantifiedInteractions<'a> {
         Ok(QuantifiedInteractions { names, ..all })
     }
 
-    fn own(&mut self, rule: RuleId, interaction: &Interaction) -> Result<(), Rejection> {
+    fn add_interaction(&mut self, rule: RuleId, interaction: &Interaction) -> Result<(), Rejection> {
         let mut offers = Vec::new();
         for term in &interaction.quantified {
             let bit = if term.quantifier == Quantifier::Some { next_bit(&offers) } else { 0 };

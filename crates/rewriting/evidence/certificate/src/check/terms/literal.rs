@@ -163,11 +163,11 @@ pub(super) fn after(atom: &Atom, mut open: Open, event: &Event) -> Known {
 /// further ties.
 fn met(mut open: Open) -> Known {
     for (side, at) in [open.x, open.y].into_iter().enumerate().filter(|(_, at)| *at != At::Elsewhere) {
-        let own = open.ties.into_iter().filter_map(|mut tie| {
+        let matching = open.ties.into_iter().filter_map(|mut tie| {
             let is_own = tie[side].take().is_none_or(|variable| at == At::Variable(variable));
             is_own.then_some(tie)
         });
-        open.ties = own.collect();
+        open.ties = matching.collect();
     }
     match open.ties.first() {
         Some([None, None]) => Known::Decided(true),

@@ -98,9 +98,13 @@ fn write(instance: &ExportedInstance<'_>) -> String {
     );
     let mut first = 0;
     for (unit, component) in units.iter().zip(net.components()) {
-        let own = &places[first..first + component.state_count];
+        let of_component = &places[first..first + component.state_count];
         first += component.state_count;
-        let _ = writeln!(text, "<unit id=\"{unit}\"><places>{}</places><subunits/></unit>", own.join(" "));
+        let _ = writeln!(
+            text,
+            "<unit id=\"{unit}\"><places>{}</places><subunits/></unit>",
+            of_component.join(" ")
+        );
     }
     text += "</structure>\n</toolspecific>\n</page>\n</net>\n</pnml>\n";
     text

@@ -488,10 +488,10 @@ impl<'a> Finder<'a> {
         for (&id, theirs) in first.iter().zip(&*other) {
             match (families(id), families(*theirs)) {
                 (None, None) => {}
-                (Some(own), Some(their)) => {
+                (Some(ours), Some(their)) => {
                     // Each once, by its first component.
-                    if own.groups[0].first() == Some(&id) {
-                        let pairs = own.groups.iter().flatten().zip(their.groups.iter().flatten());
+                    if ours.groups[0].first() == Some(&id) {
+                        let pairs = ours.groups.iter().flatten().zip(their.groups.iter().flatten());
                         image.extend(pairs.map(|(one, other)| (*one, *other)));
                     }
                 }
@@ -514,7 +514,7 @@ impl<'a> Finder<'a> {
 /// Whether `formula` refers to this group of patterns.
 fn mentions(formula: &ErrorFormula, group: PatternGroupId) -> bool {
     match formula {
-        ErrorFormula::Pattern(own) => *own == group,
+        ErrorFormula::Pattern(other) => *other == group,
         ErrorFormula::Not(inner) => mentions(inner, group),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(|part| mentions(part, group)),
         ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Structure(_) => false,

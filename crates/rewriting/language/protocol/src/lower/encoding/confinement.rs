@@ -61,7 +61,12 @@ pub(super) fn check_block(protocol: &Protocol, block: &[Statement], span: Span) 
             && !Beyond::new(protocol, local.id, &[]).has_no_effect(body)
         {
             let first = body.iter().flat_map(Statement::expressions).next();
-            return Err(unconfined(protocol, local, "this statement", first.map_or(span, |own| own.span)));
+            return Err(unconfined(
+                protocol,
+                local,
+                "this statement",
+                first.map_or(span, |place| place.span),
+            ));
         }
     }
     Ok(())
@@ -94,12 +99,14 @@ pub(super) fn check_deadlock(ideal: &Expr, polarity: Option<bool>) -> Lowering<(
 
 /// Returns the parameters for which `guard` may allow a value that the instance lacks.
 pub(super) fn free_parameters(protocol: &Protocol, parameters: &[Local], guard: &Expr) -> Vec<LocalId> {
-    let mut free: Vec<_> =
-        parameters.iter().filter(|own| protocol.is_passive(&own.ty)).map(|own| own.id).collect();
-    while let Some(confined) = parameters
+    let mut free: Vec<_> = parameters
         .iter()
-        .find(|own| free.contains(&own.id) && Beyond::new(protocol, own.id, &free).is_always(guard, 0))
-    {
+        .filter(|parameter| protocol.is_passive(&parameter.ty))
+        .map(|parameter| parameter.id)
+        .collect();
+    while let Some(confined) = parameters.iter().find(|parameter| {
+        free.contains(&parameter.id) && Beyond::new(protocol, parameter.id, &free).is_always(guard, 0)
+    }) {
         free.retain(|id| *id != confined.id);
     }
     free

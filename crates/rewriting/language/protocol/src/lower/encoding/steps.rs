@@ -35,8 +35,8 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
     // A transition with a port also depends on its partners, so its own guard does not suffice for `cut`.
     for transition in protocol.port_transitions.iter_mut() {
         let ty = Domain::Component(transition.arrow.owner).into();
-        let own = Local { id: LocalId::new(0), name: "self".to_owned(), ty };
-        let (expanded, lacking) = step(&ideal, frozen, &[own], &mut transition.body, transition.span)?;
+        let owner = Local { id: LocalId::new(0), name: "self".to_owned(), ty };
+        let (expanded, lacking) = step(&ideal, frozen, &[owner], &mut transition.body, transition.span)?;
         bodies.push(expanded);
         open.push(lacking.possibly);
     }
@@ -76,7 +76,11 @@ fn step(
         encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
 
     // A quantifier cannot range over the opaque and ordered types that are not passive.
-    let sorted = parameters.iter().filter(|own| own.ty.sort().is_some()).map(|own| own.id).collect_vec();
+    let sorted = parameters
+        .iter()
+        .filter(|parameter| parameter.ty.sort().is_some())
+        .map(|parameter| parameter.id)
+        .collect_vec();
     let (surely, possibly) = if cut.uses(&sorted) || guard.uses(&sorted) {
         let is_cut = build::all([guard.clone(), cut.clone()]);
         (
@@ -101,9 +105,10 @@ fn step(
             .guard
             .conjuncts()
             .into_iter()
-            .take_while(|own| !(own.uses(&unknown) && may_fault(protocol, own)))
+            .take_while(|conjunct| !(conjunct.uses(&unknown) && may_fault(protocol, conjunct)))
             .collect_vec();
-        let weakened = conjuncts.iter().copied().filter(|own| !own.uses(&unknown)).cloned().collect();
+        let weakened =
+            conjuncts.iter().copied().filter(|conjunct| !conjunct.uses(&unknown)).cloned().collect();
         let weakened = encoder.expression(&Expr::all(weakened, span))?;
 
         let mut reasons = vec![build::truth(assigns_any)];
@@ -120,8 +125,8 @@ fn step(
 
     // They certainly exist if the guard accepts all such values, as in `t > n.term` or `!(id in used)`.
     let (dependent, others): (Vec<_>, Vec<_>) =
-        body.guard.conjuncts().into_iter().cloned().partition(|own| own.uses(&unknown));
-    if !dependent.is_empty() && dependent.iter().all(|own| holds_beyond(protocol, own, &free)) {
+        body.guard.conjuncts().into_iter().cloned().partition(|conjunct| conjunct.uses(&unknown));
+    if !dependent.is_empty() && dependent.iter().all(|conjunct| holds_beyond(protocol, conjunct, &free)) {
         let others = encoder.expression(&Expr::all(others, span))?;
         does_choose = encoder.holds(others, span)?;
     }
@@ -142,7 +147,8 @@ fn step(
         Expr::all(vec![guard, Expr { span, ..build::not(is_disabled) }], body.guard.span)
     };
     body.block = block;
-    let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
+    let either =
+        |both: [Expr; 2]| build::any(both.map(|condition| for_some(protocol, parameters, condition)));
     let lacking =
         Lacking { surely: either([does_choose, surely]), tight, possibly: either([may_choose, possibly]) };
     Ok((expanded, lacking))
@@ -169,7 +175,7 @@ fn upper_limit<'e>(protocol: &Protocol, condition: &'e Expr, parameter: LocalId)
 fn for_some(protocol: &Protocol, parameters: &[Local], condition: Expr) -> Expr {
     // Only a component type can be empty.
     let mut needed = parameters.to_vec();
-    needed.retain(|own| condition.uses(&[own.id]) || protocol.is_actor(&own.ty));
+    needed.retain(|parameter| condition.uses(&[parameter.id]) || protocol.is_actor(&parameter.ty));
     build::exists(&needed, condition)
 }
 

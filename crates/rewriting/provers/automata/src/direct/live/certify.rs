@@ -46,14 +46,17 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
         }));
     }
     let features = outlines.slots.features.values();
-    for own in found.configurations.iter().filter(|own| !own.is_dropped) {
-        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[own.symbol].kind else { continue };
-        let Outline { slots, flags, groups, requirements } = &own.outline;
-        let learned = &fixpoint.sets.symbols[own.symbol];
-        let claims = learned.elements_in(found.elements.get(own.elements)).map(|(set, count)| Claim {
-            set: first[own.symbol] + set,
-            marked: level::claim(learned.states[set].kind, count),
-        });
+    for configuration in found.configurations.iter().filter(|configuration| !configuration.is_dropped) {
+        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[configuration.symbol].kind else {
+            continue;
+        };
+        let Outline { slots, flags, groups, requirements } = &configuration.outline;
+        let learned = &fixpoint.sets.symbols[configuration.symbol];
+        let claims =
+            learned.elements_in(found.elements.get(configuration.elements)).map(|(set, count)| Claim {
+                set: first[configuration.symbol] + set,
+                marked: level::claim(learned.states[set].kind, count),
+            });
         let slots = slots.iter().map(|id| outlines.slots.get(*id));
         let Ok(slots) =
             slots.map(|slot| slot.try_map(system.types[slot.component].name.clone(), number)).collect();
@@ -72,8 +75,8 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
     let Ok(witness) = setting.witness.as_ref().map(|witness| witness.try_map(number)).transpose();
     let Ok(features) = features.iter().map(|feature| feature.try_map(number)).collect();
     let items = print::items(system, fairness).into_iter().zip(fairness.strengths());
-    let items =
-        items.map(|(item, own)| data::FairItem { item, strength: print::declaration(own).to_owned() });
+    let items = items
+        .map(|(item, strength)| data::FairItem { item, strength: print::declaration(strength).to_owned() });
     let transition = |number| print::transition(system, query.numbering.transition(number));
     let [places, moves] = tables.each_ref().map(|table| table.values().iter());
     LivenessCertificate {
@@ -94,13 +97,13 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
     }
 }
 
-fn pending(system: &System, own: &Requirement) -> Option<data::Pending> {
+fn pending(system: &System, requirement: &Requirement) -> Option<data::Pending> {
     Some(data::Pending {
-        feature: own.feature,
-        count: own.count,
-        is_left: own.beyond?.side.map(|side| side == Side::Left),
-        within: own.beyond?.within.map(|id| system.predicates[id].name.clone()),
-        named: own.named.iter().map(|parameter| parameter.index()).collect(),
+        feature: requirement.feature,
+        count: requirement.count,
+        is_left: requirement.beyond?.side.map(|side| side == Side::Left),
+        within: requirement.beyond?.within.map(|id| system.predicates[id].name.clone()),
+        named: requirement.named.iter().map(|parameter| parameter.index()).collect(),
     })
 }
 
@@ -116,8 +119,8 @@ pub(super) fn exclusion(system: &System, exclusion: &Exclusion) -> data::Exclusi
         Exclusion::Pair { first, second, is_ordered } => {
             data::Exclusion::Pair { first: names(first), second: names(second), is_ordered: *is_ordered }
         }
-        Exclusion::Alone { own, others } => {
-            data::Exclusion::Alone { own: own.as_ref().map(names), others: names(others) }
+        Exclusion::Alone { own: states, others } => {
+            data::Exclusion::Alone { own: states.as_ref().map(names), others: names(others) }
         }
     }
 }

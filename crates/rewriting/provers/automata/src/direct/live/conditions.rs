@@ -76,7 +76,7 @@ pub(super) fn opening(numbering: &Numbering, step: &Member, set: &Closed<Set>) -
         party
             .moves
             .ones()
-            .map(|own| numbering.ends[own])
+            .map(|edge| numbering.ends[edge])
             .filter(|ends| !set.places[ends[outer]])
             .collect_vec()
     };
@@ -93,8 +93,10 @@ fn blockers(numbering: &Numbering, member: &Member, exempt: Exempt<'_>) -> Vec<C
         let others = complement(&party.ready);
         let unready = &party.states & &complement(&party.ready);
         // Other picks may use up components that are ready.
-        let picks =
-            member.parties.iter().filter(|it| it.is_picked() && !it.states.is_disjoint(&party.states));
+        let picks = member
+            .parties
+            .iter()
+            .filter(|other| other.is_picked() && !other.states.is_disjoint(&party.states));
         let (who, places) = match party.role.clone() {
             Role::Named(variable) => (Who::Named(variable), unready),
             Role::All(scope) => (Who::AtLeast(scope, 1), unready),
@@ -155,7 +157,7 @@ pub(super) struct Translator<'t> {
 
 impl Translator<'_> {
     fn demand(&mut self, variable: VariableId, demand: Demand) -> Condition {
-        let slot = self.variables.iter().take_while(|own| **own != variable).count();
+        let slot = self.variables.iter().take_while(|other| **other != variable).count();
         Condition::Slot(slot, self.outlines.slots.demand(demand))
     }
 
@@ -193,7 +195,8 @@ impl Translator<'_> {
 
     /// Returns the condition that all claims of one of the `ways` hold.
     fn any(&mut self, ways: impl IntoIterator<Item = Vec<Claim>>, test: Test) -> Condition {
-        let all = |way: Vec<Claim>| Condition::All(way.into_iter().map(|it| self.claim(it, test)).collect());
+        let all =
+            |way: Vec<Claim>| Condition::All(way.into_iter().map(|claim| self.claim(claim, test)).collect());
         Condition::Any(ways.into_iter().map(all).collect())
     }
 
@@ -205,7 +208,7 @@ impl Translator<'_> {
     fn priority(&self, step: &Member, moment: Moment) -> Option<u32> {
         let preferred = &self.setting.witness.as_ref()?.preferred;
         let kind = kind(step, moment);
-        preferred.iter().position(|own| *own == kind).map(|position| position as u32 + 2)
+        preferred.iter().position(|other| *other == kind).map(|position| position as u32 + 2)
     }
 
     /// Returns the condition that each participant takes one of some transitions or passes `test` for some states, both
@@ -218,7 +221,9 @@ impl Translator<'_> {
                 Role::Some(scope) => Who::AtLeast(scope, 1),
                 Role::All(scope) => {
                     places |= complement(&party.states);
-                    for picked in step.parties.iter().filter(|it| it.is_picked()).map(|it| split(&it.moves)) {
+                    for picked in
+                        step.parties.iter().filter(|party| party.is_picked()).map(|party| split(&party.moves))
+                    {
                         (takes, places) = (&takes | &picked.0, &places | &picked.1);
                     }
                     Who::AllBut(scope, 0)
@@ -241,8 +246,10 @@ impl Translator<'_> {
             closed.positions(|set| !opening(numbering, step, set).is_clear()).map(|at| 1 << at).sum();
         // A type whose transitions are all self-loops only has to visit one of their states.
         let split = |moves: &Set| {
-            let moving =
-                moves.ones().filter(|own| !numbering.is_loop(*own)).map(|own| numbering.transition(own).0);
+            let moving = moves
+                .ones()
+                .filter(|edge| !numbering.is_loop(*edge))
+                .map(|edge| numbering.transition(edge).0);
             let takes = moving.dedup().fold(numbering.moves([]), |all, ty| &all | &numbering.moves_of(ty));
             (moves & &takes, numbering.at(&(moves & &complement(&takes)), SOURCE))
         };
@@ -250,7 +257,7 @@ impl Translator<'_> {
         let mut parts = vec![flags, self.taking_part(step, Test::Meets, split)];
         for party in &step.parties {
             if let Role::Some(scope) | Role::All(scope) = &party.role
-                && (party.parameter.is_some() || party.moves.ones().any(|own| !numbering.is_loop(own)))
+                && (party.parameter.is_some() || party.moves.ones().any(|edge| !numbering.is_loop(edge)))
             {
                 parts.push(self.require(scope.clone(), Feature::Need(party.moves.clone()), 0));
             }
@@ -288,10 +295,10 @@ impl Translator<'_> {
     fn disabled_together(&mut self, members: &[Member]) -> Result<Condition, Halt> {
         let mut ways = BTreeSet::from([Vec::new()]);
         for member in members {
-            let own = ways_to_disable(&self.query.numbering, member, None);
-            self.query.spend(ways.len() * own.len())?;
+            let reasons = ways_to_disable(&self.query.numbering, member, None);
+            self.query.spend(ways.len() * reasons.len())?;
             let extend = |way: Vec<Claim>| {
-                let all = own.iter().filter_map(|more| conjoined(&way, more)).collect_vec();
+                let all = reasons.iter().filter_map(|more| conjoined(&way, more)).collect_vec();
                 if all.contains(&way) { vec![way] } else { all }
             };
             ways = ways.into_iter().flat_map(extend).collect();
@@ -310,7 +317,7 @@ impl Translator<'_> {
             (Some(_), Labels::Transitions) => party
                 .moves
                 .ones()
-                .map(|own| Party { moves: numbering.moves([own]), ..party.clone() })
+                .map(|edge| Party { moves: numbering.moves([edge]), ..party.clone() })
                 .collect(),
             _ => Vec::from_iter((party.is_all() || !party.moves.is_clear()).then(|| party.clone())),
         };
@@ -327,13 +334,16 @@ impl Translator<'_> {
         let mut busy = Vec::new();
         for parameter in parties().filter_map(|party| party.parameter).unique() {
             let picks = |party: &Party| party.parameter == Some(parameter);
-            let takes = numbering.moves(parties().filter(|it| picks(it)).flat_map(|it| it.moves.ones()));
-            let own = members.iter().filter(|member| member.parties.iter().any(picks));
-            busy.extend(own.map(|member| self.neglected(member, *strength, Some((parameter, &takes)))));
+            let takes =
+                numbering.moves(parties().filter(|party| picks(party)).flat_map(|party| party.moves.ones()));
+            let picking = members.iter().filter(|member| member.parties.iter().any(picks));
+            busy.extend(picking.map(|member| self.neglected(member, *strength, Some((parameter, &takes)))));
         }
         let idle = match *strength == Strength::Weak && busy.is_empty() {
             true => self.disabled_together(members)?,
-            false => Condition::All(members.iter().map(|own| self.neglected(own, *strength, None)).collect()),
+            false => {
+                Condition::All(members.iter().map(|member| self.neglected(member, *strength, None)).collect())
+            }
         };
         Ok(Choice { action, steps, idle, busy: Condition::All(busy) })
     }

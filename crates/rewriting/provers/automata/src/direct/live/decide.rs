@@ -72,17 +72,20 @@ impl Chooser<'_> {
             Condition::All(parts) => return parts.iter().try_for_each(|part| self.apply(part, all, from)),
             Condition::Any(parts) => {
                 self.query.spend(all.len() - from)?;
-                for own in all.split_off(from).into_iter().dedup_by(|one, other| one.outline == other.outline)
+                for partial in
+                    all.split_off(from).into_iter().dedup_by(|one, other| one.outline == other.outline)
                 {
                     let first = all.len();
                     for part in parts {
-                        all.push(own.clone());
+                        all.push(partial.clone());
                         self.satisfy(part, all)?;
                     }
                     // A way that adds nothing is the best, unless another one determines the kind of the witness.
                     let mut ways = all[first..].iter().map(|way| &way.outline);
-                    if ways.clone().all(|way| way.flags == own.outline.flags) && ways.contains(&own.outline) {
-                        all.splice(first.., [own]);
+                    if ways.clone().all(|way| way.flags == partial.outline.flags)
+                        && ways.contains(&partial.outline)
+                    {
+                        all.splice(first.., [partial]);
                     }
                     (all.len() - from <= MAX_WAYS).then_some(()).ok_or(Halt::Effort)?;
                 }
@@ -92,8 +95,10 @@ impl Chooser<'_> {
                     outline.slots[slot] = self.outlines.slots.add(self.query, outline.slots[slot], demand);
                 }
             }
-            Condition::Region(id) => all[from..].iter_mut().for_each(|own| own.outline.require(*id)),
-            Condition::Flags(flags) => all[from..].iter_mut().for_each(|own| own.outline.raise(*flags)),
+            Condition::Region(id) => all[from..].iter_mut().for_each(|partial| partial.outline.require(*id)),
+            Condition::Flags(flags) => {
+                all[from..].iter_mut().for_each(|partial| partial.outline.raise(*flags))
+            }
         }
         Ok(())
     }
@@ -127,16 +132,16 @@ impl Chooser<'_> {
                 position += 1;
                 self.prune(&mut all, &table.optional[position], choice)?;
             }
-            for own in std::mem::take(&mut all) {
-                let condition = if own.is_busy(choice) { &conditions.busy } else { &conditions.idle };
-                all.push(own);
+            for partial in std::mem::take(&mut all) {
+                let condition = if partial.is_busy(choice) { &conditions.busy } else { &conditions.idle };
+                all.push(partial);
                 self.satisfy(condition, &mut all)?;
             }
             self.prune(&mut all, &table.optional[position], choice + 1)?;
         }
-        let each = all.into_iter().map(|own| self.forget(junction, table, own));
+        let each = all.into_iter().map(|partial| self.forget(junction, table, partial));
         let mut all: Vec<_> = each.flatten_ok().try_collect()?;
-        self.keep_best(&mut all, |own| (&own.outline, false))?;
+        self.keep_best(&mut all, |partial| (&partial.outline, false))?;
         Ok(all)
     }
 
@@ -149,7 +154,7 @@ impl Chooser<'_> {
                 all.swap_remove(at);
             }
         }
-        self.keep_best(all, |own| (&own.outline, own.is_busy(choice)))
+        self.keep_best(all, |partial| (&partial.outline, partial.is_busy(choice)))
     }
 
     /// Keeps the items whose outlines are not covered by that of another item with the same mark.
@@ -188,22 +193,22 @@ impl Chooser<'_> {
         &mut self,
         junction: &Junction,
         table: &Rc<Table>,
-        own: Partial,
+        partial: Partial,
     ) -> Result<Vec<Decision>, Halt> {
-        let slots = own.outline.slots.clone();
-        let Partial { mut outline, fired } = own;
+        let slots = partial.outline.slots.clone();
+        let Partial { mut outline, fired } = partial;
         outline.slots = junction.kept.iter().map(|slot| slots[*slot]).collect();
         let mut all = vec![Decision { outline, table: Rc::clone(table), fired, forgotten: Vec::new() }];
         for slot in (0..slots.len()).filter(|slot| !junction.kept.contains(slot)) {
             let profiles = self.outlines.slots.profiles(self.query, slots[slot])?;
             self.query.spend(all.len() * profiles.len())?;
             let atom = junction.creators[slot].filter(|_| !self.outlines.slots.features.values().is_empty());
-            let with = |(mut own, position): (Decision, usize)| {
+            let with = |(mut decision, position): (Decision, usize)| {
                 let counts = Counts { once: profiles[position].bits, twice: 0 };
                 let variable = Some(junction.variables[slot]);
-                own.outline.groups.extend(atom.map(|atom| Group { atom, variable, counts }));
-                own.forgotten.push((slot, Rc::clone(&profiles), position));
-                own
+                decision.outline.groups.extend(atom.map(|atom| Group { atom, variable, counts }));
+                decision.forgotten.push((slot, Rc::clone(&profiles), position));
+                decision
             };
             all = all.into_iter().cartesian_product(0..profiles.len()).map(with).collect();
         }
@@ -216,31 +221,33 @@ impl Chooser<'_> {
         &mut self,
         junction: &Junction,
         table: &Table,
-        own: &mut Outline,
+        outline: &mut Outline,
     ) -> Result<Vec<StepId>, Halt> {
         let query = self.query;
         let slots = &mut self.outlines.slots;
         let mut steps = Vec::new();
-        let start: Option<Vec<_>> = own.slots.iter().map(|id| slots.get(*id).witness.minimum()).collect();
+        let start: Option<Vec<_>> = outline.slots.iter().map(|id| slots.get(*id).witness.minimum()).collect();
         let Some(start) = start else { return Ok(Vec::new()) };
         for (choice, conditions) in (0..).zip(&table.choices) {
             for (step, (member, _)) in (0..).zip(&conditions.steps) {
-                let moves =
-                    member.parties.iter().map(|it| Some((table.slot(it.variable()?), it.moves.minimum()?)));
+                let moves = member
+                    .parties
+                    .iter()
+                    .map(|party| Some((table.slot(party.variable()?), party.moves.minimum()?)));
                 steps.extend(
                     moves.collect::<Option<Vec<_>>>().map(|all| (Some(StepId { choice, step }), all)),
                 );
             }
         }
         for slot in steps.iter().flat_map(|(_, moves)| moves).map(|(slot, _)| *slot).unique().collect_vec() {
-            let ty = slots.get(own.slots[slot]).component;
+            let ty = slots.get(outline.slots[slot]).component;
             let internal = query.system.types[ty].internal_transitions();
             steps.extend(internal.map(|(id, _)| (None, vec![(slot, query.numbering.number(ty, id))])));
         }
         let mut markings = vec![start.clone()];
         let mut forced = Vec::new();
         let mut done = 0;
-        for (slot, id) in own.slots.iter().enumerate() {
+        for (slot, id) in outline.slots.iter().enumerate() {
             let ahead = slots.get(*id).ahead.ones();
             markings.extend(ahead.map(|place| [&start[..slot], &[place], &start[slot + 1..]].concat()));
         }
@@ -261,7 +268,9 @@ impl Chooser<'_> {
         for marking in &markings {
             let moved =
                 junction.kept.iter().filter(|slot| marking[**slot] != start[**slot]).exactly_one().ok();
-            for (slot, id) in own.slots.iter_mut().enumerate().filter(|(at, _)| marking[*at] != start[*at]) {
+            for (slot, id) in
+                outline.slots.iter_mut().enumerate().filter(|(at, _)| marking[*at] != start[*at])
+            {
                 let place = query.numbering.places([marking[slot]]);
                 if moved == Some(&slot) {
                     *id = slots.with(query, *id, Demand::Ahead(place.clone()));

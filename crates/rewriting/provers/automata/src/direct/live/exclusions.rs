@@ -84,10 +84,9 @@ impl<'q> Samples<'q> {
     }
 
     fn occurrences(&self, net: &Net) -> Vec<(usize, Vec<ComponentId>)> {
-        let local = net
-            .patterns()
-            .iter()
-            .map(|own| (own.group.index(), own.conditions.iter().map(|it| it.0).collect()));
+        let local = net.patterns().iter().map(|pattern| {
+            (pattern.group.index(), pattern.conditions.iter().map(|condition| condition.0).collect())
+        });
         let mut all = local.sorted().collect_vec();
         let relations = Relations::new(
             &self.probe,
@@ -114,7 +113,9 @@ impl<'q> Samples<'q> {
         let mut markings = Vec::<Placing>::new();
         (self.query.problem.reachable)(&net, MARKINGS, self.query.problem.budget, &mut |marking| {
             let states = net.components().iter().zip(marking);
-            markings.push(states.map(|(own, state)| numbering.place(own.component_type, *state)).collect());
+            markings.push(
+                states.map(|(component, state)| numbering.place(component.component_type, *state)).collect(),
+            );
         });
         for marking in &markings {
             self.query.problem.budget.check()?;
@@ -151,8 +152,8 @@ impl<'q> Samples<'q> {
             numbering.places(others.flat_map(|(_, places)| places.ones()))
         };
         found.extend(self.alone(None, visited(None)));
-        for (id, own) in states.enumerate() {
-            found.extend(own.ones().find_map(|place| self.alone(Some(place), visited(Some(id)))));
+        for (id, places) in states.enumerate() {
+            found.extend(places.ones().find_map(|place| self.alone(Some(place), visited(Some(id)))));
         }
         Ok(found.into_iter().unique().collect())
     }
@@ -174,7 +175,7 @@ impl<'q> Samples<'q> {
                 .take(MAX_ORDERS)
             {
                 let fits = |(set, types): (&Set, &Vec<_>)| {
-                    set.ones().all(|it| types.contains(&self.query.numbering.states[it].0))
+                    set.ones().all(|place| types.contains(&self.query.numbering.states[place].0))
                 };
                 if sets.iter().zip(types.clone()).all(fits)
                     && sets[0].is_subset(&self.unseen(position, &sets, 0))
@@ -219,24 +220,30 @@ impl<'q> Samples<'q> {
         }
     }
 
-    /// Conjectures that some component is outside `others`, or that another one is if a component is in `own`.
-    fn alone(&self, own: Option<usize>, mut others: Set) -> Option<Exclusion> {
+    /// Conjectures that some component is outside `others`, or that another one is if a component is in `own_place`.
+    fn alone(&self, own_place: Option<usize>, mut others: Set) -> Option<Exclusion> {
         let numbering = &self.query.numbering;
-        let is_seen = |own: Option<usize>, others: &Set| {
-            let mut candidates = self.censuses.iter().filter(|[once, _]| own.is_none_or(|place| once[place]));
-            candidates.any(|[once, twice]| once.difference(others).all(|it| Some(it) == own && !twice[it]))
+        let is_seen = |own_place: Option<usize>, others: &Set| {
+            let mut candidates =
+                self.censuses.iter().filter(|[once, _]| own_place.is_none_or(|place| once[place]));
+            candidates.any(|[once, twice]| {
+                once.difference(others).all(|place| Some(place) == own_place && !twice[place])
+            })
         };
         let seen = numbering.places(self.censuses.iter().flat_map(|[once, _]| once.ones()));
-        if is_seen(own, &others) || own.is_some_and(|place| !seen[place]) {
+        if is_seen(own_place, &others) || own_place.is_some_and(|place| !seen[place]) {
             return None;
         }
         for place in (&seen & &complement(&others)).ones() {
             others.insert(place);
-            others.set(place, !is_seen(own, &others));
+            others.set(place, !is_seen(own_place, &others));
         }
-        let alike = own.map(|first| {
+        let alike = own_place.map(|first| {
             let same = &seen & &numbering.places_of(numbering.states[first].0);
-            same.ones().filter(|it| !is_seen(Some(*it), &others)).map(|it| numbering.states[it]).collect()
+            same.ones()
+                .filter(|place| !is_seen(Some(*place), &others))
+                .map(|place| numbering.states[place])
+                .collect()
         });
         Some(Exclusion::Alone { own: alike, others: numbering.list(&others) })
     }

@@ -93,8 +93,9 @@ impl<'q> Fixpoint<'q> {
         let mut translator =
             Translator { query, setting, exclusions, outlines: &mut outlines, rule, variables: Vec::new() };
         let global = query.actions().global(exclusions).into_iter();
-        let mut whole =
-            global.map(|own| translator.neglected(&own.members[0], own.strength, None)).collect_vec();
+        let mut whole = global
+            .map(|action| translator.neglected(&action.members[0], action.strength, None))
+            .collect_vec();
         let closed = setting.witness.iter().flat_map(|witness| &witness.closed).enumerate();
         whole.extend(closed.map(|(position, set)| translator.closed(position, &set.places)));
         let junctions = Junctions::new(&mut translator, &engine.grammar, units)?;
@@ -119,9 +120,13 @@ impl<'q> Fixpoint<'q> {
     /// Whether an outline of the root is that of a whole limit.
     fn is_whole(&self, Outline { flags, groups, requirements, .. }: &Outline) -> bool {
         let is_met = |&id: &u32| {
-            let own = self.outlines.requirements.get(id);
-            let found = groups[0].counts.get(own.feature);
-            if self.outlines.is_existential(id) { found >= own.count } else { found <= own.count }
+            let requirement = self.outlines.requirements.get(id);
+            let found = groups[0].counts.get(requirement.feature);
+            if self.outlines.is_existential(id) {
+                found >= requirement.count
+            } else {
+                found <= requirement.count
+            }
         };
         let holds = |Partial { outline: way, .. }: &Partial| {
             way.flags.opened & !flags.opened == 0 && way.requirements.iter().all(is_met)
@@ -207,23 +212,24 @@ impl<'q> Fixpoint<'q> {
     }
 
     /// Joins a configuration, as the left (0) or right (1) part, with all that were met on the other side.
-    fn meet(&mut self, id: ProductionId, side: usize, own: usize) -> Result<(), Halt> {
+    fn meet(&mut self, id: ProductionId, side: usize, configuration: usize) -> Result<(), Halt> {
         let production = &self.engine.grammar.productions[id];
         let is_guessed = self.looks_ahead();
         let Found { configurations, met, .. } = &mut self.found;
-        if configurations[own].is_dropped {
+        if configurations[configuration].is_dropped {
             return Ok(());
         } else if production.right.is_none() {
-            return self.join(id, &[own]);
+            return self.join(id, &[configuration]);
         }
         let shared = production.shared.iter().map(|both| [both.left, both.right][side]);
-        let shared = shared.map(|at| self.outlines.slots.get(configurations[own].outline.slots[at]));
+        let shared =
+            shared.map(|at| self.outlines.slots.get(configurations[configuration].outline.slots[at]));
         let guesses = shared.map(|slot| (slot.component, slot.witness.minimum().filter(|_| is_guessed)));
         let met = met.entry((id, guesses.collect())).or_default();
-        met[side].push(own);
+        met[side].push(configuration);
         met[1 - side].retain(|other| !configurations[*other].is_dropped);
         for other in met[1 - side].clone() {
-            let parts = if side == 0 { [own, other] } else { [other, own] };
+            let parts = if side == 0 { [configuration, other] } else { [other, configuration] };
             if parts.iter().all(|part| !self.found.configurations[*part].is_dropped) {
                 self.join(id, &parts)?;
             }
@@ -236,10 +242,10 @@ impl<'q> Fixpoint<'q> {
         let junction = &self.junctions.productions[id];
         let mut slots = SlotIds::new();
         let given = parts.iter().flat_map(|part| &self.found.configurations[*part].outline.slots);
-        for (variable, &own) in self.engine.grammar.productions[id].variables.iter().zip(given) {
+        for (variable, &slot) in self.engine.grammar.productions[id].variables.iter().zip(given) {
             match slots.get_mut(position(&junction.variables, *variable)) {
-                Some(known) => *known = self.outlines.slots.with(self.query, *known, Demand::Like(own)),
-                None => slots.push(own),
+                Some(known) => *known = self.outlines.slots.with(self.query, *known, Demand::Like(slot)),
+                None => slots.push(slot),
             }
         }
         let key = (id, slots);
@@ -267,11 +273,12 @@ impl<'q> Fixpoint<'q> {
                 _ => None,
             };
             all.raise(part.flags);
-            all.groups.extend(part.groups.iter().map(|own| Group { atom: from.unwrap_or(own.atom), ..*own }));
-            for &own in &part.requirements {
-                all.require(
-                    from.map_or(own, |from| self.outlines.lift(self.query, production.rule, from, own)),
-                );
+            all.groups
+                .extend(part.groups.iter().map(|group| Group { atom: from.unwrap_or(group.atom), ..*group }));
+            for &requirement in &part.requirements {
+                all.require(from.map_or(requirement, |from| {
+                    self.outlines.lift(self.query, production.rule, from, requirement)
+                }));
             }
         }
         all
@@ -301,11 +308,11 @@ impl<'q> Fixpoint<'q> {
         let symbol = production.result;
         let junction = &self.junctions.productions[id];
         let creators: SmallVec<[_; 4]> = junction.kept.iter().map(|slot| junction.creators[*slot]).collect();
-        for (position, Decision { outline: own, .. }) in decisions.iter().enumerate() {
-            let mut outline = Outline { slots: own.slots.clone(), ..below.clone() };
-            outline.raise(own.flags);
-            outline.groups.extend_from_slice(&own.groups);
-            own.requirements.iter().for_each(|requirement| outline.require(*requirement));
+        for (position, Decision { outline: decided, .. }) in decisions.iter().enumerate() {
+            let mut outline = Outline { slots: decided.slots.clone(), ..below.clone() };
+            outline.raise(decided.flags);
+            outline.groups.extend_from_slice(&decided.groups);
+            decided.requirements.iter().for_each(|requirement| outline.require(*requirement));
             let is_head = self.engine.grammar.symbols[symbol].kind != SymbolKind::Prefix;
             let all = if is_head {
                 self.outlines.close(query, production.rule, &creators, outline)

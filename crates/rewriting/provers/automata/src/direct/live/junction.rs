@@ -47,7 +47,7 @@ impl Table {
 }
 
 pub(super) fn position(variables: &[VariableId], variable: VariableId) -> usize {
-    variables.iter().take_while(|own| **own != variable).count()
+    variables.iter().take_while(|other| **other != variable).count()
 }
 
 /// A production or a leaf.
@@ -92,7 +92,10 @@ impl Junctions {
     ) -> Result<Self, Halt> {
         let query = translator.query;
         let mut all = Junctions::default();
-        let terms = query.rules().flat_map(|(_, rule)| &rule.interactions).flat_map(|own| &own.quantified);
+        let terms = query
+            .rules()
+            .flat_map(|(_, rule)| &rule.interactions)
+            .flat_map(|interaction| &interaction.quantified);
         let offered = query.actions().moves_on(&terms.map(|term| Some(term.port)).collect_vec());
         let contexts = contexts(query, grammar, units)?;
         for production in grammar.productions.iter() {
@@ -126,25 +129,28 @@ fn contexts(
     let nothing = query.numbering.moves([]);
     let everything = complement(&query.numbering.moves([]));
     let mut all: IndexVec<_, _> =
-        grammar.symbols.iter().map(|own| vec![nothing.clone(); own.slots]).collect();
+        grammar.symbols.iter().map(|symbol| vec![nothing.clone(); symbol.slots]).collect();
     for (predicate, contexts) in query.system.predicates.iter().zip(all.iter_mut()) {
-        let borrowed = predicate.parameters.iter().positions(|own| own.ownership == Ownership::Borrowed);
+        let borrowed =
+            predicate.parameters.iter().positions(|parameter| parameter.ownership == Ownership::Borrowed);
         borrowed.for_each(|at| contexts[at] = everything.clone());
     }
     let mut open = grammar.productions.indices().collect_vec();
     while let Some(production) = open.pop().map(|id| &grammar.productions[id]) {
         query.spend(1 + production.variables.len())?;
-        let own = production.patterns.iter().flat_map(|pattern| &units[pattern.group.index()].interactions);
-        let named = own.flat_map(|id| &query.system.rules[production.rule].interactions[*id].participants);
+        let interactions =
+            production.patterns.iter().flat_map(|pattern| &units[pattern.group.index()].interactions);
+        let named =
+            interactions.flat_map(|id| &query.system.rules[production.rule].interactions[*id].participants);
         let parts = [production.left].into_iter().chain(production.right);
         let slots = parts.flat_map(|part| (0..grammar.symbols[part].slots).map(move |slot| (part, slot)));
         for ((part, slot), variable) in slots.zip(&production.variables) {
-            let ports = named.clone().filter(|(_, own)| own == variable).map(|(port, _)| Some(*port));
+            let ports = named.clone().filter(|(_, other)| other == variable).map(|(port, _)| Some(*port));
             let mut more = &all[part][slot] | &query.actions().moves_on(&ports.collect_vec());
             let above = production.output.iter().positions(|at| production.variables[*at] == *variable);
             above.for_each(|at| more |= &all[production.result][at]);
             // The other part may use any port, and may be the one that creates the component.
-            if production.variables.iter().filter(|own| *own == variable).count() > 1 {
+            if production.variables.iter().filter(|other| *other == variable).count() > 1 {
                 more |= &everything;
             }
             if std::mem::replace(&mut all[part][slot], more) != all[part][slot] {
@@ -201,6 +207,6 @@ impl Junction {
 
 impl Translator<'_> {
     fn allowing(&mut self, moves: &[Set]) -> Vec<DemandId> {
-        moves.iter().map(|own| self.outlines.slots.demand(Demand::Allows(own.clone()))).collect()
+        moves.iter().map(|allowed| self.outlines.slots.demand(Demand::Allows(allowed.clone()))).collect()
     }
 }

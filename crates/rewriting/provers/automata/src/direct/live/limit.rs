@@ -74,7 +74,7 @@ impl<'q> Failure<'q> {
         let mut waiting = None;
         for (id, node, bound) in derivation.bindings() {
             let configuration = &all[id as usize];
-            let components = bound.into_iter().map(|own| component(&net, own)).unique().collect_vec();
+            let components = bound.into_iter().map(|binding| component(&net, binding)).unique().collect_vec();
             if configuration.outline.flags.waits && matches!(configuration.origin, Origin::Instance { .. }) {
                 waiting = waiting.or(Some(components[0]));
             }
@@ -83,8 +83,8 @@ impl<'q> Failure<'q> {
             sites.push(Site { node, components, decision: decision.clone() });
         }
         profiles.sort_by_key(|(id, _)| *id);
-        let visited = profiles.iter().map(|(_, own)| own.visited.clone()).collect();
-        let witness = profiles.iter().map(|(_, own)| own.witness).collect();
+        let visited = profiles.iter().map(|(_, profile)| profile.visited.clone()).collect();
+        let witness = profiles.iter().map(|(_, profile)| profile.witness).collect();
         Ok(Failure { query, derivation, net, visited, witness, waiting, sites })
     }
 
@@ -93,8 +93,9 @@ impl<'q> Failure<'q> {
     }
 
     pub(super) fn limit(&self) -> Limit {
-        let name =
-            |(site, step): (_, &Member)| step.parties.iter().filter_map(|it| self.name(site, it)).join(" ");
+        let name = |(site, step): (_, &Member)| {
+            step.parties.iter().filter_map(|party| self.name(site, party)).join(" ")
+        };
         let tree = self.derivation.tree.clone();
         let recurring = self.steps().map(name).unique().collect();
         let states = |places: &Set| places.ones().map(|place| self.query.numbering.states[place].1).collect();
@@ -106,11 +107,13 @@ impl<'q> Failure<'q> {
         let system = self.query.system;
         let (ty, id) = self.query.numbering.transition(party.moves.minimum()?);
         let states = &system.types[ty].states;
-        let own = &system.types[ty].transitions[id];
+        let transition = &system.types[ty].transitions[id];
         let name = site.component(party).map(|id| &self.net.components()[id].name);
-        Some(match (name, own.port.map(|port| &system.ports[port])) {
+        Some(match (name, transition.port.map(|port| &system.ports[port])) {
             (Some(name), Some(port)) => format!("{port}({name})"),
-            (Some(name), None) => format!("{name}: {} -> {}", states[own.from].name, states[own.to].name),
+            (Some(name), None) => {
+                format!("{name}: {} -> {}", states[transition.from].name, states[transition.to].name)
+            }
             (None, port) => format!("{} {}", if party.is_all() { "all" } else { "some" }, port?),
         })
     }
@@ -128,9 +131,9 @@ impl<'q> Failure<'q> {
         self.sites.iter().flat_map(move |site| {
             let all = (0..).zip(&site.decision.table.choices).filter(|(_, choice)| !choice.steps.is_empty());
             let idle = all.filter(|(at, _)| site.decision.fired.iter().all(|id| id.choice != *at));
-            let own =
+            let actions =
                 idle.map(|(_, choice)| &choice.action).filter(move |action| action.strength == strength);
-            own.map(move |action| (site, &action.members[..]))
+            actions.map(move |action| (site, &action.members[..]))
         })
     }
 
@@ -145,7 +148,7 @@ impl<'q> Failure<'q> {
         let is_there = |party: &Party, id: ComponentId| places(party, marking[id]);
         let is_picked = |id| step.parties.iter().any(|party| party.is_picked() && is_there(party, id));
         let covered = self.net.quantified_at(site.node, step.interaction);
-        let mut terms = covered.iter().flat_map(|own| &own.quantified);
+        let mut terms = covered.iter().flat_map(|interaction| &interaction.quantified);
         step.parties.iter().all(|party| match site.component(party) {
             Some(id) => is_there(party, id),
             None => terms.next().is_some_and(|term| {
@@ -162,11 +165,11 @@ impl<'q> Failure<'q> {
     fn greatest(&self, mut set: Closed<Set>) -> Option<Closed<Set>> {
         let numbering = &self.query.numbering;
         while let Some(open) =
-            self.steps().map(|(_, it)| opening(numbering, it, &set)).find(|it| !it.is_clear())
+            self.steps().map(|(_, step)| opening(numbering, step, &set)).find(|places| !places.is_clear())
         {
             set.places.difference_with(&open);
         }
-        self.visited.iter().any(|own| !own.is_disjoint(&set.places)).then_some(set)
+        self.visited.iter().any(|places| !places.is_disjoint(&set.places)).then_some(set)
     }
 
     /// Returns a trap or siphon of the steps that the limit visits, but that `marking` leaves empty.
@@ -203,17 +206,19 @@ impl<'q> Failure<'q> {
         let late = late.chain([&self.witness]).collect_vec();
         let mut kinds = Vec::new();
         for action @ (_, members) in self.idle(Strength::Weak) {
-            let is_whole = members.iter().flat_map(|own| &own.parties).all(|own| own.parameter.is_none());
+            let is_whole =
+                members.iter().flat_map(|member| &member.parties).all(|party| party.parameter.is_none());
             if is_whole && late.iter().all(|marking| enables(action, marking)) {
                 kinds.push(kind(&members[0], Moment::Disabled));
             }
         }
         for (moment, end) in [(Moment::Before, SOURCE), (Moment::After, TARGET)] {
             let is_end = |party: &Party, place| {
-                party.moves.ones().any(|it| self.query.numbering.ends[it][end] == place)
+                party.moves.ones().any(|edge| self.query.numbering.ends[edge][end] == place)
             };
-            let missing =
-                self.steps().filter(|(site, step)| !late.iter().any(|it| self.is_at(site, step, it, is_end)));
+            let missing = self
+                .steps()
+                .filter(|(site, step)| !late.iter().any(|kind| self.is_at(site, step, kind, is_end)));
             kinds.extend(missing.map(|(_, step)| kind(step, moment)));
         }
         kinds.into_iter().unique().collect()

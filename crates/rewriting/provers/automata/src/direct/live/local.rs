@@ -77,13 +77,13 @@ fn normalized(mut slot: Slot) -> Slot {
 
 /// Whether every component that satisfies `other` satisfies `one`, also after the same additions.
 fn covers(one: &Slot, other: &Slot) -> bool {
-    let is_met = |set| other.meets.iter().chain([&other.witness]).any(|own| own.is_subset(set));
+    let is_met = |set| other.meets.iter().chain([&other.witness]).any(|demanded| demanded.is_subset(set));
     other.within.is_subset(&one.within)
         && other.witness.is_subset(&one.witness)
         && other.allowed.is_subset(&one.allowed)
         && one.ahead.is_subset(&other.ahead)
         && one.meets.iter().all(is_met)
-        && one.takes.iter().all(|set| other.takes.iter().any(|own| own.is_subset(set)))
+        && one.takes.iter().all(|set| other.takes.iter().any(|demanded| demanded.is_subset(set)))
 }
 
 /// Returns the strongly connected components that satisfy the demands of `slot`, given the `allowed` transitions.
@@ -220,14 +220,15 @@ impl Slots {
         let slot = self.get(id);
         let features = self.features.values();
         let numbering = &query.numbering;
-        let is_tested =
-            |edge| features.iter().any(|it| matches!(it, Feature::Atom { takes, .. } if takes[edge]));
+        let is_tested = |edge| {
+            features.iter().any(|feature| matches!(feature, Feature::Atom { takes, .. } if takes[edge]))
+        };
         let needs = features.iter().enumerate().filter_map(|(position, feature)| {
             let Feature::Need(moves) = feature else { return None };
-            let own = moves & &numbering.moves_of(slot.component);
+            let of_type = moves & &numbering.moves_of(slot.component);
             let matters =
-                own.difference(&slot.allowed).any(|edge| !numbering.is_loop(edge) || is_tested(edge));
-            matters.then_some((1 << position, own))
+                of_type.difference(&slot.allowed).any(|edge| !numbering.is_loop(edge) || is_tested(edge));
+            matters.then_some((1 << position, of_type))
         });
         let mut search = Profiler { slots: self, query, found: Vec::new() };
         search.choose_needs(slot.clone(), &needs.collect_vec(), 0)?;
@@ -263,7 +264,8 @@ impl Profiler<'_> {
     fn choose_states(&mut self, slot: &Slot, first: usize, needs: Bits) -> Result<(), Halt> {
         let cycles = cycles(self.query, slot, &slot.allowed)?;
         let features = self.slots.features.values();
-        let has_witness = features.iter().any(|own| matches!(own, Feature::Atom { test: Test::Witness, .. }));
+        let has_witness =
+            features.iter().any(|feature| matches!(feature, Feature::Atom { test: Test::Witness, .. }));
         for visited in &cycles {
             let numbering = &self.query.numbering;
             let taken =
@@ -289,7 +291,7 @@ impl Profiler<'_> {
         }
         for (position, feature) in features.iter().enumerate().skip(first) {
             if let Feature::Atom { test: Test::Within, places, .. } = feature
-                && cycles.iter().any(|own| !own.is_subset(places) && !own.is_disjoint(places))
+                && cycles.iter().any(|cycle| !cycle.is_subset(places) && !cycle.is_disjoint(places))
             {
                 let narrower = normalized(Slot { within: &slot.within & places, ..slot.clone() });
                 self.choose_states(&narrower, position + 1, needs)?;

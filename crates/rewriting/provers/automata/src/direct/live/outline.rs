@@ -57,7 +57,7 @@ pub(super) struct Requirement {
 
 impl Requirement {
     fn covers(&self, atom: usize, variable: Option<VariableId>) -> bool {
-        self.atoms.contains(&atom) && variable.is_none_or(|own| !self.named.contains(&own))
+        self.atoms.contains(&atom) && variable.is_none_or(|variable| !self.named.contains(&variable))
     }
 }
 
@@ -117,9 +117,9 @@ impl Outlines {
 
     /// For two outlines of the same kin, whether every context that completes `other` to a limit also completes `one`.
     pub(super) fn covers(&mut self, one: &Outline, other: &Outline) -> bool {
-        let has_better_counts = |(own, its): (&Group, &Group)| {
-            self.slots.is_better(own.counts.once, its.counts.once)
-                && self.slots.is_better(own.counts.twice, its.counts.twice)
+        let has_better_counts = |(group, its): (&Group, &Group)| {
+            self.slots.is_better(group.counts.once, its.counts.once)
+                && self.slots.is_better(group.counts.twice, its.counts.twice)
         };
         // The maximum of all ranks must be odd, so a high odd rank is best, and a high even one is worst.
         let reward = |rank: u32| if rank % 2 == 1 { i64::from(rank) } else { -i64::from(rank) };
@@ -130,20 +130,25 @@ impl Outlines {
             && other.flags.opened & !one.flags.opened == 0
             && one.requirements.iter().all(|id| other.requirements.contains(id) || self.is_offer(*id))
             && other.requirements.iter().all(|id| one.requirements.contains(id) || !self.is_offer(*id))
-            && one.slots.iter().zip(&other.slots).all(|(own, its)| self.slots.covers(*own, *its))
+            && one.slots.iter().zip(&other.slots).all(|(slot, its)| self.slots.covers(*slot, *its))
     }
 
     /// Restates a requirement that a predicate passes on, for a rule that has the predicate as the atom `from`.
     pub(super) fn lift(&mut self, query: &Query<'_>, rule: RuleId, from: usize, id: u32) -> u32 {
         *self.lifted.entry((rule, from, id)).or_insert_with(|| {
             let rule = &query.system.rules[rule];
-            let own = self.requirements.get(id);
-            let atoms =
-                (0..rule.atoms.len()).filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, from)));
-            let named = own.named.iter().map(|parameter| rule.atoms[from].variables()[parameter.index()]);
-            let beyond = own.beyond.and_then(|beyond| beyond.above(rule.head));
-            let lifted =
-                Requirement { atoms: atoms.collect(), named: named.sorted().collect(), beyond, ..*own };
+            let requirement = self.requirements.get(id);
+            let atoms = (0..rule.atoms.len())
+                .filter(|atom| requirement.beyond.is_some_and(|region| region.covers(*atom, from)));
+            let named =
+                requirement.named.iter().map(|parameter| rule.atoms[from].variables()[parameter.index()]);
+            let beyond = requirement.beyond.and_then(|beyond| beyond.above(rule.head));
+            let lifted = Requirement {
+                atoms: atoms.collect(),
+                named: named.sorted().collect(),
+                beyond,
+                ..*requirement
+            };
             self.requirements.number(lifted)
         })
     }
@@ -160,17 +165,20 @@ impl Outlines {
         let mut groups = std::mem::take(&mut outline.groups);
         let mut open = SmallVec::<[_; 16]>::new();
         for id in std::mem::take(&mut outline.requirements) {
-            let own = self.requirements.get(id);
+            let requirement = self.requirements.get(id);
             let mut found = 0_u8;
-            for group in groups.iter_mut().filter(|group| own.covers(group.atom, group.variable)) {
-                group.counts.once &= !(self.slots.needs & 1 << own.feature);
-                found =
-                    found.saturating_add(if self.is_offer(id) { 0 } else { group.counts.get(own.feature) });
+            for group in groups.iter_mut().filter(|group| requirement.covers(group.atom, group.variable)) {
+                group.counts.once &= !(self.slots.needs & 1 << requirement.feature);
+                found = found.saturating_add(if self.is_offer(id) {
+                    0
+                } else {
+                    group.counts.get(requirement.feature)
+                });
             }
-            if found > own.count && !self.is_existential(id) {
+            if found > requirement.count && !self.is_existential(id) {
                 return SmallVec::new();
             }
-            open.push((id, own.count.saturating_sub(found)));
+            open.push((id, requirement.count.saturating_sub(found)));
         }
         let mut counts = groups.iter().map(|group| group.counts).fold(Counts::default(), Counts::sum);
         counts.twice &= self.doubles;
@@ -196,11 +204,11 @@ impl Outlines {
     /// Returns the ways in which the component of a slot can contribute to a requirement, each with the count that
     /// remains.
     fn apply(&mut self, query: &Query<'_>, id: u32, slot: usize, (outline, count): Case) -> Vec<Case> {
-        let own = query.numbering.moves_of(self.slots.get(outline.slots[slot]).component);
+        let of_type = query.numbering.moves_of(self.slots.get(outline.slots[slot]).component);
         let demands = match self.slots.features.get(self.requirements.get(id).feature as u32).clone() {
             Feature::Need(moves) => vec![Demand::Allows(moves)],
             Feature::Atom { takes, test, places, .. } => {
-                let taking = (!takes.is_disjoint(&own)).then_some(Demand::Takes(takes));
+                let taking = (!takes.is_disjoint(&of_type)).then_some(Demand::Takes(takes));
                 [Demand::Passes(test, places)].into_iter().chain(taking).collect()
             }
         };

@@ -119,7 +119,9 @@ impl<'q> Attempts<'q> {
     fn has_finer_labels(&self) -> bool {
         let types = &self.query.system.types;
         let statements = &self.query.fairness.statements;
-        let is_coarse = types.iter().any(|own| !own.transitions.iter().filter_map(|it| it.port).all_unique());
+        let is_coarse = types
+            .iter()
+            .any(|ty| !ty.transitions.iter().filter_map(|transition| transition.port).all_unique());
         self.setting.labels == Labels::Ports
             && !self.query.problem.violation.is_exhaustive
             && (is_coarse || !statements.is_empty())
@@ -154,7 +156,8 @@ impl<'q> Attempts<'q> {
         let kinds = failure.impossible_kinds(&sample.markings);
         let tried = &mut self.history.preferences;
         for kind in kinds.into_iter().sorted_by_key(|kind| !preferred.contains(kind)) {
-            let changed = preferred.iter().filter(|own| **own != kind).chain([&kind]).cloned().collect_vec();
+            let changed =
+                preferred.iter().filter(|other| **other != kind).chain([&kind]).cloned().collect_vec();
             if tried.len() < MAX_PREFERENCES && tried.insert(changed.clone()) {
                 *preferred = changed;
                 return Ok(true);
@@ -204,7 +207,7 @@ impl<'q> Attempts<'q> {
         let system = self.query.system;
         while self.history.unproved.len() < MAX_UNPROVED {
             let mut conjectures = self.samples()?.conjectures(tree, states)?.into_iter();
-            let Some(exclusion) = conjectures.find(|own| self.is_new(own)) else { break };
+            let Some(exclusion) = conjectures.find(|conjecture| self.is_new(conjecture)) else { break };
             let problem = excluded(system, std::slice::from_ref(&exclusion));
             let mut proof = None;
             match self.check(&problem, self.simple, MAX_EXCLUDING)? {
@@ -260,8 +263,11 @@ impl<'q> Attempts<'q> {
             return Ok(false);
         };
         let net = query.unfold(query.system, &limit.tree)?;
-        let mut states: IndexVec<_, _> =
-            net.components().iter().map(|it| query.numbering.places_of(it.component_type)).collect();
+        let mut states: IndexVec<_, _> = net
+            .components()
+            .iter()
+            .map(|component| query.numbering.places_of(component.component_type))
+            .collect();
         states[id] &= query.numbering.set(places);
         self.exclude(&limit.tree, &states)
     }
@@ -272,8 +278,11 @@ impl<'q> Attempts<'q> {
         let net = self.query.unfold(derived, &tree)?;
         let added = usize::from(derived.root != self.query.system.root);
         let marking = marking::from_tree(&net, marking).ok_or(Halt::Effort)?;
-        let mut starving =
-            net.patterns().iter().filter(|own| own.group.index() == STARVES).flat_map(|own| &own.conditions);
+        let mut starving = net
+            .patterns()
+            .iter()
+            .filter(|pattern| pattern.group.index() == STARVES)
+            .flat_map(|pattern| &pattern.conditions);
         let waiting = starving.find(|(id, states)| states.contains(&marking[*id]));
         let waiting = waiting.map(|(id, _)| ComponentId::new(id.index() - added));
         tree.nodes.drain(..added);

@@ -58,13 +58,13 @@ pub(super) fn keep(
         let (components, picks) = options(net, quantified_interaction);
         let mut so_far = None;
         for options in components {
-            let own = *singles.entry(options).or_insert_with_key(|options| {
+            let group = *singles.entry(options).or_insert_with_key(|options| {
                 groups.push(single(encoder, kind, options, &lacks));
                 groups.len() - 1
             });
-            so_far = Some(so_far.map_or(own, |before: usize| {
-                *products.entry((before, own)).or_insert_with(|| {
-                    groups.push(product(encoder, measure, &groups[before], &groups[own]));
+            so_far = Some(so_far.map_or(group, |before: usize| {
+                *products.entry((before, group)).or_insert_with(|| {
+                    groups.push(product(encoder, measure, &groups[before], &groups[group]));
                     groups.len() - 1
                 })
             }));

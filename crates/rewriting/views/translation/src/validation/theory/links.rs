@@ -67,7 +67,9 @@ impl Abstractions {
             return Ok(None);
         }
 
-        let errors = properties.iter().map(|own| Obligation::error(theory, &own.image, &own.image.condition));
+        let errors = properties
+            .iter()
+            .map(|property| Obligation::error(theory, &property.image, &property.image.condition));
         let guards =
             theory.steps.iter().map(|step| Obligation::step(theory, &Formula::constant(false), step));
         let formulas = errors.interleave(guards).take(MAX_FORMULAS).map(|obligation| obligation.given([]));
@@ -154,7 +156,7 @@ impl Intended<'_> {
         let state = self.state;
         match term {
             Term::Member(sort) => state.elements(*sort).contains(&self.member).then_some(self.member),
-            Term::Pivot(sort) => self.pivots.iter().find(|(own, _)| own == sort).map(|(_, value)| *value),
+            Term::Pivot(sort) => self.pivots.iter().find(|(other, _)| other == sort).map(|(_, value)| *value),
             Term::Parent(Parent { link, is_first }, sort) => {
                 let pair =
                     |other| if *is_first { vec![other, self.member] } else { vec![self.member, other] };
