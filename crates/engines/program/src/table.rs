@@ -1,4 +1,4 @@
-//! Structures as tables, in the style of the paper's figures: entry condition, action, exit condition.
+//! Structures as tables, in the style of DNI's figures: entry condition, action, exit condition.
 //!
 //! [`write()`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a
 //! [`Structure`]. A condition is a vector with one element per counter, and `·` for unconstrained counters.
@@ -119,7 +119,7 @@ fn counted(structure: &Structure) -> String {
     ) + &key(starts + joins > 0, joins > 0)
 }
 
-/// Explains the notation, which differs from the paper's.
+/// Explains the notation, which differs from DNI's.
 fn key(has_silent: bool, has_joins: bool) -> String {
     let mut text = String::from(
         "a list is a set of ids, all offered, none chosen yet; an entry k requires that k is offered; \

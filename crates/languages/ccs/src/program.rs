@@ -1,5 +1,5 @@
-//! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of the TOSEM paper
-//! on sequential emulation, with corrections.
+//! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of DNI, with
+//! corrections.
 //!
 //! `docs/reference/backends.md` describes the encoding, and explains why the result is
 //! strongly bisimilar to the process. The module `position` enumerates the *positions* (control points) of

@@ -33,7 +33,7 @@ impl<'a> Alternating<'a> {
         Alternating { arena, budget, moves: FxHashMap::default() }
     }
 
-    /// The formula as a disjunction of conjunctions of states (the paper writes a bar above it).
+    /// The formula as a disjunction of conjunctions of states (Gastin and Oddoux write a bar above it).
     pub(super) fn sets(&self, formula: NormalId) -> Result<Vec<Set>, Rejected> {
         let mut sets = match self.arena.node(formula) {
             Node::True => vec![Set::default()],
@@ -62,7 +62,7 @@ impl<'a> Alternating<'a> {
         Ok(sets)
     }
 
-    /// The moves of a formula as defined in the paper, except those subsumed by another move.
+    /// The moves of a formula as defined by Gastin and Oddoux, except those subsumed by another move.
     pub(super) fn moves(&mut self, formula: NormalId) -> Result<Vec<Move>, Rejected> {
         if let Some(moves) = self.moves.get(&formula) {
             return Ok(moves.clone());

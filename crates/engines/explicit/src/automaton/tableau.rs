@@ -71,7 +71,7 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
         }
         let kept = transitions.iter().filter(|(one, rest)| {
             // Drop a transition with a stronger guard, more obligations and fewer marks than another (the
-            // paper's ≼).
+            // ≼ of Gastin and Oddoux).
             !transitions.iter().any(|(other, other_rest)| {
                 other != one
                     && one.cube.implies(&other.cube)

@@ -1,7 +1,7 @@
 //! A LAbS system as the checker sees it.
 //!
 //! LAbS has its own successor function ([`space`], [`sampler`]), because the interpreter of commands is too slow for
-//! stigmergies with many copies. It also has the triples of its papers ([`programs`]). These are read as [`commands`] for
+//! stigmergies with many copies. It also has the triples of DNI ([`programs`]). These are read as [`commands`] for
 //! the properties that need an automaton.
 
 mod commands;

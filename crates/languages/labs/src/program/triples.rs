@@ -11,7 +11,7 @@
 //! other operands. Each component has one location for each position in the source, so `||` does not multiply
 //! locations.
 //!
-//! `docs/reference/labs.md` lists the differences from the papers' rules. Messages have no program counter
+//! `docs/reference/labs.md` lists the differences from the published rules. Messages have no program counter
 //! and are not encoded here.
 
 use std::collections::BTreeSet;

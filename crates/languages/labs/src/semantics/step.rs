@@ -20,7 +20,7 @@ pub use paramcheck_temporal::system::Fairness;
 /// A variant of the rules for stigmergy messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Semantics {
-    /// The rules of the papers.
+    /// The published rules, as in Di Stefano's thesis on LAbS.
     #[default]
     Paper,
     /// The rules of SLiVER. An agent whose copy is as new as the sender's does not respond to a confirmation,

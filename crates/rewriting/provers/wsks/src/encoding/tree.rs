@@ -11,7 +11,7 @@ use crate::tracks::Places;
 impl Encoder<'_> {
     /// *RTree*(U), Fig. 4: U is a rewriting tree.
     ///
-    /// Line (8) in the paper makes the first rule label the root and nothing else. Here the root has any
+    /// Line (8) in BI makes the first rule label the root and nothing else. Here the root has any
     /// rule of the system's predicate, which may occur below again.
     pub fn rtree(&mut self) -> FormulaId {
         if let Some(known) = self.rtree {
@@ -91,7 +91,7 @@ impl Encoder<'_> {
         self.everywhere(formula)
     }
 
-    /// The paper's *inst*(Z, U) with Z eliminated: the places of `set` belong to components that exist.
+    /// BI's *inst*(Z, U) with Z eliminated: the places of `set` belong to components that exist.
     pub fn inst(&mut self, set: &Places) -> FormulaId {
         let mut parts = Vec::new();
         for (j, tracks) in set.iter().enumerate() {
@@ -106,7 +106,7 @@ impl Encoder<'_> {
         self.everywhere(all)
     }
 
-    /// *mark*(X, U): every component is in exactly one state of its own type. The paper's definition does not
+    /// *mark*(X, U): every component is in exactly one state of its own type. BI's definition does not
     /// constrain the type.
     pub fn mark(&mut self) -> FormulaId {
         if let Some(known) = self.mark {
@@ -200,7 +200,7 @@ impl Encoder<'_> {
         self.store.or([fixed, chosen])
     }
 
-    /// Per component of node x: it starts in a place of `set`. (The paper quantifies the initial marking,
+    /// Per component of node x: it starts in a place of `set`. (BI quantifies the initial marking,
     /// *init*, instead.)
     pub(crate) fn initially_in(&mut self, set: &Places) -> Vec<FormulaId> {
         let mut result = Vec::new();
