@@ -8,7 +8,7 @@ use std::path::Path;
 
 use clap::Args;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::interpreter::{Effect, Interpreter};
+use paramcheck_driver::interpreter::{CommandInterpreter, Effect};
 use paramcheck_driver::{self as driver};
 use paramcheck_interface::{Bug, Mismatch, Trace};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
@@ -78,7 +78,8 @@ impl Run for Arguments {
         let model = &*subject.model;
         let budget = &supervisor::budget();
         driver::with_simulator(model, budget, |simulator| {
-            let mut interpreter = Interpreter::new(simulator, model.properties(), self.seed.seed, budget);
+            let mut interpreter =
+                CommandInterpreter::new(simulator, model.properties(), self.seed.seed, budget);
             interpreter.set_width(session.style(false).width);
             match trace.as_ref().map(|trace| interpreter.load(trace)) {
                 Some(Ok(line)) => session.print(&line)?,
@@ -94,7 +95,7 @@ impl Run for Arguments {
 
 /// Reads and executes commands from standard input.
 fn execute_commands(
-    interpreter: &mut Interpreter<'_>,
+    interpreter: &mut CommandInterpreter<'_>,
     session: &mut Session,
     input: &Input,
     budget: &Budget,

@@ -9,7 +9,7 @@ use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::Avoids;
 use paramcheck_explicit::product::Product;
 use paramcheck_explicit::result::{Limits, SearchResult};
-use paramcheck_explicit::system::{Goal, Packed};
+use paramcheck_explicit::system::{Packed, StateGoal};
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
@@ -64,7 +64,7 @@ pub fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let budget = Budget::unlimited();
     let limits = Limits::new(&budget);
     let is_goal = |state: &Packed| holds(&letter(system, state), Atom(0));
-    let goals = || [Goal::new(move |state: &Packed, _| Some(is_goal(state)))];
+    let goals = || [StateGoal::new(move |state: &Packed, _| Some(is_goal(state)))];
 
     assert_eq!(breadth_first(system, &[], &Limits { threads: 2, ..limits }).states, graph.states.len());
     #[cfg(feature = "cluster")]

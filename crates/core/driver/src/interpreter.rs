@@ -57,14 +57,14 @@ pub enum Effect {
         /// The trace.
         trace: Box<Trace>,
     },
-    /// Read the trace in this file, and pass it to [`Interpreter::load`].
+    /// Read the trace in this file, and pass it to [`CommandInterpreter::load`].
     Load(String),
     /// Exit.
     Quit,
 }
 
 /// A command interpreter for a simulator.
-pub struct Interpreter<'a> {
+pub struct CommandInterpreter<'a> {
     simulator: &'a mut dyn Simulator,
     properties: &'a [Property],
     /// The trace to return to on `reset`.
@@ -76,7 +76,7 @@ pub struct Interpreter<'a> {
     margins: Margins,
 }
 
-impl<'a> Interpreter<'a> {
+impl<'a> CommandInterpreter<'a> {
     /// Creates an interpreter for a model with these `properties`. The same `seed` gives the same random
     /// steps.
     pub fn new(
@@ -86,7 +86,15 @@ impl<'a> Interpreter<'a> {
         budget: &'a Budget,
     ) -> Self {
         let margins = Margins { indent: 0, width: DEFAULT_WIDTH };
-        Interpreter { simulator, properties, loaded: None, seed, random: Random::new(seed), budget, margins }
+        CommandInterpreter {
+            simulator,
+            properties,
+            loaded: None,
+            seed,
+            random: Random::new(seed),
+            budget,
+            margins,
+        }
     }
 
     /// Sets the width at which steps and states are wrapped, in columns.
@@ -94,7 +102,7 @@ impl<'a> Interpreter<'a> {
         self.margins.width = width;
     }
 
-    /// Replays a trace and moves to its start. Returns a confirmation line; call [`Interpreter::describe`]
+    /// Replays a trace and moves to its start. Returns a confirmation line; call [`CommandInterpreter::describe`]
     /// to describe the new state.
     ///
     /// # Errors

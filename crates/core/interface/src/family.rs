@@ -108,7 +108,7 @@ pub struct Instances {
     /// The number of instances of each size, in ascending order of size.
     pub counts: Vec<SizeCount>,
     /// The first instances, up to the requested limit.
-    pub listed: Vec<Instance>,
+    pub listed: Vec<ListedInstance>,
     /// The limit that stopped the enumeration, if any.
     pub incomplete: Option<Unknown>,
 }
@@ -128,7 +128,7 @@ pub struct SizeCount {
 /// An instance of a parameterized model.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub struct Instance {
+pub struct ListedInstance {
     /// The rewriting tree, as accepted by `--tree`.
     pub instance: String,
     /// The number of components.

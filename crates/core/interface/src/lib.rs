@@ -21,8 +21,8 @@ mod trace;
 
 pub use failure::{Bug, Failure};
 pub use family::{
-    Bounds, Certified, Comparison, Crosscheck, Emulated, Explanation, Family, Instance, Instances, Invariant,
-    InvariantMember, ProverVerdict, Selection, SizeCount, Validation,
+    Bounds, Certified, Comparison, Crosscheck, Emulated, Explanation, Family, Instances, Invariant,
+    InvariantMember, ListedInstance, ProverVerdict, Selection, SizeCount, Validation,
 };
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{

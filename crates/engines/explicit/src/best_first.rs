@@ -13,7 +13,7 @@ use paramcheck_base::index::Idx;
 use crate::breadth_first::Step;
 use crate::result::{Incomplete, Limits};
 use crate::state::hash;
-use crate::system::{Goal, Halt, State, TransitionSystem};
+use crate::system::{Halt, State, StateGoal, TransitionSystem};
 use crate::table::{MAX_STATES, RowId, Table};
 
 /// The result of a best-first search, with a path of type `P`.
@@ -34,7 +34,7 @@ pub struct Directed<P> {
 /// budget apply; the last expansion may exceed that number.
 pub fn best_first<T: TransitionSystem>(
     system: &T,
-    goal: &Goal<'_, T::State>,
+    goal: &StateGoal<'_, T::State>,
     estimate: impl Fn(&T::State) -> u64,
     limits: &Limits<'_>,
 ) -> Directed<Vec<Step<T::State>>> {

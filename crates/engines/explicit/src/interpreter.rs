@@ -31,7 +31,9 @@ use paramcheck_program::goal::StateCondition;
 use pruning::Pruning;
 
 use crate::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
-use crate::system::{Action, Expanded, FaultId, Goal, Halt, Hints, Packed, State as _, TransitionSystem};
+use crate::system::{
+    Action, Expanded, FaultId, Halt, Hints, Packed, State as _, StateGoal, TransitionSystem,
+};
 
 /// A run of packed states, with the choices of each step.
 pub type Fired = paramcheck_temporal::system::Run<Packed, Firing>;
@@ -329,14 +331,14 @@ impl Interpreter {
     }
 
     /// Returns the goal of reaching a state that satisfies `error`.
-    pub fn goal<'a>(&'a self, error: &'a StateCondition) -> Goal<'a, Packed> {
+    pub fn goal<'a>(&'a self, error: &'a StateCondition) -> StateGoal<'a, Packed> {
         if error.if_live == FALSE {
-            return Goal::of_dead(|state| self.holds(&error.if_dead, state));
+            return StateGoal::of_dead(|state| self.holds(&error.if_dead, state));
         }
         let holds = |state: &Packed, is_dead| {
             Some(self.holds(if is_dead { &error.if_dead } else { &error.if_live }, state))
         };
-        Goal::new(holds).weighing(error.if_live.size() / 8)
+        StateGoal::new(holds).weighing(error.if_live.size() / 8)
     }
 }
 

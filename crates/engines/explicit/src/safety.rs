@@ -14,7 +14,7 @@ use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;
 use crate::product::{Cursor, Product};
 use crate::result::{Fault, Incomplete, Limits, Report, Run, SearchResult};
-use crate::system::{Action, Expanded, Goal, Hints, Packed, State};
+use crate::system::{Action, Expanded, Hints, Packed, State, StateGoal};
 
 /// The action by which a dead state repeats.
 const REPEAT: Action = Action::MAX;
@@ -30,7 +30,7 @@ pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
 
 /// Like [`bad_prefix`], but a counterexample is a run of the product.
 pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) -> Report {
-    let goals = vec![Goal::of_halt(|halt| halt == VIOLATION)];
+    let goals = vec![StateGoal::of_halt(|halt| halt == VIOLATION)];
     let mut reached = match limits.depth {
         Some(_) => search(&FreeRepeats(product), goals, limits),
         None => search(product, goals, limits),

@@ -147,7 +147,7 @@ pub(crate) enum Role {
 }
 
 /// A property of single states that is searched for.
-pub struct Goal<'a, S> {
+pub struct StateGoal<'a, S> {
     holds: Box<Predicate<'a, S>>,
     pub(crate) domain: Domain,
     pub(crate) role: Role,
@@ -155,48 +155,48 @@ pub struct Goal<'a, S> {
     pub weight: usize,
 }
 
-impl<'a, S> Goal<'a, S> {
+impl<'a, S> StateGoal<'a, S> {
     /// The second argument of `holds` is whether the state is dead. It returns `None` if it cannot decide.
     pub fn new(holds: impl Fn(&S, bool) -> Option<bool> + Sync + 'a) -> Self {
-        Goal::within(Domain::All, move |state, expanded| holds(state, expanded.is_dead()))
+        StateGoal::within(Domain::All, move |state, expanded| holds(state, expanded.is_dead()))
     }
 
     /// A goal that holds only in dead states.
     pub fn of_dead(holds: impl Fn(&S) -> bool + Sync + 'a) -> Self {
-        Goal::within(Domain::Dead, move |state, _| Some(holds(state)))
+        StateGoal::within(Domain::Dead, move |state, _| Some(holds(state)))
     }
 
     /// A goal that holds in the states with such a halt.
     pub fn of_halt(holds: impl Fn(Halt) -> bool + Sync + 'a) -> Self {
-        Goal::within(Domain::Halted, move |_, expanded| Some(expanded.halt.is_some_and(&holds)))
+        StateGoal::within(Domain::Halted, move |_, expanded| Some(expanded.halt.is_some_and(&holds)))
     }
 
     fn within(domain: Domain, holds: impl Fn(&S, Expanded) -> Option<bool> + Sync + 'a) -> Self {
-        Goal { holds: Box::new(holds), domain, role: Role::Required, weight: 0 }
+        StateGoal { holds: Box::new(holds), domain, role: Role::Required, weight: 0 }
     }
 
     /// Sets the work of one evaluation.
     #[must_use]
     pub fn weighing(self, weight: usize) -> Self {
-        Goal { weight, ..self }
+        StateGoal { weight, ..self }
     }
 
     /// Makes it a goal that gets a trace, but neither ends a search nor keeps it going.
     #[must_use]
     pub fn optional(self) -> Self {
-        Goal { role: Role::Traced, ..self }
+        StateGoal { role: Role::Traced, ..self }
     }
 
-    /// Like [`Goal::optional`], but without a trace.
+    /// Like [`StateGoal::optional`], but without a trace.
     #[must_use]
     pub fn counted(self) -> Self {
-        Goal { role: Role::Counted, ..self }
+        StateGoal { role: Role::Counted, ..self }
     }
 
     /// The same goal for another representation of states.
-    pub(crate) fn through<'b, R>(&'b self, convert: impl Fn(&R) -> S + Sync + 'b) -> Goal<'b, R> {
+    pub(crate) fn through<'b, R>(&'b self, convert: impl Fn(&R) -> S + Sync + 'b) -> StateGoal<'b, R> {
         let holds = Box::new(move |state: &R, expanded| (self.holds)(&convert(state), expanded));
-        Goal { holds, domain: self.domain, role: self.role, weight: self.weight }
+        StateGoal { holds, domain: self.domain, role: self.role, weight: self.weight }
     }
 
     /// Whether it holds; `None` if that cannot be decided.

@@ -20,7 +20,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
-use paramcheck_explicit::system::{Goal, Halt, Packed};
+use paramcheck_explicit::system::{Halt, Packed, StateGoal};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{NONE, SortId};
@@ -177,9 +177,9 @@ fn search_within_bounds(
 
     let goals = conditions.iter().flatten().map(|condition| match condition {
         Some(condition) => system.goal(condition),
-        None => Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
+        None => StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
     });
-    let terminated = Goal::of_dead(|state| system.holds(&system.program.is_terminated, state)).counted();
+    let terminated = StateGoal::of_dead(|state| system.holds(&system.program.is_terminated, state)).counted();
     let goals = [terminated].into_iter().chain(goals).collect_vec();
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
     // If the budget is exhausted here, the unreduced search reports it.

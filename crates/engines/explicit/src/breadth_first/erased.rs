@@ -11,7 +11,9 @@ use paramcheck_base::limits::Stop;
 use super::exploration::{End, Exploration};
 use super::levels::explore;
 use crate::result::{Fault, Incomplete, Limits, Run, run_along};
-use crate::system::{Action, Expanded, FaultId, Goal, Halt, Hints, Packed, Role, State, TransitionSystem};
+use crate::system::{
+    Action, Expanded, FaultId, Halt, Hints, Packed, Role, State, StateGoal, TransitionSystem,
+};
 
 /// The states in which a goal holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,7 +83,7 @@ impl<S: State> Store for Exploration<S> {
 /// the last required goal is reached, or in which one cannot be decided. Without such goals it is exhaustive.
 pub fn breadth_first<T: TransitionSystem>(
     system: &T,
-    goals: &[Goal<'_, T::State>],
+    goals: &[StateGoal<'_, T::State>],
     limits: &Limits<'_>,
 ) -> Reached {
     let goals = goals.iter().map(|goal| goal.through(|state: &Packed| T::State::from_words(state.words())));
@@ -199,14 +201,18 @@ impl<'a, S: State> TransitionSystem for Narrow<'a, S> {
 pub(crate) const VIOLATION: Halt = Halt::Fault(None, FaultId(u32::MAX));
 
 /// [`breadth_first`] on a trait object.
-pub(crate) fn search(source: &dyn Source, mut goals: Vec<Goal<'_, Packed>>, limits: &Limits<'_>) -> Reached {
+pub(crate) fn search(
+    source: &dyn Source,
+    mut goals: Vec<StateGoal<'_, Packed>>,
+    limits: &Limits<'_>,
+) -> Reached {
     // Halts are goals, so that all processes of a cluster learn of them, and checkpoints keep them.
     goals.extend([
-        Goal::of_halt(|halt| matches!(halt, Halt::Fault(None, _)) && halt != VIOLATION).optional(),
-        Goal::of_halt(|halt| matches!(halt, Halt::Fault(Some(_), _))).optional(),
-        Goal::of_halt(|halt| halt == Halt::TooManySteps).counted(),
-        Goal::of_halt(|halt| halt == Halt::NoRoom).counted(),
-        Goal::of_halt(|halt| matches!(halt, Halt::Stopped(_))).counted(),
+        StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(None, _)) && halt != VIOLATION).optional(),
+        StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(Some(_), _))).optional(),
+        StateGoal::of_halt(|halt| halt == Halt::TooManySteps).counted(),
+        StateGoal::of_halt(|halt| halt == Halt::NoRoom).counted(),
+        StateGoal::of_halt(|halt| matches!(halt, Halt::Stopped(_))).counted(),
     ]);
     let hints = source.hints();
     crate::with_width!(hints.words, S => search_as::<S>(&Narrow { source, hints, state: PhantomData }, &goals, limits))
@@ -214,12 +220,12 @@ pub(crate) fn search(source: &dyn Source, mut goals: Vec<Goal<'_, Packed>>, limi
 
 fn search_as<S: State + 'static>(
     system: &Narrow<'_, S>,
-    goals: &[Goal<'_, Packed>],
+    goals: &[StateGoal<'_, Packed>],
     limits: &Limits<'_>,
 ) -> Reached {
     let Limits { threads, budget, .. } = *limits;
     let widen = |state: &S| Packed::from_words(system.words(state));
-    let narrow: Vec<Goal<'_, S>> = goals.iter().map(|goal| goal.through(widen)).collect();
+    let narrow: Vec<StateGoal<'_, S>> = goals.iter().map(|goal| goal.through(widen)).collect();
     let found = explore(system, &narrow, limits);
     let own_goals = goals.len() - 5;
     let mut is_trace_lost = false;

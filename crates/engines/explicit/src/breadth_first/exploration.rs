@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use paramcheck_base::limits::Stop;
 
 use super::visited::Visited;
-use crate::system::{Action, Expanded, Goal, Role, State};
+use crate::system::{Action, Expanded, Role, State, StateGoal};
 
 /// The reason why a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,13 +87,13 @@ pub(super) fn evaluation_allowance(work: u64) -> u64 {
 }
 
 /// Whether there are required goals, and all of them are reached.
-pub(super) fn are_reached<S, R>(goals: &[Goal<'_, S>], found: &[GoalFound<R>]) -> bool {
+pub(super) fn are_reached<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
     let mut required = goals.iter().zip(found).filter(|(goal, _)| goal.role == Role::Required).peekable();
     required.peek().is_some() && required.all(|(_, found)| found.first.is_some())
 }
 
 /// Whether a required goal is not reached, and could not be decided in some state.
-pub(super) fn is_undecided<S, R>(goals: &[Goal<'_, S>], found: &[GoalFound<R>]) -> bool {
+pub(super) fn is_undecided<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
     let mut all = goals.iter().zip(found);
     all.any(|(goal, found)| goal.role == Role::Required && found.first.is_none() && found.undecided > 0)
 }
@@ -123,7 +123,7 @@ impl<S: State> Seen<S> {
     /// Evaluates the goals in `state`. Always inlined, because a call would add a tenth to the time of a
     /// search in a net.
     #[inline(always)]
-    pub(super) fn look(&mut self, goals: &[Goal<'_, S>], state: &S, expanded: Expanded) {
+    pub(super) fn look(&mut self, goals: &[StateGoal<'_, S>], state: &S, expanded: Expanded) {
         self.transitions += expanded.enabled as u64;
         self.dead += u64::from(expanded.is_dead());
         self.is_cut |= expanded.is_cut();

@@ -9,7 +9,7 @@ use super::exploration::{
 use super::visited::{Bucket, Forecast, Part, Visited};
 use super::{parallel, partitioned};
 use crate::result::Limits;
-use crate::system::{Goal, State, TransitionSystem};
+use crate::system::{State, StateGoal, TransitionSystem};
 
 mod direct;
 
@@ -66,7 +66,7 @@ struct Lane<S: State, M> {
 /// determine `system` and `goals`, and states must be packed alike everywhere. The loss of a process ends the budget.
 pub fn explore<T: TransitionSystem>(
     system: &T,
-    goals: &[Goal<'_, T::State>],
+    goals: &[StateGoal<'_, T::State>],
     limits: &Limits<'_>,
 ) -> Exploration<T::State> {
     if let Some(job) = limits.job {
@@ -103,7 +103,7 @@ pub fn explore<T: TransitionSystem>(
 
 struct Search<'a, T: TransitionSystem> {
     system: &'a T,
-    goals: &'a [Goal<'a, T::State>],
+    goals: &'a [StateGoal<'a, T::State>],
     limits: &'a Limits<'a>,
     /// The budget of `limits`; once that is exhausted, the one for evidence.
     budget: Budget,
@@ -373,7 +373,7 @@ impl<S: State, M> Lane<S, M> {
     fn visit<T: TransitionSystem<State = S, Scratch = M>>(
         &mut self,
         system: &T,
-        goals: &[Goal<'_, S>],
+        goals: &[StateGoal<'_, S>],
         budget: &Budget,
         visited: &Visited<S>,
         keeps: bool,

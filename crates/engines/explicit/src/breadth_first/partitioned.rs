@@ -19,7 +19,7 @@ use super::parallel;
 use super::visited::Visited;
 use crate::cluster::{Checkpoints, Job, Stamp};
 use crate::result::Limits;
-use crate::system::{Goal, Role, State, TransitionSystem};
+use crate::system::{Role, State, StateGoal, TransitionSystem};
 
 mod beyond;
 mod partition;
@@ -40,7 +40,7 @@ const WORTH_THREADS: usize = 1 << 9;
 pub(super) fn explore<T: TransitionSystem>(
     job: Job<'_>,
     system: &T,
-    goals: &[Goal<'_, T::State>],
+    goals: &[StateGoal<'_, T::State>],
     limits: &Limits<'_>,
 ) -> Exploration<T::State> {
     let initial = system.initial();
@@ -67,7 +67,7 @@ pub(super) fn explore<T: TransitionSystem>(
 struct Search<'a, T: TransitionSystem> {
     job: Job<'a>,
     system: &'a T,
-    goals: &'a [Goal<'a, T::State>],
+    goals: &'a [StateGoal<'a, T::State>],
     limits: &'a Limits<'a>,
     budget: &'a Budget,
     partitions: Vec<Partition<T::State>>,

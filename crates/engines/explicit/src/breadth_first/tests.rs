@@ -8,7 +8,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use super::*;
 use crate::cluster::Job;
 use crate::result::Limits;
-use crate::system::{Expanded, Goal, Hints, State, TransitionSystem};
+use crate::system::{Expanded, Hints, State, StateGoal, TransitionSystem};
 
 /// The limits of a search without its budget and job, which differ between processes.
 #[derive(Clone, Copy)]
@@ -30,7 +30,7 @@ impl Default for Options {
 pub(super) fn explore_on<T: TransitionSystem>(
     job: Option<Job<'_>>,
     system: &T,
-    goals: &[Goal<'_, T::State>],
+    goals: &[StateGoal<'_, T::State>],
     options: &Options,
     budget: &Budget,
 ) -> Exploration<T::State> {
@@ -42,7 +42,7 @@ pub(super) fn explore_on<T: TransitionSystem>(
 
 fn explore<T: TransitionSystem>(
     system: &T,
-    goals: &[Goal<'_, T::State>],
+    goals: &[StateGoal<'_, T::State>],
     options: &Options,
     budget: &Budget,
 ) -> Exploration<T::State> {
@@ -134,8 +134,8 @@ fn distances(grid: &Grid) -> BTreeMap<[u64; 1], usize> {
 
 type Test = fn(&[u64; 1], bool) -> Option<bool>;
 
-fn goals(tests: &[Test]) -> Vec<Goal<'static, [u64; 1]>> {
-    tests.iter().map(|&test| Goal::new(test)).collect()
+fn goals(tests: &[Test]) -> Vec<StateGoal<'static, [u64; 1]>> {
+    tests.iter().map(|&test| StateGoal::new(test)).collect()
 }
 
 const TESTS: [Test; 4] = [
@@ -303,8 +303,8 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
         let system = Burst { prefix, many, more, weight };
         let far = Burst::THIRD + 700 * more;
         let queries = [
-            Goal::new(move |state: &[u64; 1], _| Some((far..far + 7).contains(&state[0]))),
-            Goal::of_dead(|_| true),
+            StateGoal::new(move |state: &[u64; 1], _| Some((far..far + 7).contains(&state[0]))),
+            StateGoal::of_dead(|_| true),
         ];
         let options = Options { threads, ..Options::default() };
         let found = explore(&system, &queries, &options, &Budget::unlimited());
@@ -374,7 +374,7 @@ fn the_limit_of_states_is_kept_when_the_budget_ends() {
             Some(false)
         };
         let options = Options { max_states, ..Options::default() };
-        let found = explore(&comb, &[Goal::new(test)], &options, &budget);
+        let found = explore(&comb, &[StateGoal::new(test)], &options, &budget);
         assert!(found.visited.len() <= max_states, "{} of {max_states}", found.visited.len());
     }
 }
@@ -448,7 +448,7 @@ fn all_found_states_are_evaluated_when_a_search_stops() {
                 }
                 Some(is_dead)
             };
-            let found = explore(&grid, &[Goal::new(test)], &options, &budget);
+            let found = explore(&grid, &[StateGoal::new(test)], &options, &budget);
             check(&found, Stop::Interrupted);
         }
     }
@@ -464,7 +464,7 @@ fn a_goal_among_the_last_states_found_is_reached() {
         Some(state[0] == 1)
     };
     let options = Options { stops_at_goals: true, ..Options::default() };
-    let found = explore(&grid, &[Goal::new(test)], &options, &budget);
+    let found = explore(&grid, &[StateGoal::new(test)], &options, &budget);
     assert_eq!(found.end, End::Reached);
     assert_eq!(found.goals[0].first, Some((1, [1])));
     assert_eq!(found.trace_to_goal(&grid, 0, 1).map(|trace| trace.len()), Some(2));

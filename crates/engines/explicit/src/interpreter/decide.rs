@@ -24,7 +24,7 @@ use crate::random::random_run;
 use crate::result::{Incomplete, Limits, Order, Report, SearchResult};
 use crate::safety::bad_prefix;
 use crate::stored::Stored;
-use crate::system::{self, Action, Expanded, FaultId, Halt, Hints, Packed, TransitionSystem};
+use crate::system::{Action, Expanded, FaultId, Halt, Hints, Packed, StateGoal, TransitionSystem};
 use crate::units::value;
 
 /// The maximum number of steps of one state, beyond one for each command.
@@ -91,11 +91,11 @@ impl<'a> Decider<'a> {
         let (claim, assumptions) = match goal {
             Goal::Runs(claim, assumptions) => (claim, assumptions),
             Goal::NoFault => {
-                return self.reach(system::Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))), symmetry);
+                return self.reach(StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(..))), symmetry);
             }
             Goal::NoDeadlock => {
                 let is_deadlock = |state: &Packed| !system.holds(&system.program.is_terminated, state);
-                return self.reach(system::Goal::of_dead(is_deadlock), symmetry);
+                return self.reach(StateGoal::of_dead(is_deadlock), symmetry);
             }
         };
 
@@ -139,7 +139,7 @@ impl<'a> Decider<'a> {
     }
 
     /// Searches for a nearest state that satisfies `bad`.
-    fn reach(&mut self, bad: system::Goal<'_, Packed>, symmetry: &Symmetry) -> Outcome {
+    fn reach(&mut self, bad: StateGoal<'_, Packed>, symmetry: &Symmetry) -> Outcome {
         let plain = self.runs(&[], &Assumptions::default());
         let reduced = self.runs(&[], &Assumptions::default()).up_to(symmetry);
         let mut reached = breadth_first(&reduced, &[bad], &self.limits);
@@ -273,7 +273,7 @@ impl Monitor for Awaits<'_> {
 /// transition if they have the same target and their commands have the same entry in `actions`.
 pub fn count(system: &Interpreter, actions: &[usize], limits: &Limits<'_>) -> Reached {
     limits.budget.progress.enter(Phase::Exploring);
-    let deadlock = system::Goal::of_dead(|state| !system.holds(&system.program.is_terminated, state));
+    let deadlock = StateGoal::of_dead(|state| !system.holds(&system.program.is_terminated, state));
     breadth_first(&Transitions { system, actions }, &[deadlock.counted()], limits)
 }
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Detail, Failure, Instance as Listed, Instances, Selection, SizeCount, Unknown};
-use paramcheck_rewriting_protocol::instance as data;
+use paramcheck_interface::{Detail, Failure, Instances, ListedInstance, Selection, SizeCount, Unknown};
+use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -37,7 +37,7 @@ pub(super) fn list(
     let entry = |tree: &RewritingTree, net: &Net| {
         let size = protocol.map(|_| Detail::new("size", sizes::of_net(system, net)));
         let details = vec![size.unwrap_or_else(|| net_detail(system, net))];
-        Listed { instance: print_term(system, tree), size: sizes::total(system, tree), details }
+        ListedInstance { instance: print_term(system, tree), size: sizes::total(system, tree), details }
     };
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
@@ -47,7 +47,7 @@ pub(super) fn list(
         Selected::One(instance) => {
             let mut listed = entry(&instance.tree, &instance.net);
             let data = protocol
-                .map(|protocol| data::Instance::new(protocol, &instance.net, &Signature::default(), budget));
+                .map(|protocol| Instance::new(protocol, &instance.net, &Signature::default(), budget));
             let data = data.transpose().map_err(not_built)?;
             listed.details.extend(parts(system, &instance, data.as_ref(), limit, budget));
             let count = SizeCount { size: listed.size, instances: "1".to_owned(), states: None };
@@ -74,7 +74,7 @@ fn enumerated(
     system: &System,
     selected: &Selected,
     limit: usize,
-    entry: impl Fn(&RewritingTree, &Net) -> Listed,
+    entry: impl Fn(&RewritingTree, &Net) -> ListedInstance,
     budget: &Budget,
 ) -> Instances {
     let mut instances = selected.all(system, Signature::default());
@@ -117,7 +117,7 @@ fn net_detail(system: &System, net: &Net) -> Detail {
 fn parts(
     system: &System,
     instance: &SelectedInstance,
-    data: Option<&data::Instance<'_>>,
+    data: Option<&Instance<'_>>,
     limit: usize,
     budget: &Budget,
 ) -> Vec<Detail> {

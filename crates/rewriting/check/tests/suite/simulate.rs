@@ -1,7 +1,7 @@
 //! The simulator on instances of rewriting systems: whatever its input, its trace is a run of the instance.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::interpreter::{Effect, Interpreter};
+use paramcheck_driver::interpreter::{CommandInterpreter, Effect};
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{End, Settings, Trace};
 use paramcheck_rewriting_test_support::random;
@@ -15,24 +15,24 @@ fn session<T: Send>(
     text: &str,
     size: usize,
     seed: u64,
-    run: impl FnOnce(&mut Interpreter) -> T + Send,
+    run: impl FnOnce(&mut CommandInterpreter) -> T + Send,
 ) -> Option<T> {
     let selected = instances(&*model(text, &Settings::default()), size)?;
     let budget = Budget::unlimited();
     let result = with_simulator(&*selected, &budget, |simulator| {
-        run(&mut Interpreter::new(simulator, selected.properties(), seed, &budget))
+        run(&mut CommandInterpreter::new(simulator, selected.properties(), seed, &budget))
     });
     Some(result.unwrap())
 }
 
-fn enter(interpreter: &mut Interpreter, line: &str) -> String {
+fn enter(interpreter: &mut CommandInterpreter, line: &str) -> String {
     match interpreter.execute_line(line) {
         Effect::Show(text) => text,
         other => panic!("{line}: {other:?}"),
     }
 }
 
-fn saved(interpreter: &mut Interpreter) -> Trace {
+fn saved(interpreter: &mut CommandInterpreter) -> Trace {
     match interpreter.execute_line("save x.json") {
         Effect::Save { trace, .. } => *trace,
         other => panic!("{other:?}"),

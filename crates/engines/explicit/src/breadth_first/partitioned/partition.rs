@@ -9,7 +9,7 @@ use super::tally::Tally;
 use crate::breadth_first::exploration::{Seen, WORDS_PER_CHECK, WORK_PER_CHECK, flow};
 use crate::breadth_first::visited::{Bucket, Last, Visited, last};
 use crate::cluster::{self, Checkpoints, Parcel, Shape};
-use crate::system::{Goal, State, TransitionSystem};
+use crate::system::{State, StateGoal, TransitionSystem};
 
 /// A worker sends one word per `ROUND_FRACTION` stored states in each round, within the two bounds below.
 /// Larger rounds are fewer and use the cache better, but take more memory.
@@ -92,7 +92,7 @@ impl<S: State> Partition<S> {
     pub(super) fn expand<T: TransitionSystem<State = S>>(
         &mut self,
         system: &T,
-        goals: &[Goal<'_, S>],
+        goals: &[StateGoal<'_, S>],
         level: usize,
         shape: Shape,
         keeps: bool,

@@ -83,11 +83,11 @@ fn small() -> Graph<[u64; 1]> {
     Graph::new(3, 60, 3, 1)
 }
 
-fn goals<S: State>() -> Vec<Goal<'static, S>> {
+fn goals<S: State>() -> Vec<StateGoal<'static, S>> {
     vec![
-        Goal::of_dead(|_| true),
-        Goal::new(|state: &S, _| Some(state.hash() % 41 == 1)),
-        Goal::new(|state: &S, _| (state.hash() % 53 != 1).then_some(false)),
+        StateGoal::of_dead(|_| true),
+        StateGoal::new(|state: &S, _| Some(state.hash() % 41 == 1)),
+        StateGoal::new(|state: &S, _| (state.hash() % 53 != 1).then_some(false)),
     ]
 }
 

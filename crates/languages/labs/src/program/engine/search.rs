@@ -8,7 +8,7 @@ use paramcheck_explicit::monitor::{Avoids, Monitor};
 use paramcheck_explicit::product::Product;
 use paramcheck_explicit::result::{Fault, Incomplete, Limits, Report, Run, SearchResult};
 use paramcheck_explicit::safety::bad_prefix;
-use paramcheck_explicit::system::{Goal, Packed, State, TransitionSystem};
+use paramcheck_explicit::system::{Packed, State, StateGoal, TransitionSystem};
 use paramcheck_temporal::letter::holds;
 use paramcheck_temporal::system::End;
 
@@ -124,14 +124,14 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
 }
 
 fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
-    let goal = Goal::new(|state, _| Some(condition(space, state) != Ok(true)));
+    let goal = StateGoal::new(|state, _| Some(condition(space, state) != Ok(true)));
     reach(space, goal.weighing(atoms.size() / PARTS_PER_WEIGHT), limits, |run| refuted(space, run))
 }
 
 /// Searches for a nearest state without steps in which some agent has not terminated.
 pub(super) fn deadlock(space: &Space<'_>, limits: &Limits<'_>) -> Found {
     let machine = space.machine;
-    let goal = Goal::of_dead(|state: &Packed| {
+    let goal = StateGoal::of_dead(|state: &Packed| {
         !machine.is_terminated(&PackedCells { layout: &machine.layout, words: state.words() })
     });
     let report = reach(space, goal, limits, |run| SearchResult::Violated(Run { end: End::Stops, ..run }));
@@ -141,7 +141,7 @@ pub(super) fn deadlock(space: &Space<'_>, limits: &Limits<'_>) -> Found {
 /// Searches for a nearest state that satisfies `goal`. `verdict` judges the run to it.
 fn reach(
     space: &Space<'_>,
-    goal: Goal<'_, Packed>,
+    goal: StateGoal<'_, Packed>,
     limits: &Limits<'_>,
     verdict: impl FnOnce(Run) -> SearchResult,
 ) -> Report {

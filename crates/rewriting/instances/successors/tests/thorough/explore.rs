@@ -7,7 +7,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::{End, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::Limits;
-use paramcheck_explicit::system::{Goal, Wide};
+use paramcheck_explicit::system::{StateGoal, Wide};
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
@@ -209,9 +209,9 @@ fn compare_distances(net: &Net, plain: &Plain, name: &str) {
     let unlimited = Budget::unlimited();
     let system = NetSystem::<Wide>::new(net, &layout, &unlimited).unwrap();
     let some = plain.distances.iter().step_by(plain.distances.len().div_ceil(MAX_COMPARED));
-    let goals = some.clone().map(|(marking, _)| -> Goal<'_, Wide> {
+    let goals = some.clone().map(|(marking, _)| -> StateGoal<'_, Wide> {
         let state: Wide = layout.pack(&marking.iter().map(|&state| StateId::new(state)).collect());
-        Goal::new(move |other, _| Some(*other == state)).optional()
+        StateGoal::new(move |other, _| Some(*other == state)).optional()
     });
     let goals: Vec<_> = goals.collect();
     let found = explore(&system, &goals, &Limits::new(&unlimited));

@@ -26,11 +26,11 @@ const MAX_NET: usize = 10_000;
 /// The caches for one system.
 #[derive(Default)]
 pub(super) struct Memory {
-    instances: RefCell<FxHashMap<RewritingTree, Rc<Instance>>>,
+    instances: RefCell<FxHashMap<RewritingTree, Rc<SearchedInstance>>>,
 }
 
 /// An instance that is searched for invariants.
-pub(super) struct Instance {
+pub(super) struct SearchedInstance {
     pub(super) net: Net,
     /// For each kind, the number of searches so far and the catalog of all invariants of that kind.
     searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalog>)>>,
@@ -43,14 +43,14 @@ impl Memory {
         system: &System,
         tree: &RewritingTree,
         budget: &Budget,
-    ) -> Result<Rc<Instance>, NotUnfolded> {
+    ) -> Result<Rc<SearchedInstance>, NotUnfolded> {
         let mut instances = self.instances.borrow_mut();
         if let Some(known) = instances.get(tree) {
             return Ok(Rc::clone(known));
         }
         let net = try_unfold(system, tree, usize::MAX, budget)?;
         let is_small = net.place_count() + net.transitions().len() + net.member_count() <= MAX_NET;
-        let instance = Rc::new(Instance { net, searched: RefCell::default() });
+        let instance = Rc::new(SearchedInstance { net, searched: RefCell::default() });
         if is_small {
             if instances.len() == MAX_INSTANCES {
                 instances.clear();
@@ -61,7 +61,7 @@ impl Memory {
     }
 }
 
-impl Instance {
+impl SearchedInstance {
     /// See [`refute::find`].
     pub(super) fn refute(
         &self,

@@ -8,7 +8,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::pack::{Condition, Cubes, Layout, Value};
-use paramcheck_explicit::system::{Goal, State};
+use paramcheck_explicit::system::{State, StateGoal};
 use paramcheck_rewriting_rules::error::{Comparison, ErrorFormula};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
@@ -28,14 +28,16 @@ pub(crate) fn goal<'a, S: State>(
     net: &'a Net,
     layout: &'a Layout,
     formula: &ErrorFormula,
-) -> Goal<'a, S> {
+) -> StateGoal<'a, S> {
     match FastCheck::new(system, net, layout, formula) {
-        Some(fast) if implies_dead(formula) => Goal::of_dead(move |state| fast.holds(layout, state, true)),
-        Some(fast) => Goal::new(move |state, is_dead| Some(fast.holds(layout, state, is_dead))),
+        Some(fast) if implies_dead(formula) => {
+            StateGoal::of_dead(move |state| fast.holds(layout, state, true))
+        }
+        Some(fast) => StateGoal::new(move |state, is_dead| Some(fast.holds(layout, state, is_dead))),
         None => {
             let check = ErrorCheck::new(system, net, formula);
             let must_be_dead = implies_dead(formula);
-            let goal = Goal::new(move |state, is_dead| match must_be_dead && !is_dead {
+            let goal = StateGoal::new(move |state, is_dead| match must_be_dead && !is_dead {
                 true => Some(false),
                 false => check.holds(net, &layout.unpack(state)),
             });
@@ -64,9 +66,13 @@ pub fn implies_dead(formula: &ErrorFormula) -> bool {
 }
 
 /// The goal of terminations: dead markings in which all components are in final states.
-pub(crate) fn termination<'a, S: State>(system: &'a System, net: &'a Net, layout: &'a Layout) -> Goal<'a, S> {
+pub(crate) fn termination<'a, S: State>(
+    system: &'a System,
+    net: &'a Net,
+    layout: &'a Layout,
+) -> StateGoal<'a, S> {
     let may_rest = MayRest::new(system, net);
-    Goal::of_dead(move |state| may_rest.holds(layout, state))
+    StateGoal::of_dead(move |state| may_rest.holds(layout, state))
 }
 
 /// The final states of the components.

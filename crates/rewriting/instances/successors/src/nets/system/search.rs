@@ -12,7 +12,7 @@ use paramcheck_explicit::best_first::{Directed, best_first};
 use paramcheck_explicit::breadth_first::{End, Step, breadth_first, explore};
 use paramcheck_explicit::pack::Layout;
 use paramcheck_explicit::result::{Incomplete, Limits};
-use paramcheck_explicit::system::{Goal, Packed, State};
+use paramcheck_explicit::system::{Packed, State, StateGoal};
 use paramcheck_explicit::with_width;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::system::System;
@@ -175,7 +175,7 @@ fn explore_as<S: State>(
     let symmetry = symmetry.transpose()?.filter(|symmetry| !symmetry.families().is_empty());
     let families = symmetry.as_ref().map_or_else(Vec::new, |symmetry| symmetry.families().to_vec());
     let plain = NetSystem::<S>::new(net, layout, budget)?.within(limits.max_states);
-    let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(errors.len() + 1);
+    let mut goals: Vec<StateGoal<'_, S>> = Vec::with_capacity(errors.len() + 1);
     for formula in errors {
         budget.check()?;
         let goal = goal(system, net, layout, formula);
@@ -191,7 +191,7 @@ fn explore_as<S: State>(
 /// Runs the engine. The first `errors` goals are errors; one that may follow is termination.
 fn run<S: State>(
     system: &NetSystem<'_, S>,
-    goals: &[Goal<'_, S>],
+    goals: &[StateGoal<'_, S>],
     errors: usize,
     limits: &Limits<'_>,
 ) -> NetExploration {

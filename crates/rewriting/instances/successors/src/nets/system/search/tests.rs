@@ -28,7 +28,7 @@ fn search(
 ) -> NetExploration {
     let layout = Layout::of_net(net);
     let limits = Limits { max_states, ..Limits::new(budget) };
-    let goals: [Goal<'_, Wide>; 1] = [Goal::new(|state: &Wide, _| goal(&layout.unpack(state)))];
+    let goals: [StateGoal<'_, Wide>; 1] = [StateGoal::new(|state: &Wide, _| goal(&layout.unpack(state)))];
     let Ok(system) = NetSystem::new(net, &layout, budget) else {
         return NetExploration::withdrawn(budget.check().unwrap_err(), 1, &limits);
     };
