@@ -225,7 +225,8 @@ fn after_operand<'a, 'f, V: Vocabulary, T>(
             (Next::List(level, build), _) => Node::List(level, vec![left], build),
             (Next::Left(level, build) | Next::Right(level, build), _) => Node::Binary(level, left, build),
             (Next::Postfix(build), _) => {
-                (input, operand) = (rest, (start, build(left, rest.span_from(start))));
+                input = rest;
+                operand = (start, build(left, rest.span_from(start)));
                 continue;
             }
             (Next::End, _) => {

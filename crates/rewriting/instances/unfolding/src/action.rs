@@ -62,10 +62,7 @@ impl FairAction {
             return FairAction { strength: fairness.of([Subject::Action(case.action)]), steps };
         }
 
-        let named = |variable| {
-            &step.moves
-                [interaction.participants.iter().take_while(|participant| participant.1 != variable).count()]
-        };
+        let named = |variable| &step.moves[interaction.position_of(variable)];
         let class = fairness.class(system, (step.rule, id), |variable| type_of(named(variable)));
         let steps = match class.union {
             Some((union, variable)) => {

@@ -357,7 +357,8 @@ impl<'a> Trees<'a> {
         let mut chain = chain.clone();
         if self.bounds.contains(&rule.head) && !chain.passed.contains(&rule.head) {
             chain.passed.push(rule.head);
-            (chain.begin, chain.since) = (top, top);
+            chain.begin = top;
+            chain.since = top;
         }
 
         let key = (frame.predicate, chain.arguments);

@@ -397,21 +397,30 @@ impl Net {
 
     /// Whether some [step](Net::steps) has a move that is `wanted`. Choices are not listed for this.
     pub fn enables_move(&self, marking: &Marking, wanted: impl Fn(&Move) -> bool) -> bool {
+        if self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted)) {
+            return true;
+        }
+
         let is_ready = |local_move: &Move| marking[local_move.component] == local_move.from;
-        self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted))
-            || self.roles().iter().any(|roles| {
-                let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
-                moves.filter(|local_move| wanted(local_move) && is_ready(local_move)).any(|candidate| {
-                    let with_it = roles.such_that(|id, one| {
-                        if id == candidate.component {
-                            one == Some(candidate)
-                        } else {
-                            one.is_none_or(is_ready)
-                        }
-                    });
-                    with_it.count() > 0
-                })
-            })
+        for roles in self.roles() {
+            for (_, candidate) in roles.members.iter().flat_map(|member| &member.moves) {
+                if !wanted(candidate) || !is_ready(candidate) {
+                    continue;
+                }
+
+                let choices = roles.such_that(|id, taken| {
+                    if id == candidate.component {
+                        taken == Some(candidate)
+                    } else {
+                        taken.is_none_or(is_ready)
+                    }
+                });
+                if choices.count() > 0 {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// The marking after `transition`, or `None` if that is not enabled.

@@ -63,7 +63,8 @@ fn print_tree(system: &System, tree: &RewritingTree) -> String {
             match tree.nodes.get(child) {
                 // Children come after their parents, so this ends.
                 Some(next) if next.rule == node.rule && next.initial == node.initial && child > position => {
-                    (position, node) = (child, next);
+                    position = child;
+                    node = next;
                     repetitions += 1;
                 }
                 _ => break,

@@ -71,12 +71,12 @@ pub struct Lowered {
 /// Lowers a syntax tree, with these values for its constants. This function is total.
 pub fn lower(model: &ast::Model, constants: &Constants) -> Lowered {
     let mut diagnostics = Vec::new();
-    let mut protocol = passes(model, constants, &[], &mut diagnostics);
+    let mut protocol = passes(model, constants, &[], &mut diagnostics).ok();
 
     // All history variables have been checked, but instances need only those that a property reads.
     if let Some(unread) = protocol.as_ref().map(history::unread).filter(|unread| !unread.is_empty()) {
         diagnostics.clear();
-        protocol = passes(model, constants, &unread, &mut diagnostics);
+        protocol = passes(model, constants, &unread, &mut diagnostics).ok();
     }
 
     diagnostics.sort_by_key(Diagnostic::span);
@@ -117,41 +117,65 @@ fn relocated(error: Diagnostic, span: Span) -> Diagnostic {
     Diagnostic { help: error.help, ..Diagnostic::new(error.code, error.message, span, "") }
 }
 
+/// The failure of a pass, whose errors are in the report.
+struct Reported;
+
+/// Fails if an earlier pass has reported an error.
+fn require_valid(report: &[Diagnostic]) -> Result<(), Reported> {
+    if report.iter().any(Diagnostic::is_error) { Err(Reported) } else { Ok(()) }
+}
+
+/// Moves the error of a pass to the report.
+fn or_report<T>(result: Result<T, Diagnostic>, report: &mut Vec<Diagnostic>) -> Result<T, Reported> {
+    result.map_err(|error| {
+        report.push(error);
+        Reported
+    })
+}
+
 /// Runs all passes. The definitions that are `unread` get no history variable.
 fn passes(
     model: &ast::Model,
     constants: &Constants,
     unread: &[String],
     report: &mut Vec<Diagnostic>,
-) -> Option<Protocol> {
-    let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
-    let mut written = expand_shape(model).map_err(|error| report.push(error)).ok()?;
+) -> Result<Protocol, Reported> {
+    // The architecture, with the components that represent numbers.
+    let mut written = or_report(expand_shape(model), report)?;
     temporal::resolve_bare_conditions(&mut written);
-    let extension = passive::Extension::new(&written).map_err(|error| report.push(error)).ok()?;
+    let extension = or_report(passive::Extension::new(&written), report)?;
     let model = extension.model();
     let architecture = extension.architecture(&model);
     let about_rules = lint::architecture(&model, architecture.diagnostics);
     let Some(system) = architecture.system else {
         report.extend(about_rules);
-        return None;
+        return Err(Reported);
     };
 
+    // The declarations.
     let mut protocol = declarations::declare(&model, system, &extension, constants, report);
-    is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
+    require_valid(report)?;
+    steps::check_definitions(&model, &protocol, report);
+    require_valid(report)?;
+
+    // The steps. History variables are declared before them, and their updates are added afterwards.
     let mut histories = Vec::new();
     for definition in items!(model, Definition).filter(|definition| !unread.contains(&definition.name.text)) {
-        let declared = is_valid(report).then(|| history::declare(&mut protocol, definition))?;
-        histories.extend(declared.map_err(|error| report.push(error)).ok()?);
+        histories.extend(or_report(history::declare(&mut protocol, definition), report)?);
+    }
+    steps::lower(&model, &mut protocol, report);
+    require_valid(report)?;
+    for history in histories {
+        or_report(history.record(&mut protocol), report)?;
     }
 
-    is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
-    for history in histories {
-        is_valid(report).then(|| report.extend(history.record(&mut protocol).err()))?;
-    }
-    is_valid(report).then(|| report.extend(extension.admit_initial_values(&mut protocol).err()))?;
-    is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
-    is_valid(report).then(|| report.extend(assumptions::check_counters(&protocol).err()))?;
-    protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
+    // The constraints on instances.
+    or_report(extension.admit_initial_values(&mut protocol), report)?;
+    or_report(assumptions::lower(&model, &mut protocol), report)?;
+    or_report(assumptions::check_counters(&protocol), report)?;
+
+    // Fairness, liveness properties and hints, whose errors are reported together.
+    protocol.fairness = temporal::fairness(&model, &protocol, report);
     for written in items!(model, Response) {
         match temporal::ideal_response(&protocol, written) {
             Ok((response, warnings)) => {
@@ -161,13 +185,15 @@ fn passes(
             Err(error) => report.push(error),
         }
     }
-
     protocol.hints = hints::lower(&model, &protocol, report);
-    let warnings = is_valid(report).then(|| lint::declarations(&model, &protocol))?;
-    encoding::protocol(&mut protocol).map_err(|error| report.push(error)).ok()?;
+    require_valid(report)?;
+
+    // Warnings are about the model as written, so they are computed before numbers are encoded.
+    let warnings = lint::declarations(&model, &protocol);
+    or_report(encoding::protocol(&mut protocol), report)?;
     report.extend(about_rules);
     report.extend(warnings);
-    Some(protocol)
+    Ok(protocol)
 }
 
 /// Returns the hint `did you mean …?` if one of `names` resembles `name`.
@@ -175,7 +201,11 @@ fn did_you_mean<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Opt
     /// The maximum number of names to compare, which keeps the time linear if there are many errors.
     const MAX_COMPARED: usize = 2_000;
     let names: Vec<_> = names.into_iter().take(MAX_COMPARED + 1).collect();
-    let near = (names.len() <= MAX_COMPARED && name.len() < 100).then(|| nearest(name, names))??;
+    if names.len() > MAX_COMPARED || name.len() >= 100 {
+        return None;
+    }
+
+    let near = nearest(name, names)?;
     Some(format!("did you mean `{near}`?"))
 }
 

@@ -153,11 +153,7 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
             let interaction = &instance.interactions[id];
             let rule = instance.net.tree().nodes[interaction.node].rule;
             let written = &system.rules[rule].interactions[interaction.written];
-            let named = |variable| {
-                interaction.participants
-                    [written.participants.iter().take_while(|named| named.1 != variable).count()]
-                .component
-            };
+            let named = |variable| interaction.participants[written.position_of(variable)].component;
             let class = fairness
                 .class(system, (rule, interaction.written), |variable| instance.type_of(named(variable)));
 

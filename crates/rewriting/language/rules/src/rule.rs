@@ -181,6 +181,15 @@ impl Interaction {
         !self.quantified.is_empty()
     }
 
+    /// Returns the position of `variable` among the named participants.
+    ///
+    /// # Panics
+    /// The interaction does not name it.
+    pub fn position_of(&self, variable: VariableId) -> usize {
+        let position = self.participants.iter().position(|(_, named)| *named == variable);
+        position.unwrap_or_else(|| unreachable!("the interaction names the variable"))
+    }
+
     /// Returns the `some` participants in source order.
     pub fn picked(&self) -> impl Iterator<Item = &Quantified> {
         self.quantified.iter().filter(|quantified| quantified.quantifier == Quantifier::Some)

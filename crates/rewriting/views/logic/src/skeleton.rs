@@ -65,7 +65,8 @@ impl Skeleton {
         };
         let mut classes: IndexVec<TypeId, _> = IndexVec::new();
         for (id, rule) in original.rules.indices().zip(system.rules.iter_mut()) {
-            (rule.interactions, rule.patterns) = (IndexVec::new(), Vec::new());
+            rule.interactions = IndexVec::new();
+            rule.patterns = Vec::new();
             for atom in &mut rule.atoms {
                 let rule::Atom::Instance(atom) = atom else { continue };
                 let relations = local.iter().filter(|(.., uses)| uses.contains(&(id, vec![atom.variable])));

@@ -18,7 +18,7 @@ use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::rule::{Atom, PredicateId, RuleId};
 use rustc_hash::FxHashMap;
 
-use self::tasks::{Key, QuantifiedInteractions, Task};
+use self::tasks::{Key, QuantifiedInteractions};
 use self::value::{Scale, Summary, Value};
 use super::base::Interner;
 use super::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
@@ -214,7 +214,8 @@ impl QuantifiedInteractions<'_> {
         let is_first =
             |variable| atoms.iter().position(|atom: &Atom| atom.variables().contains(&variable)) == atom;
 
-        let factor = |task: &Task| {
+        let mut factors = Vec::with_capacity(self.tasks[rule].len());
+        for task in &self.tasks[rule] {
             let key = atom.and_then(|atom| task.below[atom]);
             let mut values = key.map_or_else(|| vec![Value::NEUTRAL], |key| below[key].clone());
             for (variable, Bound { component, weigh }) in variables.iter().zip(bound) {
@@ -234,9 +235,9 @@ impl QuantifiedInteractions<'_> {
                 contributions.extend((!must).then_some(Value::NEUTRAL));
                 values = scale.times(&values, &contributions);
             }
-            values
-        };
-        self.tasks[rule].iter().map(factor).collect()
+            factors.push(values);
+        }
+        factors
     }
 
     /// Computes the summary of the head of `rule` from the products over all atoms. Also returns whether there is a *hit*:

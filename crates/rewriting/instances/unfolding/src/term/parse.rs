@@ -153,7 +153,8 @@ impl<'a> Parser<'a> {
         if self.take(Symbol::Dot).is_some() {
             let what = format!("the number of a rule of `{word}`");
             let (place, digits) = self.expect(TokenKind::Number, &what, || rules_of(system, named))?;
-            (span, number) = (span.to(place), Some(digits));
+            span = span.to(place);
+            number = Some(digits);
         }
 
         let error = |message, label: &str| Err(problem(message, span, label).help(rules()));

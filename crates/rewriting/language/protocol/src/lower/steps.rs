@@ -468,18 +468,21 @@ impl<'a> Lowerer<'a> {
 
     fn state(&self, owner: TypeId, name: &Ident) -> Lowering<StateId> {
         self.states_of(owner, name.span)?;
+        if let Some(&state) = self.state_ids.get(&(owner, name.text.as_str())) {
+            return Ok(state);
+        }
+
         let ty = &self.scope.protocol.architecture.types[owner];
-        self.state_ids.get(&(owner, name.text.as_str())).copied().ok_or_else(|| {
-            let help = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
-            let help = help.or_else(|| {
-                let mut names = ty.states.iter().map(|state| &state.name);
-                (ty.states.len() <= MAX_LISTED)
-                    .then(|| format!("the states of `{}` are `{}`", ty.name, names.join("`, `")))
-            });
-            let message = format!("`{}` has no state `{}`", ty.name, name.text);
-            Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "unknown state")
-                .help(help.unwrap_or_else(|| "add it to the `states` statement".to_owned()))
-        })
+        let states = ty.states.iter().map(|state| state.name.as_str()).collect_vec();
+        let help = match did_you_mean(&name.text, states.iter().copied()) {
+            Some(near) => near,
+            None if states.len() <= MAX_LISTED => {
+                format!("the states of `{}` are `{}`", ty.name, states.join("`, `"))
+            }
+            None => "add it to the `states` statement".to_owned(),
+        };
+        let message = format!("`{}` has no state `{}`", ty.name, name.text);
+        Err(Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "unknown state").help(help))
     }
 
     fn state_set(&self, owner: TypeId, set: &StateSet) -> Lowering<Vec<StateId>> {

@@ -53,15 +53,16 @@ pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diag
     declarations.fairness
 }
 
+/// Returns an action as a subject, with the type of its first component.
+fn action_subject(protocol: &Protocol, id: ActionId) -> (Subject, Option<TypeId>) {
+    let types = protocol.actions[id].parameters.iter().map(|parameter| &parameter.ty);
+    let first = types.filter(|ty| !protocol.is_passive(ty)).find_map(|ty| ty.component());
+    (Subject::Action(id.index()), first)
+}
+
 /// Returns the subjects of an item other than `*`.
 fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
-    let action = |id: ActionId| {
-        let parameters = protocol.actions[id].parameters.iter();
-        let first = parameters
-            .filter(|parameter| !protocol.is_passive(&parameter.ty))
-            .find_map(|parameter| parameter.ty.component());
-        (Subject::Action(id.index()), first)
-    };
+    let action = |id| action_subject(protocol, id);
     let port_of = |owner: TypeId, port| {
         protocol.transitions_on(owner, port).next().map(|_| (Subject::Port(owner, port), Some(owner)))
     };
@@ -141,33 +142,28 @@ fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowerin
 
 /// Resolves the name of a port, or else of an action.
 fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
-    let ports = || protocol.architecture.ports.enumerate();
-    let port = ports().find(|(_, known)| **known == name.text).map(|(port, _)| Selector::Port(owner, port));
-    port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
-        let actions =
-            protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
-        let all = ports().map(|(_, port)| port).chain(actions).collect_vec();
-        let names = || all.iter().map(|name| name.as_str());
-        let help = did_you_mean(&name.text, names());
-        Diagnostic::new(
-            &errors::UNKNOWN_PORT,
-            format!("unknown action or port `{}`", name.text),
-            name.span,
-            "",
-        )
-        .help(match help {
-            _ if protocol.architecture.types.iter().any(|ty| ty.state_named(&name.text).is_some()) => {
-                format!("`{}` is a state, but a step is identified by its action or its port", name.text)
-            }
-            Some(help) => help,
-            None => names().next().map_or("the model has no `action` and no port".to_owned(), |_| {
-                format!(
-                    "use the name of an `action` or of a port, such as `{}`",
-                    names().take(4).join("`, `")
-                )
-            }),
-        })
-    })
+    let system = &protocol.architecture;
+    if let Some((port, _)) = system.ports.enumerate().find(|(_, known)| **known == name.text) {
+        return Ok(Selector::Port(owner, port));
+    }
+    if let Some(action) = action_named(protocol, &name.text) {
+        return Ok(Selector::Action(owner, action));
+    }
+
+    let actions = protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
+    let names = system.ports.iter().chain(actions).map(String::as_str).collect_vec();
+    let help = if system.types.iter().any(|ty| ty.state_named(&name.text).is_some()) {
+        format!("`{}` is a state, but a step is identified by its action or its port", name.text)
+    } else if let Some(near) = did_you_mean(&name.text, names.iter().copied()) {
+        near
+    } else if names.is_empty() {
+        "the model has no `action` and no port".to_owned()
+    } else {
+        format!("use the name of an `action` or of a port, such as `{}`", names.iter().take(4).join("`, `"))
+    };
+
+    let message = format!("unknown action or port `{}`", name.text);
+    Err(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, "").help(help))
 }
 
 /// Lowers a liveness property whose sides are conditions. Returns it with its warnings.
@@ -261,67 +257,69 @@ pub fn lower_ltl(
     protocol: &Protocol,
     definition: &PropertyDefinition,
 ) -> Result<(Ltl, Vec<Diagnostic>), Diagnostic> {
-    let component = |numbered: &written::Component| {
-        Ok::<_, Diagnostic>(Component {
-            component_type: component_type(protocol, &numbered.component_type)?,
-            number: numbered.number,
-            span: numbered.span,
-        })
-    };
-    let step = |kind, port: &written::Port| {
-        let owner = match &port.owner {
-            written::Owner::Any => Owner::Any,
-            written::Owner::Type(name) => Owner::Type(component_type(protocol, name)?),
-            written::Owner::Component(numbered) => Owner::Component(component(numbered)?),
-        };
-        let selector = selector(protocol, owner, &port.name)?;
-        if matches!(selector, Selector::Port(..)) && action_named(protocol, &port.name.text).is_some() {
-            let message = format!("`{}` is both a port and an action", port.name.text);
-            return Err(Diagnostic::new(&HIDDEN_NAME, message, port.name.span, "ambiguous")
-                .help("rename one of them"));
-        }
-        check_owner(protocol, selector, &port.name)?;
-        Ok(Atom::Step(kind, selector))
-    };
-
     let scope = RefCell::new(Scope::new(protocol));
-    let atom = |atom: &PropertyAtom| match atom {
-        PropertyAtom::Condition(condition) => {
-            let mut scope = scope.borrow_mut();
-            scope.enter(Context::Property);
-            let ideal = scope.condition(condition)?;
-            encoding::condition(protocol, &ideal, &[])
-                .map(Atom::Condition)
-                .map_err(|error| relocated(error, condition.span))
-        }
-        PropertyAtom::State(numbered, name) => {
-            let numbered = component(numbered)?;
-            let ty = &protocol.architecture.types[numbered.component_type];
-            ty.state_named(&name.text).map(|state| Atom::State(numbered, state)).ok_or_else(|| {
-                Diagnostic::new(
-                    &errors::UNKNOWN_STATE,
-                    format!("`{}` has no state `{}`", ty.name, name.text),
-                    name.span,
-                    "",
-                )
-                .help(
-                    did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()))
-                        .unwrap_or_else(|| {
-                            "to test variables, quantify, as in `(exists p in Node: p.flag)`".to_owned()
-                        }),
-                )
-            })
-        }
-        PropertyAtom::Did(port) => step(Kind::Last, port),
-        PropertyAtom::Can(port) => step(Kind::State, port),
-        PropertyAtom::Fires(port) => step(Kind::Step, port),
-        PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
-    };
-
+    let atom = |written: &PropertyAtom| ltl_atom(&mut scope.borrow_mut(), written);
     let formula = definition
         .formula
         .try_map(&mut |written| atom(written).map(Formula::Atom), &mut |observation| atom(observation))?;
     let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;
     let ltl = Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula };
     Ok((ltl, scope.into_inner().warnings))
+}
+
+fn ltl_atom(scope: &mut Scope<'_>, atom: &PropertyAtom) -> Lowering<Atom> {
+    let protocol = scope.protocol;
+    match atom {
+        PropertyAtom::Condition(condition) => {
+            scope.enter(Context::Property);
+            let ideal = scope.condition(condition)?;
+            encoding::condition(protocol, &ideal, &[])
+                .map(Atom::Condition)
+                .map_err(|error| relocated(error, condition.span))
+        }
+        PropertyAtom::State(component, name) => state_atom(protocol, component, name),
+        PropertyAtom::Did(port) => step_atom(protocol, Kind::Last, port),
+        PropertyAtom::Can(port) => step_atom(protocol, Kind::State, port),
+        PropertyAtom::Fires(port) => step_atom(protocol, Kind::Step, port),
+        PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
+    }
+}
+
+/// Lowers an atom such as `Node#1.busy`.
+fn state_atom(protocol: &Protocol, component: &written::Component, name: &Ident) -> Lowering<Atom> {
+    let component = numbered_component(protocol, component)?;
+    let ty = &protocol.architecture.types[component.component_type];
+    if let Some(state) = ty.state_named(&name.text) {
+        return Ok(Atom::State(component, state));
+    }
+
+    let message = format!("`{}` has no state `{}`", ty.name, name.text);
+    let near = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
+    let help = near.as_deref().unwrap_or("to test variables, quantify, as in `(exists p in Node: p.flag)`");
+    Err(Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "").help(help))
+}
+
+/// Lowers an atom about the steps of a port or an action.
+fn step_atom(protocol: &Protocol, kind: Kind, port: &written::Port) -> Lowering<Atom> {
+    let owner = match &port.owner {
+        written::Owner::Any => Owner::Any,
+        written::Owner::Type(name) => Owner::Type(component_type(protocol, name)?),
+        written::Owner::Component(component) => Owner::Component(numbered_component(protocol, component)?),
+    };
+
+    let selector = selector(protocol, owner, &port.name)?;
+    if matches!(selector, Selector::Port(..)) && action_named(protocol, &port.name.text).is_some() {
+        let message = format!("`{}` is both a port and an action", port.name.text);
+        return Err(
+            Diagnostic::new(&HIDDEN_NAME, message, port.name.span, "ambiguous").help("rename one of them")
+        );
+    }
+    check_owner(protocol, selector, &port.name)?;
+    Ok(Atom::Step(kind, selector))
+}
+
+/// Resolves a name such as `Node#1`.
+fn numbered_component(protocol: &Protocol, written: &written::Component) -> Lowering<Component> {
+    let component_type = component_type(protocol, &written.component_type)?;
+    Ok(Component { component_type, number: written.number, span: written.span })
 }

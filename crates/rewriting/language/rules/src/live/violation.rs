@@ -270,13 +270,17 @@ impl Violation {
             return system.rules[rule].variables[variable].types.iter().map(whole).collect();
         };
 
-        let never = exclusions.iter().filter_map(|exclusion| match exclusion {
-            Exclusion::Local { rule: other, conditions } if *other == rule && conditions.len() == 1 => {
-                Some(&conditions[0].1).filter(|_| conditions[0].0 == atom.variable)
+        // An exclusion about this variable alone lists states that its component never has.
+        let mut never = Vec::new();
+        for exclusion in exclusions {
+            if let Exclusion::Local { rule: other, conditions } = exclusion
+                && *other == rule
+                && let [(only, places)] = &conditions[..]
+                && *only == variable
+            {
+                never.push(places);
             }
-            _ => None,
-        });
-        let never = never.collect_vec();
+        }
 
         let ty = &system.types[atom.component];
         let is_in = |places: &Places, state: StateId| places.binary_search(&(atom.component, state)).is_ok();
@@ -417,7 +421,7 @@ fn fair_typings(
     let mut typings = types.multi_cartesian_product().take(MAX_TYPINGS).collect_vec();
     let count = typings.len();
     typings.retain(|types| {
-        let type_of = |variable| types[named.iter().take_while(|(_, other)| *other != variable).count()];
+        let type_of = |variable| types[rule.interactions[interaction].position_of(variable)];
         fairness.class(system, (id, interaction), type_of).strength != Strength::Unfair
     });
     let is_all = typings.len() == count && count < MAX_TYPINGS;

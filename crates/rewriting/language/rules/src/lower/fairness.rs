@@ -7,12 +7,12 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashSet;
 
 use crate::codes::errors;
-use crate::component::TypeId;
+use crate::component::{PortId, TypeId};
 use crate::live::fairness::{Declared, Grouping, Subject};
 use crate::live::print::declaration;
 use crate::live::{Fairness, Strength};
 use crate::quantified_interaction::Quantifier;
-use crate::rule::{InteractionId, RuleId};
+use crate::rule::{InteractionId, RuleId, VariableId};
 use crate::system::System;
 use paramcheck_rewriting_syntax::ast::live::{FairItem, FairnessDeclaration, Transitions};
 use paramcheck_rewriting_syntax::ast::{Item, Model};
@@ -107,9 +107,13 @@ impl<'a> Declarations<'a> {
         }
 
         let otherwise = declared.remove(&None).map(|(declared, _)| declared).unwrap_or_default();
-        let all =
-            declared.into_iter().filter_map(|(key, (declared, item))| Some(((key?, declared), (key?, item))));
-        let (mut named, entries): (BTreeMap<_, _>, _) = all.unzip();
+        let mut named = BTreeMap::new();
+        let mut entries = BTreeMap::new();
+        for (key, (declaration, item)) in declared {
+            let Some(subject) = key else { unreachable!("`*` has been removed") };
+            named.insert(subject, declaration);
+            entries.insert(subject, item);
+        }
 
         // The numbers of the unions do not depend on the order of the declarations.
         let unions = named
@@ -175,64 +179,77 @@ impl<'a> Declarations<'a> {
         errors.into_iter().unique_by(Diagnostic::span).collect()
     }
 
-    fn check_unions(&self, system: &System, id: RuleId) -> Option<Diagnostic> {
-        let rule = &system.rules[id];
-        let fairness = &self.fairness;
+    /// Returns the first error in the unions that the interactions of a rule belong to.
+    fn check_unions(&self, system: &System, rule: RuleId) -> Option<Diagnostic> {
         let mut strengths = BTreeMap::new();
-        let problem = |interaction_id: InteractionId, strengths: &mut BTreeMap<_, _>| {
-            let interaction = &rule.interactions[interaction_id];
-            let subjects = |types: &[TypeId], port| {
-                types
-                    .iter()
-                    .filter(|ty| system.types[**ty].transitions_on(port).next().is_some())
-                    .map(|ty| (*ty, port))
-                    .collect_vec()
-            };
-            let named = interaction
-                .participants
-                .iter()
-                .map(|&(port, variable)| subjects(&rule.variables[variable].types, port))
-                .collect_vec();
-            let picked = interaction
-                .picked()
-                .flat_map(|term| subjects(&system.types.indices().collect_vec(), term.port));
-            let union_at = |all: &Vec<_>| {
-                all.iter()
-                    .map(|&(ty, port)| Subject::Port(ty, port))
-                    .find(|subject| fairness.union_of(*subject).is_some())
-            };
-            let united = named.iter().filter_map(union_at).collect_vec();
-            let item = self.entry(*united.last()?)?;
-            let is_divided =
-                |(ty, port)| self.entry(Subject::Port(ty, port)).is_some_and(|entry| entry.each.is_some());
-            if united.len() > 1 {
-                let message =
-                    format!("an interaction of rule {} is in a union by two of its participants", rule.label);
+        let mut interactions = system.rules[rule].interactions.indices();
+        interactions.find_map(|id| self.check_member(system, rule, id, &mut strengths))
+    }
+
+    /// Checks an interaction that may be in a union. `strengths` has the fairness of each union of the rule so far, by its
+    /// number and the variable of its component.
+    fn check_member(
+        &self,
+        system: &System,
+        rule_id: RuleId,
+        id: InteractionId,
+        strengths: &mut BTreeMap<(usize, VariableId), Strength>,
+    ) -> Option<Diagnostic> {
+        let rule = &system.rules[rule_id];
+        let interaction = &rule.interactions[id];
+
+        // Find the possible types of each participant, and the participants by which the interaction is in a union.
+        let mut named_types = Vec::new();
+        let mut subjects = Vec::new();
+        let mut united = Vec::new();
+        for &(port, variable) in &interaction.participants {
+            let types = with_port(system, rule.variables[variable].types.iter().copied(), port);
+            let ports = types.iter().map(|ty| Subject::Port(*ty, port)).collect_vec();
+            united.extend(ports.iter().copied().find(|subject| self.fairness.union_of(*subject).is_some()));
+            subjects.extend(ports);
+            named_types.push(types);
+        }
+        let item = self.entry(*united.last()?)?;
+
+        if united.len() > 1 {
+            let message =
+                format!("an interaction of rule {} is in a union by two of its participants", rule.label);
+            let help = "a step belongs to one action; unite the ports of one participant only";
+            return Some(misuse(item, message, help));
+        }
+
+        // A participant that `some` picks can divide the interaction too.
+        for term in interaction.picked() {
+            let types = with_port(system, system.types.indices(), term.port);
+            subjects.extend(types.into_iter().map(|ty| Subject::Port(ty, term.port)));
+        }
+        if subjects.into_iter().filter_map(|subject| self.entry(subject)).any(|entry| entry.each.is_some()) {
+            let message =
+                format!("`each` divides an interaction of rule {} that is in this union", rule.label);
+            return Some(misuse(item, message, "`each` divides an action, and `|` unites several"));
+        }
+
+        // A union is one action, so it has one kind of fairness, whatever the types of the participants.
+        for types in named_types.into_iter().multi_cartesian_product().take(MAX_TYPINGS) {
+            let type_of = |variable| types[interaction.position_of(variable)];
+            let class = self.fairness.class(system, (rule_id, id), type_of);
+            let Some(union) = class.union else { continue };
+            if *strengths.entry(union).or_insert(class.strength) != class.strength {
+                let help = "an interaction has the strongest fairness of its ports; give the other ports the same or a weaker one";
                 return Some(misuse(
                     item,
-                    message,
-                    "a step belongs to one action; unite the ports of one participant only",
+                    "the members of this union have different kinds of fairness",
+                    help,
                 ));
-            } else if named.iter().flatten().copied().chain(picked).any(is_divided) {
-                let message =
-                    format!("`each` divides an interaction of rule {} that is in this union", rule.label);
-                return Some(misuse(item, message, "`each` divides an action, and `|` unites several"));
             }
-            let differs = named.iter().multi_cartesian_product().take(MAX_TYPINGS).any(|types| {
-                let type_of = |variable| {
-                    types[interaction.participants.iter().take_while(|(_, other)| *other != variable).count()]
-                        .0
-                };
-                let class = fairness.class(system, (id, interaction_id), type_of);
-                class
-                    .union
-                    .is_some_and(|union| *strengths.entry(union).or_insert(class.strength) != class.strength)
-            });
-            let help = "an interaction has the strongest fairness of its ports; give the other ports the same or a weaker one";
-            differs.then(|| misuse(item, "the members of this union have different kinds of fairness", help))
-        };
-        rule.interactions.indices().find_map(|interaction| problem(interaction, &mut strengths))
+        }
+        None
     }
+}
+
+/// Returns those of `types` that have a transition on `port`.
+fn with_port(system: &System, types: impl Iterator<Item = TypeId>, port: PortId) -> Vec<TypeId> {
+    types.filter(|ty| system.types[*ty].transitions_on(port).next().is_some()).collect()
 }
 
 /// Adds a declaration of a subject to an earlier one, or returns the conflict between them.

@@ -169,7 +169,8 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
         let (rest, (parsed, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
-        (input, bound) = (rest, Some(parsed));
+        input = rest;
+        bound = Some(parsed);
     }
     if begins_quantifier(input) {
         let message = "it is unclear whether this quantifier extends over `~>`";

@@ -300,7 +300,9 @@ impl<'r, 'a> Run<'r, 'a> {
                         // A cell with two components, or of a component of the rest, has no key of its own.
                         let components =
                             place.operands().filter(|operand| operand.ty.component().is_some()).count();
-                        (who != GENERIC && components < 2).then_some(()).ok_or(Exit::Unknown)?;
+                        if who == GENERIC || components >= 2 {
+                            return Err(Exit::Unknown);
+                        }
                         self.assumed_value((who, cell), ty)?
                     }
                     Some(ty) => self.read_reference(&cell, ty)?,
@@ -594,21 +596,26 @@ impl<'r, 'a> Run<'r, 'a> {
     }
 
     pub(super) fn execute(&mut self, block: &[Statement]) -> Running<()> {
-        block.iter().try_for_each(|statement| match statement {
-            Statement::Assign { place, value } => self.assign(place, value.as_ref()),
-            Statement::Let(local, value) => match self.value(value) {
-                Err(Exit::Unknown) if self.assumed.is_none() => Ok(_ = self.locals.remove(&local.id)),
-                value => value.map(|value| _ = self.locals.insert(local.id, value)),
-            },
-            Statement::If(condition, then, otherwise) => {
-                let branch = if self.any_value(condition)? != 0 { then } else { otherwise };
-                self.execute(branch)
+        for statement in block {
+            match statement {
+                Statement::Assign { place, value } => self.assign(place, value.as_ref())?,
+                Statement::Let(local, value) => {
+                    match self.value(value) {
+                        Err(Exit::Unknown) if self.assumed.is_none() => self.locals.remove(&local.id),
+                        value => self.locals.insert(local.id, value?),
+                    };
+                }
+                Statement::If(condition, then, otherwise) => {
+                    let branch = if self.any_value(condition)? != 0 { then } else { otherwise };
+                    self.execute(branch)?;
+                }
+                Statement::Fail(..) => return Err(Exit::Fault),
+                Statement::For(local, body) => {
+                    self.sweep(local, &|run| run.execute(body).map(|()| false))?;
+                }
             }
-            Statement::Fail(..) => Err(Exit::Fault),
-            Statement::For(local, body) => {
-                self.sweep(local, &|run| run.execute(body).map(|()| false)).map(drop)
-            }
-        })
+        }
+        Ok(())
     }
 
     fn assign(&mut self, place: &Place, value: Option<&Expr>) -> Running<()> {

@@ -320,7 +320,10 @@ impl Builder<'_> {
     /// Adds to `violation` that `case` never holds. Returns `None` if that cannot be expressed.
     fn avoid(&self, case: &Case, starving: usize, violation: &mut Violation) -> Option<()> {
         let Case { named, rest, premises } = case;
-        (premises.link.is_none() && !premises.is_weakened).then_some(())?;
+        if premises.link.is_some() || premises.is_weakened {
+            return None;
+        }
+
         let bound = named.iter().positions(|party| !self.is_free(party)).collect_vec();
         let others = starving + 1..named.len();
 
@@ -338,7 +341,10 @@ impl Builder<'_> {
                 let states = sources(&named[who]);
                 let is_covered =
                     |place: &(TypeId, _)| place.0 != named[starving].ty || violation.serving.contains(place);
-                states.iter().all(is_covered).then(|| violation.avoided.extend(states))?;
+                if !states.iter().all(is_covered) {
+                    return None;
+                }
+                violation.avoided.extend(states);
             }
             (_, 1, [], _) if starving == SHARED => {
                 let [first, second] = [SHARED, 1].map(|who| sources(&named[who]));

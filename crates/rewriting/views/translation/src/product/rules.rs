@@ -154,10 +154,12 @@ impl<'a> Builder<'a> {
             combinations: 0,
         };
 
-        behavior.ports.iter().for_each(|offer| {
-            builder.add_moves(offer.ty, offer.port, &offer.moves, |from| offer.ready.contains(&from))
-        });
-        protocol.architecture.rules.indices().try_for_each(|rule| builder.adapt_rule(rule, behavior))?;
+        for offer in &behavior.ports {
+            builder.add_moves(offer.ty, offer.port, &offer.moves, |from| offer.ready.contains(&from));
+        }
+        for rule in protocol.architecture.rules.indices() {
+            builder.adapt_rule(rule, behavior)?;
+        }
         builder.add_root(behavior);
 
         if builder.splitter.keeps_arguments {
@@ -170,7 +172,9 @@ impl<'a> Builder<'a> {
         }
 
         let unused = builder.system.types.indices().filter(|ty| builder.system.types[*ty].states.is_empty());
-        unused.collect_vec().into_iter().for_each(|ty| _ = builder.unreachable_state(ty));
+        for ty in unused.collect_vec() {
+            builder.unreachable_state(ty);
+        }
         Ok(builder)
     }
 

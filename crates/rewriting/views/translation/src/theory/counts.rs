@@ -136,13 +136,15 @@ impl Translation<'_> {
     pub(super) fn sum(&mut self, sum: &Expr, local: &Local, body: &Expr) -> Translated<Cases> {
         if local.ty.component().is_none() {
             let (_, summands) = self.for_each(local, |translation| translation.term(body))?;
-            return summands.into_iter().try_fold(only(Term::Constant(0)), |total, summand| {
-                self.then(total, |translation, total| {
-                    translation.then(summand.clone(), |translation, summand| {
-                        translation.arithmetic(Arithmetic::Add, &total, &summand)
+            let mut total = only(Term::Constant(0));
+            for summand in summands {
+                total = self.then(total, |translation, left| {
+                    translation.then(summand.clone(), |translation, right| {
+                        translation.arithmetic(Arithmetic::Add, &left, &right)
                     })
-                })
-            });
+                })?;
+            }
+            return Ok(total);
         } else if body.ty.domain != Domain::Bool {
             return Err(NoTheory::Count { span: Some(sum.span), problem: "ranges over several names" });
         }

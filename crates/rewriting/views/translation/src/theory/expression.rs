@@ -272,19 +272,18 @@ impl Translation<'_> {
 
     /// Names the targets of some references. The result is `None` if one of them is `none`.
     fn elements(&mut self, terms: Vec<Term>) -> Translated<Cases<Option<Vec<Name>>>> {
-        terms.into_iter().try_fold(only(Some(Vec::new())), |cases, term| {
-            self.then(cases, |translation, before| {
+        let mut cases = only(Some(Vec::new()));
+        for term in terms {
+            cases = self.then(cases, |translation, before| {
                 let Some(before) = before else { return Ok(only(None)) };
                 let resolved = translation.resolved(term.clone());
-                translation.then(resolved, |_, term| {
-                    Ok(only(if let Term::Element(name) = term {
-                        Some([&before[..], &[name]].concat())
-                    } else {
-                        None
-                    }))
+                translation.then(resolved, |_, target| {
+                    let Term::Element(name) = target else { return Ok(only(None)) };
+                    Ok(only(Some([&before[..], &[name]].concat())))
                 })
-            })
-        })
+            })?;
+        }
+        Ok(cases)
     }
 
     fn read(&mut self, place: &Place) -> Translated<Cases> {

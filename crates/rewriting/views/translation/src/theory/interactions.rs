@@ -278,7 +278,8 @@ impl Translation<'_> {
                 first.into_iter().cartesian_product(second).filter(|(first, second)| first != second)
             {
                 let mut names = types.iter().map(|_| self.fresh()).collect_vec();
-                (names[first], names[second]) = (both[0].0.0, both[1].0.0);
+                names[first] = both[0].0.0;
+                names[second] = both[1].0.0;
                 let others = (0..names.len()).filter(|at| ![first, second].contains(at));
                 let others = others.map(|at| types[at].iter().map(|ty| (names[at], *ty)).collect_vec());
                 let related = Atom::new(field, names.iter().copied()).within(TRUE);

@@ -46,10 +46,10 @@ impl Renamings<'_> {
         let theory = self.tableau.theory;
         let is_possible = clause.levels[level].iter().all(|(atom, values)| {
             match self.tableau.fact(atom, values, |name| self.image[position(name)]) {
-                Ok(fact) => self
-                    .branch
-                    .decides(theory, fact)
-                    .unwrap_or_else(|| (self.open.push(fact), self.is_listing).1),
+                Ok(fact) => self.branch.decides(theory, fact).unwrap_or_else(|| {
+                    self.open.push(fact);
+                    self.is_listing
+                }),
                 Err(truth) => truth,
             }
         });
@@ -61,7 +61,9 @@ impl Renamings<'_> {
             None => self.found.push(self.open.clone()),
             Some(sort) => {
                 // The number of images grows quickly only for large cubes.
-                (level == 4).then(|| self.tableau.budget.check()).transpose()?;
+                if level == 4 {
+                    self.tableau.budget.check()?;
+                }
                 for element in self.branch.sorts.iter().positions(|other| other == sort) {
                     if !self.image.contains(&element) {
                         self.image.push(element);

@@ -201,10 +201,10 @@ impl Tableau<'_> {
         let mut done = Vec::new();
         while let Some(mut branch) = open.pop() {
             let Some((formula, names)) = branch.open.pop() else {
-                self.budget
-                    .check()
-                    .and(if done.len() < MAX_CASES { Ok(()) } else { Err(Stop::Work) })
-                    .map_err(Rejection::Stopped)?;
+                self.budget.check().map_err(Rejection::Stopped)?;
+                if done.len() >= MAX_CASES {
+                    return Err(Rejection::Stopped(Stop::Work));
+                }
                 done.push(branch);
                 continue;
             };

@@ -248,7 +248,9 @@ impl Checker<'_> {
         for (&demands, &position) in given {
             if let Some(known) = all[position].replace(demands) {
                 // Different types have no state in common.
-                (!slots.get(known).witness.is_disjoint(&slots.get(demands).witness)).then_some(())?;
+                if slots.get(known).witness.is_disjoint(&slots.get(demands).witness) {
+                    return None;
+                }
                 all[position] = Some(slots.and(self.query, known, demands));
             }
         }

@@ -59,8 +59,10 @@ impl Outline {
     pub(super) fn add(&mut self, other: &Outline) {
         let flags = &mut self.flags;
         let more = other.flags;
-        (flags.waits, flags.has_steps) = (flags.waits | more.waits, flags.has_steps | more.has_steps);
-        (flags.rank, flags.opened) = (flags.rank.max(more.rank), flags.opened | more.opened);
+        flags.waits |= more.waits;
+        flags.has_steps |= more.has_steps;
+        flags.rank = flags.rank.max(more.rank);
+        flags.opened |= more.opened;
         self.groups.extend_from_slice(&other.groups);
         self.requirements.extend_from_slice(&other.requirements);
         self.requirements.sort_unstable();

@@ -15,7 +15,12 @@ impl Protocol {
     /// Returns the variables that some step assigns, but that affect no guard, no runtime error and none of `conditions`.
     /// The result is empty unless one of them may exceed the bounds.
     pub fn unobserved<'e>(&'e self, conditions: impl IntoIterator<Item = &'e Expr>) -> Vec<VariableId> {
-        let (Some(bodies), Some(_)) = (&self.passive.ideal, &self.passive.open) else { return Vec::new() };
+        let Some(bodies) = &self.passive.ideal else { return Vec::new() };
+        if self.passive.open.is_none() {
+            return Vec::new();
+        }
+
+        // The control states are observed, and so is everything that a guard or a condition reads.
         let observed = self.variables.indices().filter(|id| self.is_state(*id)).collect();
         let mut cone = Cone { protocol: self, observed, assigned: BTreeSet::new() };
         let guards = bodies.iter().map(|body| &body.guard);
@@ -23,6 +28,7 @@ impl Protocol {
             cone.observe(condition);
         }
 
+        // An assignment to an observed variable makes its operands observed.
         loop {
             let known = cone.observed.len();
             for body in bodies.iter() {
@@ -34,17 +40,24 @@ impl Protocol {
         }
 
         let unobserved = cone.assigned.difference(&cone.observed).copied().collect_vec();
-        let is_unbounded = |id: &VariableId| {
-            let variable = &self.variables[*id];
-            variable.indices.iter().chain([&variable.ty]).any(|ty| self.is_passive(ty))
-        };
-        if unobserved.iter().any(is_unbounded) { unobserved } else { Vec::new() }
+        if unobserved.iter().any(|id| self.may_exceed_bounds(*id)) { unobserved } else { Vec::new() }
+    }
+
+    /// Whether the values or the indices of a variable have a type that instances bound.
+    fn may_exceed_bounds(&self, id: VariableId) -> bool {
+        let variable = &self.variables[id];
+        variable.indices.iter().chain([&variable.ty]).any(|ty| self.is_passive(ty))
     }
 
     /// Returns the protocol in which the [`unobserved`](Protocol::unobserved) variables keep their initial values, so that
     /// they cut no step. Returns `None` if there are none, or if the result is too large.
     pub fn freezing(&self, unobserved: &[VariableId]) -> Option<Protocol> {
-        let ideal = self.passive.ideal.as_ref().filter(|_| !unobserved.is_empty())?;
+        if unobserved.is_empty() {
+            return None;
+        }
+
+        // Restore the bodies, in order to encode them again.
+        let ideal = self.passive.ideal.as_ref()?;
         let mut frozen = self.clone();
         let actions = frozen.actions.iter_mut().map(|action| &mut action.body);
         let ports = frozen.port_transitions.iter_mut().map(|transition| &mut transition.body);
@@ -86,9 +99,13 @@ impl Cone<'_> {
         match expression.kind.own_fault() {
             OwnFault::Never => {}
             OwnFault::Access(place) => {
-                unsafe_operands(self.protocol, place).into_iter().for_each(|operand| self.observe(operand));
+                for operand in unsafe_operands(self.protocol, place) {
+                    self.observe(operand);
+                }
             }
         }
+
+        // The value of one operand may decide whether another is evaluated.
         match expression.kind.evaluation() {
             Evaluation::Strict | Evaluation::ForEach(..) => {}
             Evaluation::Until(..) => self.observe(expression),
@@ -131,11 +148,17 @@ impl Cone<'_> {
         self.assigned.insert(place.variable);
 
         // `any` disables the step if the type has no value.
-        let Some(value) = value.filter(|_| !self.observed.contains(&place.variable)) else {
-            value.into_iter().chain([&target]).for_each(|operand| self.observe(operand));
+        let Some(value) = value else {
+            self.observe(&target);
             return true;
         };
+        if self.observed.contains(&place.variable) {
+            self.observe(value);
+            self.observe(&target);
+            return true;
+        }
 
+        // The variable is unobserved so far, so only the faults of the assignment matter.
         let mut can_fault = may_be_outside(self.protocol, value, ty);
         if can_fault {
             self.observe(value);

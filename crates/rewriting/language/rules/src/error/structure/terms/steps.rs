@@ -124,7 +124,8 @@ fn runs(atoms: usize, order: &[Part]) -> impl Iterator<Item = std::ops::Range<us
         let Part::Atom(atom) = part else { return 0..0 };
         let start = across[atom];
         let end = across[atom + 1];
-        (across[start], across[end]) = (end, start);
+        across[start] = end;
+        across[end] = start;
         start..end
     })
 }
@@ -161,8 +162,11 @@ impl Terms {
         if self.has_ties {
             let lacks =
                 |position, port| system.types[type_at(position)].transitions_on(port).next().is_none();
-            vanished
-                .extend(step.required_ports.iter().filter(|need| lacks(need.0, need.1)).map(|need| need.2));
+            for &(position, port, interaction) in &step.required_ports {
+                if lacks(position, port) {
+                    vanished.push(interaction);
+                }
+            }
             vanished.sort_unstable();
             vanished.dedup();
             for (id, tie) in &step.complete {
