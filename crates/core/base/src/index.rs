@@ -11,6 +11,9 @@ use std::ops::{Index, IndexMut};
 /// A typed 32-bit index into one kind of arena.
 pub trait Idx: Copy + Eq + Ord + std::hash::Hash + fmt::Debug {
     /// Returns the index of the element at `position`, which must not exceed `u32::MAX`.
+    ///
+    /// Searches call this in their inner loops, so only debug assertions check the bound. Check a number from a file or
+    /// another program first, since it would be truncated.
     fn new(position: usize) -> Self;
     /// Returns the position in the arena.
     fn index(self) -> usize;

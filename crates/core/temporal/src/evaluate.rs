@@ -20,6 +20,7 @@ pub struct Word {
 impl Word {
     /// Whether `formula` holds at the first position.
     pub fn satisfies(&self, formula: &Formula<Atom>) -> bool {
+        assert_eq!(self.is_step.len(), self.letters.len(), "each position says whether it has a step");
         self.values(formula).first().copied().unwrap_or(false)
     }
 

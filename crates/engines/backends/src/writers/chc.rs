@@ -215,7 +215,7 @@ impl<'a> Writer<'a> {
         for (position, cell) in self.places.iter().enumerate() {
             let value = cell.read(&mut rest)?;
             if position < counters {
-                fact.counters.push(LocationId::new(usize::try_from(value).ok()?));
+                fact.counters.push(LocationId::new(u32::try_from(value).ok()? as usize));
             } else {
                 fact.values.push(value);
             }

@@ -125,6 +125,7 @@ impl Roles {
 
     /// The choice with this `number`, which must be less than `choices.count()`.
     pub fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
+        assert!(number < choices.count(), "the choice exists");
         let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, one)| one).collect();
         NetTransition { node: self.node, rule: self.rule, interaction: Some(self.interaction), moves }
     }

@@ -150,6 +150,14 @@ impl Net {
         patterns: Vec<PatternOccurrence>,
         first_of_node: Vec<usize>,
     ) -> Net {
+        for (id, component) in components.enumerate() {
+            assert_eq!(
+                id.index(),
+                first_of_node[component.node] + component.atom,
+                "a node's components are contiguous"
+            );
+        }
+
         let mut first_place = IndexVec::<ComponentId, _>::new();
         let mut place_count = 0;
         for component in &components {

@@ -79,6 +79,8 @@ pub fn lower(model: &ast::Model, constants: &Constants) -> Lowered {
         protocol = passes(model, constants, &unread, &mut diagnostics).ok();
     }
 
+    assert!(protocol.is_none() || require_valid(&diagnostics).is_ok(), "a protocol has no errors");
+
     diagnostics.sort_by_key(Diagnostic::span);
     // A definition repeats its diagnostics at each use.
     diagnostics.dedup();

@@ -1,5 +1,6 @@
 //! Builds the system from drafts that have no errors.
 
+use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -38,7 +39,6 @@ pub(crate) struct Findings<'f, 'a> {
 /// Builds the system if no error has been reported.
 pub(super) fn finish(
     findings: &Findings,
-
     named: Vec<NamedError>,
     lives: Vec<NamedLiveness>,
     report: &mut Report,
@@ -57,6 +57,10 @@ pub(super) fn finish(
     if report.has_errors() {
         return None;
     }
+
+    for rule in &rules {
+        assert_well_formed(rule, &predicates);
+    }
     Some(System {
         types: draft.components.types.clone(),
         ports: draft.components.ports.clone(),
@@ -70,6 +74,30 @@ pub(super) fn finish(
         fairness: Fairness::default(),
         bounded: Vec::new(),
     })
+}
+
+/// Asserts the invariants that [`Rule`] and its parts document. An earlier pass reports each violation as an error.
+fn assert_well_formed(rule: &Rule, predicates: &IndexVec<PredicateId, Predicate>) {
+    assert_eq!(rule.parameter_count, predicates[rule.head].parameters.len(), "a rule fits its head");
+    assert!(!rule.atoms.is_empty(), "a rule has an atom");
+
+    for variable in &rule.variables {
+        assert!(variable.types.is_sorted(), "the types of a variable are ascending");
+    }
+    for call in rule.predicate_atoms() {
+        let arity = predicates[call.predicate].parameters.len();
+        assert_eq!(call.arguments.len(), arity, "an atom fits its predicate");
+        assert!(call.arguments.iter().all_unique(), "the arguments of an atom are distinct");
+    }
+
+    for interaction in &rule.interactions {
+        let mut variables = interaction.participants.iter().map(|(_, variable)| variable);
+        assert!(variables.all_unique(), "a component takes part at most once");
+    }
+    for pattern in &rule.patterns {
+        let mut variables = pattern.conditions.iter().map(|(variable, _)| variable);
+        assert!(variables.all_unique(), "the variables of a pattern are distinct");
+    }
 }
 
 impl Findings<'_, '_> {

@@ -73,6 +73,8 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
 
 /// Parses the rest of an atom whose first operand is `left`. The input must satisfy [`at_word`].
 pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, StructuralAtom> {
+    assert!(at_word(input), "the caller has seen the relation");
+
     let start = left.span();
     let word = input.word();
     let (subject, port) = with_port(input, left, word);
@@ -152,6 +154,8 @@ pub(super) fn begins_arrangement(input: Input<'_>) -> bool {
 
 /// Parses `some S left of some S …`. The input must satisfy [`begins_arrangement`].
 pub(super) fn arrangement(start: Input<'_>) -> ParseResult<'_, Arrangement> {
+    assert!(begins_arrangement(start), "the caller has seen `some`");
+
     let (mut input, first) = set(start.advance())?;
     let mut rest = Vec::new();
     while let (after, Some(relation)) = relation(input)? {

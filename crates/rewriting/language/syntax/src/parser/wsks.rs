@@ -40,6 +40,8 @@ pub(super) fn begins(input: Input<'_>) -> bool {
 /// Parses `wsks { … }`. The input must satisfy [`begins`]. Errors between the braces are reported, and
 /// parsing resumes after the closing brace.
 pub(super) fn block(input: Input<'_>) -> (Input<'_>, Wsks) {
+    assert!(begins(input), "the caller has seen `wsks` and its brace");
+
     let start = input.peek().span;
     let open = input.peek_at(1).span;
     let inside = input.advance().advance();

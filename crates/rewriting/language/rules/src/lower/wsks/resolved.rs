@@ -53,6 +53,7 @@ pub(super) struct StateSets {
 impl StateSets {
     /// Returns the index of the set of `states`, which are in ascending order.
     pub(super) fn intern(&mut self, states: &[(TypeId, StateId)]) -> StateSetId {
+        assert!(states.is_sorted(), "equal sets have equal lists");
         *self.known.entry(states.to_vec()).or_insert_with(|| self.sets.push(states.to_vec()))
     }
 
