@@ -386,8 +386,8 @@ impl Run<'_, '_> {
                 results.finish(id, Ok(result));
             }
         })?;
-        let all = group.into_iter().zip(decided);
-        Ok(all.filter(|(id, decided)| decided.is_err() || !results.finished.contains(id)).collect())
+        let pairs = group.into_iter().zip(decided);
+        Ok(pairs.filter(|(id, decided)| decided.is_err() || !results.finished.contains(id)).collect())
     }
 }
 

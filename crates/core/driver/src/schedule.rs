@@ -63,8 +63,9 @@ pub enum Method {
 impl Method {
     /// Parses a value of `--engine`. Returns `None` if it is not a built-in engine.
     pub fn named(name: &str) -> Option<Method> {
-        let all = [Method::Explicit, Method::Random, Method::Diagrams, Method::Ic3, Method::Compositional];
-        all.into_iter().find(|method| method.name() == name)
+        let methods =
+            [Method::Explicit, Method::Random, Method::Diagrams, Method::Ic3, Method::Compositional];
+        methods.into_iter().find(|method| method.name() == name)
     }
 
     /// Returns the value of `--engine`.

@@ -338,8 +338,8 @@ impl Comparison {
             .iter()
             .filter(|_| self.provers.len() > 1)
             .map(|prover| (&prover.engine, &prover.unknown));
-        let all =
+        let engines =
             provers.chain(self.emulations.iter().map(|emulation| (&emulation.engine, &emulation.unknown)));
-        all.filter_map(|(engine, unknown)| Some((engine.as_str(), unknown.as_ref()?)))
+        engines.filter_map(|(engine, unknown)| Some((engine.as_str(), unknown.as_ref()?)))
     }
 }

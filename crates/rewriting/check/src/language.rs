@@ -83,11 +83,11 @@ const ENGINES: [Choice; 2] = [
 
 /// Concatenates two slices at compile time. `first` must not be empty, and `N` must be the total length.
 const fn concat<T: Copy, const N: usize>(first: &[T], second: &[T]) -> [T; N] {
-    let mut all = [first[0]; N];
-    let (left, right) = all.split_at_mut(first.len());
+    let mut joined = [first[0]; N];
+    let (left, right) = joined.split_at_mut(first.len());
     left.copy_from_slice(first);
     right.copy_from_slice(second);
-    all
+    joined
 }
 
 static INFO: Info = Info {

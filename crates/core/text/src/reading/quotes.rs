@@ -110,7 +110,7 @@ fn continues_group<V: Vocabulary>(between: &[Token<V>], starts_line: bool) -> bo
 
 /// Creates the diagnostic for a group of alternating opening and closing quotes.
 fn message<V: Vocabulary>(text: &str, quotes: &[Span]) -> Diagnostic {
-    let all = match quotes {
+    let span = match quotes {
         [first, .., last] => first.to(*last),
         _ => Span::default(),
     };
@@ -122,6 +122,6 @@ fn message<V: Vocabulary>(text: &str, quotes: &[Span]) -> Diagnostic {
         spelling.push('…');
     }
     let message = if quotes.len() > 2 { "names must not be quoted" } else { "a name must not be quoted" };
-    Diagnostic::new(V::CODES.unreadable, message, all, "")
+    Diagnostic::new(V::CODES.unreadable, message, span, "")
         .help(format!("names are written without quotes: `{spelling}`"))
 }

@@ -53,20 +53,26 @@ impl Engine for Bounded<'_> {
         _: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let Bounded { model, selected, .. } = *self;
-        let mut all = Vec::new();
+        let mut progress = Vec::new();
         for &id in properties {
             let goal = model.get(id)?.1;
             let is_liveness = matches!(goal, Goal::Temporal(Temporal::Liveness(_) | Temporal::Response(_)));
-            all.push(Progress { id, goal, finding: is_liveness.then(|| Finding::unknown(needs_all_runs())) });
+            progress.push(Progress {
+                id,
+                goal,
+                finding: is_liveness.then(|| Finding::unknown(needs_all_runs())),
+            });
         }
 
-        let mut instances = selected
-            .all(&model.core.system, model.subject().signature(all.iter().map(|property| property.goal)));
+        let mut instances = selected.all(
+            &model.core.system,
+            model.subject().signature(progress.iter().map(|property| property.goal)),
+        );
         let mut examined = 0;
-        while all.iter().any(Progress::is_open)
+        while progress.iter().any(Progress::is_open)
             && let Some(net) = instances.next(budget).transpose()
         {
-            let open = all.iter_mut().filter(|property| property.is_open()).collect_vec();
+            let open = progress.iter_mut().filter(|property| property.is_open()).collect_vec();
             let findings = match net.map_err(Declined::from).and_then(|net| self.examine(&net, &open, budget))
             {
                 Ok(findings) => findings,
@@ -87,7 +93,7 @@ impl Engine for Bounded<'_> {
 
         let support = Support::new(model, &Starts::default(), Coverage::Some);
         let mut results = Vec::new();
-        for Progress { id, finding, .. } in all {
+        for Progress { id, finding, .. } in progress {
             let finding =
                 finding.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
             results.push(
@@ -162,9 +168,9 @@ pub(super) fn tasks(
         Goal::Safety(violation) => return Ok(vec![Task::Safety(violation.clone())]),
         Goal::Temporal(temporal) => temporal,
     };
-    let all =
+    let required =
         obligations(instance, temporal).map_err(|invalid| model.failure(invalid))?.map_err(not_built)?;
-    Ok(all
+    Ok(required
         .into_iter()
         .map(|obligation| Task::Temporal(obligation, model.subject().assumption(temporal)))
         .collect())

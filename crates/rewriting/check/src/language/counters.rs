@@ -62,6 +62,7 @@ pub(super) fn add_gap<'a, 's>(
             result.remarks.push(format!("the counters were not replaced by counts, because {reason}"));
             None
         }
+
         CounterGap::Refuted(position, tree) => {
             let obligation = &view().reduction.obligations[*position];
             let size = sizes::of_tree(&protocol.architecture, tree);
@@ -71,6 +72,7 @@ pub(super) fn add_gap<'a, 's>(
                 .push(widen_range(protocol, view(), obligation.claim).unwrap_or_else(review_equation));
             None
         }
+
         CounterGap::Obligation(position, obstacles) => {
             let obligation = &view().reduction.obligations[*position];
             result.remarks.push(format!("it was not proved that {}", obligation.name));
@@ -81,6 +83,7 @@ pub(super) fn add_gap<'a, 's>(
             }
             Some((if obligation.claim == Claim::Start { &view().start } else { &view().steps }, obstacles))
         }
+
         CounterGap::Property(obstacles) => Some((&view().properties, obstacles)),
     }
 }

@@ -171,8 +171,8 @@ impl RewritingModel {
         budget: &Budget,
         with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let one = self.representative(budget)?;
-        with(&self.subject().instance(&one.net, budget).map_err(not_built)?)
+        let representative = self.representative(budget)?;
+        with(&self.subject().instance(&representative.net, budget).map_err(not_built)?)
     }
 
     /// The state that the user has selected with `--marking`.

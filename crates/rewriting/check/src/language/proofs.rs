@@ -48,6 +48,7 @@ pub(super) fn result(
             evidence.explanation.push(reason.to_owned());
             new(by_types())
         }
+
         task::Proof::Counters { equations, proof: reduced, .. } => {
             let mut result = result(model, problem, task, (**reduced).clone(), evidence, budget);
             if let Status::Proved { proof } = &mut result.status {
@@ -56,11 +57,13 @@ pub(super) fn result(
             evidence.explanation.splice(0..0, counters::explanation(problem, equations));
             result
         }
+
         task::Proof::Exhaustive(proof) => {
             let reason = "the model has finitely many instances and all their reachable states were visited";
             evidence.explanation.push(reason.to_owned());
             exhaustive(model, task.property, task.goal, proof)
         }
+
         task::Proof::Invariant(proved, product) => {
             let method = by_invariant(proved);
             let mut details = invariant_details(proved);
@@ -71,6 +74,7 @@ pub(super) fn result(
             };
             CheckResult { details, ..new(method) }
         }
+
         task::Proof::Limits(LimitProof { certificate, product, .. }) => {
             let sets = safety_proofs(certificate);
             let mut details =
@@ -83,6 +87,7 @@ pub(super) fn result(
             }
             CheckResult { details, ..new(by_limits(certificate)) }
         }
+
         task::Proof::Ranking { certificate, argument, .. } => {
             evidence.explanation = argument.clone();
             new(certified(&AnyProof::Ranking(certificate.clone())))

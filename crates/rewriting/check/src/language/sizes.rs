@@ -43,12 +43,16 @@ pub(super) fn total(system: &System, tree: &RewritingTree) -> usize {
 
 /// The bounded types with these bounds, or without any.
 pub(super) fn bounds(system: &System, bounds: Option<&[usize]>) -> Vec<Bound> {
-    let mut all = Vec::new();
+    let mut result = Vec::new();
     for (position, bounded) in system.bounded.iter().enumerate() {
         let name = system.types[bounded.ty].name.clone();
-        all.push(Bound { name, is_natural: bounded.is_natural, max: bounds.map(|bounds| bounds[position]) });
+        result.push(Bound {
+            name,
+            is_natural: bounded.is_natural,
+            max: bounds.map(|bounds| bounds[position]),
+        });
     }
-    all
+    result
 }
 
 /// The size of the instance of `tree`.

@@ -111,8 +111,8 @@ impl Roles {
 
     /// A choice that takes every member from its state in `before` to that in `after`.
     pub fn between(&self, before: &Marking, after: &Marking) -> Option<NetTransition> {
-        let choices = self.such_that(|id, one| match one {
-            Some(one) => (one.from, one.to) == (before[id], after[id]),
+        let choices = self.such_that(|id, taken| match taken {
+            Some(taken) => (taken.from, taken.to) == (before[id], after[id]),
             None => before[id] == after[id],
         });
         self.transitions(choices).next()
@@ -126,7 +126,7 @@ impl Roles {
     /// The choice with this `number`, which must be less than `choices.count()`.
     pub fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
         assert!(number < choices.count(), "the choice exists");
-        let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, one)| one).collect();
+        let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, taken)| taken).collect();
         NetTransition { node: self.node, rule: self.rule, interaction: Some(self.interaction), moves }
     }
 }
@@ -150,7 +150,9 @@ pub struct Choices {
 impl Choices {
     /// Selects the choices of `roles` that are enabled when the components are in the given states.
     pub fn select_enabled(&mut self, roles: &Roles, state: impl Fn(ComponentId) -> StateId) {
-        self.select(roles, |component, one| one.is_none_or(|local_move| local_move.from == state(component)));
+        self.select(roles, |component, taken| {
+            taken.is_none_or(|local_move| local_move.from == state(component))
+        });
     }
 
     fn select(&mut self, roles: &Roles, allows: impl Fn(ComponentId, Option<&Move>) -> bool) {
@@ -159,7 +161,7 @@ impl Choices {
         self.ways.clear();
         for member in &roles.members {
             let start = self.parts.len();
-            let moves = member.moves.iter().filter(|(_, one)| allows(member.component, Some(one)));
+            let moves = member.moves.iter().filter(|(_, taken)| allows(member.component, Some(taken)));
             self.parts.extend(moves.copied().map(Some));
             if member.is_optional && allows(member.component, None) {
                 self.parts.push(None);

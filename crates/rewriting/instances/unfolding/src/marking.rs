@@ -134,7 +134,7 @@ impl ErrorCheck {
 
 impl Prepared {
     fn new(system: &System, net: &Net, formula: &ErrorFormula, only: Option<&Marking>) -> Prepared {
-        let all = |parts: &[ErrorFormula]| {
+        let prepare = |parts: &[ErrorFormula]| {
             parts.iter().map(|part| Prepared::new(system, net, part, only)).collect()
         };
         match formula {
@@ -158,8 +158,8 @@ impl Prepared {
                 }
             }
             ErrorFormula::Not(inner) => Prepared::Not(Box::new(Prepared::new(system, net, inner, only))),
-            ErrorFormula::And(parts) => Prepared::And(all(parts)),
-            ErrorFormula::Or(parts) => Prepared::Or(all(parts)),
+            ErrorFormula::And(parts) => Prepared::And(prepare(parts)),
+            ErrorFormula::Or(parts) => Prepared::Or(prepare(parts)),
         }
     }
 }

@@ -62,12 +62,13 @@ impl QuantifiedInteraction {
         let named = written.participants.iter().zip(&self.named);
         let named = named.map(|(&(port, _), menu)| (None, port, std::slice::from_ref(menu)));
         let quantified = written.quantified.iter().zip(&self.quantified);
-        named.chain(quantified.map(|(one, covered)| (Some(one.quantifier), one.port, &covered.members[..])))
+        named
+            .chain(quantified.map(|(term, covered)| (Some(term.quantifier), term.port, &covered.members[..])))
     }
 
     /// Whether `moves` is one of [`QuantifiedInteraction::choices`].
     pub fn has_choice(&self, moves: &[Move]) -> bool {
-        let offers = |menu: &Menu, one: &Move| menu.moves.contains(one);
+        let offers = |menu: &Menu, taken: &Move| menu.moves.contains(taken);
         let Some((named, rest)) = moves.split_at_checked(self.named.len()) else { return false };
         let Some((picked, rest)) = rest.split_at_checked(self.by(Quantifier::Some).count()) else {
             return false;
@@ -77,10 +78,12 @@ impl QuantifiedInteraction {
             others.filter(|menu| picked.iter().all(|local_move| local_move.component != menu.component));
         let mut somes = self.by(Quantifier::Some).zip(picked);
         !moves.is_empty()
-            && self.named.iter().zip(named).all(|(menu, one)| offers(menu, one))
-            && somes.all(|(covered, one)| covered.members.iter().any(|menu| offers(menu, one)))
+            && self.named.iter().zip(named).all(|(menu, taken)| offers(menu, taken))
+            && somes.all(|(covered, taken)| covered.members.iter().any(|menu| offers(menu, taken)))
             && picked.iter().map(|local_move| local_move.component).all_unique()
-            && others.zip_longest(rest).all(|pair| pair.both().is_some_and(|(menu, one)| offers(menu, one)))
+            && others
+                .zip_longest(rest)
+                .all(|pair| pair.both().is_some_and(|(menu, taken)| offers(menu, taken)))
     }
 
     /// Every choice with at least one participant: the moves of the named components, then of the picked

@@ -111,8 +111,9 @@ impl Signature {
             let members = net.components().indices().filter(|&id| relations.creator(id) == predicate);
             members.map(|id| vec![Argument::first(id)]).collect()
         });
-        let all = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
-        all.enumerate()
+        let tuples = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
+        tuples
+            .enumerate()
             .flat_map(|(number, tuples)| tuples.into_iter().map(move |tuple| (SymbolId::new(number), tuple)))
             .collect()
     }
@@ -201,18 +202,18 @@ impl Relations {
     /// Tuples that determine `relation`: the covering pairs of an order, or the classes of `within`.
     fn tuples(&self, relation: Relation) -> Vec<Tuple> {
         let pair = |(x, y)| vec![Argument::first(x), Argument { component: y, position: 1 }];
-        let all = || self.positions.indices();
+        let components = || self.positions.indices();
         match relation {
             Relation::Left => {
-                all().sorted_by_key(|&id| self.positions[id].rank).tuple_windows().map(pair).collect()
+                components().sorted_by_key(|&id| self.positions[id].rank).tuple_windows().map(pair).collect()
             }
             Relation::Above => {
-                let of_node = all().into_group_map_by(|&id| Some(self.positions[id].node));
+                let of_node = components().into_group_map_by(|&id| Some(self.positions[id].node));
                 let upper = |y: ComponentId| of_node.get(&self.positions[y].upper).into_iter().flatten();
-                all().flat_map(|y| upper(y).map(move |&x| pair((x, y)))).collect()
+                components().flat_map(|y| upper(y).map(move |&x| pair((x, y)))).collect()
             }
             Relation::Within(bound) => {
-                let inside = all().filter_map(|id| {
+                let inside = components().filter_map(|id| {
                     Some((self.nearest[&bound][self.positions[id].node]?, Argument::first(id)))
                 });
                 inside.into_group_map().into_values().sorted().collect()

@@ -162,17 +162,17 @@ impl Definitions<'_> {
         let protocol = self.protocol;
         let system = &protocol.architecture;
 
-        let mut all = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
-        all.push(Definition::built_in(FAULT, Violation::Fault));
-        all.extend(protocol.properties.iter().cloned().map(Definition::from));
+        let mut definitions = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
+        definitions.push(Definition::built_in(FAULT, Violation::Fault));
+        definitions.extend(protocol.properties.iter().cloned().map(Definition::from));
 
         let spans: FxHashMap<_, _> =
             items!(syntax, Liveness).map(|live| (&live.name.text, live.span)).collect();
         for live in system.lives.iter() {
-            all.push(Definition { span: spans.get(&live.name).copied(), ..live.clone().into() });
+            definitions.push(Definition { span: spans.get(&live.name).copied(), ..live.clone().into() });
         }
-        all.extend(protocol.responses.iter().cloned().map(Definition::from));
-        all
+        definitions.extend(protocol.responses.iter().cloned().map(Definition::from));
+        definitions
     }
 
     /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first

@@ -78,11 +78,11 @@ impl ErrorFormula {
     /// only the information needed to show that the formula holds, and so cannot be complemented.
     #[must_use]
     pub fn negated(self) -> ErrorFormula {
-        let all = |parts: Vec<Self>| parts.into_iter().map(Self::negated).collect();
+        let negate = |parts: Vec<Self>| parts.into_iter().map(Self::negated).collect();
         match (self.has_structure(), self) {
             (_, Self::Structure(formula)) => Self::Structure(Arc::new(formula.negated())),
-            (true, Self::And(parts)) => Self::Or(all(parts)),
-            (true, Self::Or(parts)) => Self::And(all(parts)),
+            (true, Self::And(parts)) => Self::Or(negate(parts)),
+            (true, Self::Or(parts)) => Self::And(negate(parts)),
             (_, other) => Self::Not(Box::new(other)),
         }
     }

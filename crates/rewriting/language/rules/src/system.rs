@@ -49,8 +49,8 @@ impl System {
         rule.atoms.iter().position(|atom| match atom {
             Atom::Instance(instance) => instance.variable == variable,
             Atom::Predicate(call) => {
-                let mut all = call.arguments.iter().zip(&self.predicates[call.predicate].parameters);
-                all.any(|(argument, parameter)| {
+                let mut bindings = call.arguments.iter().zip(&self.predicates[call.predicate].parameters);
+                bindings.any(|(argument, parameter)| {
                     *argument == variable && parameter.ownership == Ownership::Owned
                 })
             }

@@ -148,7 +148,7 @@ impl Update {
         let mut open = vec![self];
         std::iter::from_fn(move || {
             open.pop().inspect(|next| match next {
-                Update::Choice(all) => open.extend(all),
+                Update::Choice(choices) => open.extend(choices),
                 Update::If(_, inner) | Update::Target(.., inner) => open.push(inner),
                 _ => {}
             })

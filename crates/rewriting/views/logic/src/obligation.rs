@@ -247,7 +247,9 @@ impl Theory {
             Update::Constant(value) => test(Assigned::Constant(*value)),
             Update::Element(name) => test(Assigned::Element(actual(*name))),
             Update::Table(source, table) => test(Assigned::Table(source.renamed(&actual), table)),
-            Update::Choice(all) => Formula::any(all.iter().map(|inner| self.by_cases(inner, atom, test))),
+            Update::Choice(choices) => {
+                Formula::any(choices.iter().map(|inner| self.by_cases(inner, atom, test)))
+            }
             Update::If(condition, inner) => {
                 Formula::all([condition.renamed(&actual), self.by_cases(inner, atom, test)])
             }

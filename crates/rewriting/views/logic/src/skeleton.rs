@@ -258,7 +258,7 @@ impl<'a> Builder<'a> {
                 self.member(x, true, |_, relations| !is_exact || possible(relations) & mask != 0)
             }
             (Meaning::Variable { initial, overrides }, _) => {
-                let possible = overrides.iter().fold(*initial, |all, (_, more)| all | more);
+                let possible = overrides.iter().fold(*initial, |union, (_, more)| union | more);
                 self.constant(possible & mask != 0)
             }
             _ if mask != TRUE && mask != FALSE => self.constant(mask != 0),
@@ -268,7 +268,7 @@ impl<'a> Builder<'a> {
             }
             (Meaning::Tree(relation), Some(&[x, y])) => self.literal(Atom::Related(x, *relation, y), truth),
             (Meaning::CreatedBy(head), Some(&[x])) => self.literal(Atom::In(x, Set::CreatedBy(*head)), truth),
-            (Meaning::Bound(_), Some(all)) => self.bound(atom.field, all, truth),
+            (Meaning::Bound(_), Some(variables)) => self.bound(atom.field, variables, truth),
             (Meaning::Closure(link), Some(&[x, y])) => self.closure(*link, [x, y], level, truth),
             _ => self.constant(true),
         }

@@ -243,7 +243,7 @@ impl Formula {
     ) -> ErrorState {
         let weight_in = |sum: &Sum| {
             let weights = sum.weights.iter().filter(|(t, s, _)| (*t, *s) == (component, state));
-            weights.fold(0u64, |all, (_, _, weight)| all.saturating_add(*weight)).min(sum.cap)
+            weights.fold(0u64, |total, (_, _, weight)| total.saturating_add(*weight)).min(sum.cap)
         };
         ErrorState {
             live: self.mentions_deadlock && can_move_alone,

@@ -54,11 +54,11 @@ pub(super) fn extend<'a>(
         read(of_sets.as_mut(), Scale::Set(set.shape.kind), set.predicate, [&listed.interior, &listed.pending])
     })?;
     let configurations = resolved.configurations.iter().zip(&proof.configurations);
-    let markings = section.read_each("configurations", configurations, |(one, listed)| {
+    let markings = section.read_each("configurations", configurations, |(configuration, listed)| {
         read(
             of_markings.as_mut(),
             Scale::Ready,
-            one.predicate,
+            configuration.predicate,
             [&listed.error.interior, &listed.error.pending],
         )
     })?;
@@ -77,7 +77,9 @@ fn read(
     lists: [&[Values]; 2],
 ) -> Result<Note, String> {
     match summaries {
-        Some(all) => Ok(all.notes.intern(all.quantified_interactions.read(scale, predicate, lists)?)),
+        Some(summaries) => {
+            Ok(summaries.notes.intern(summaries.quantified_interactions.read(scale, predicate, lists)?))
+        }
         None if lists.iter().all(|list| list.is_empty()) => Ok(BLANK),
         None => Err("the model has no quantified interactions".to_owned()),
     }

@@ -89,7 +89,9 @@ impl Query<'_> {
     pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Tuple<VariableId>, Item)> {
         let rule = &self.system.rules[rule_id];
         let mut items = Vec::new();
-        for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| !one.is_quantified()) {
+        for (id, interaction) in
+            rule.interactions.enumerate().filter(|(_, interaction)| !interaction.is_quantified())
+        {
             let (ports, variables) = interaction.participants.iter().copied().unzip();
             items.push((variables, Item::Interaction { id, ports }));
         }
@@ -133,8 +135,8 @@ impl Query<'_> {
             }
             Item::Tie { .. } => Effect::Nothing,
             Item::Pattern { bit, matches } => {
-                let all = places.iter().zip(matches).all(|(place, matching)| matching.contains(place));
-                if all { Effect::Pattern(*bit) } else { Effect::Nothing }
+                let is_match = places.iter().zip(matches).all(|(place, matching)| matching.contains(place));
+                if is_match { Effect::Pattern(*bit) } else { Effect::Nothing }
             }
         }
     }

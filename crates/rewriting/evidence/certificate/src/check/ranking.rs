@@ -152,7 +152,7 @@ impl Obligations {
     ) -> Result<Self, Rejection> {
         // Each lemma may rely only on earlier ones, and must hold for every step that is not known to stop.
         let mut known = Known { monitor, claims: Vec::new() };
-        let mut all = Vec::new();
+        let mut obligations = Vec::new();
         for (position, lemma) in argument.lemmas.iter().enumerate() {
             let mut claim = lemma.claim.try_map(|set| read_set(monitor, set))?;
             known.check_side_conditions(&claim, granted)?;
@@ -165,7 +165,7 @@ impl Obligations {
                 let error = known.counterexample(&claim, step, &lemma.premises)?;
                 if !is(&error, false) {
                     let name = format!("lemma {position} for {}", monitor.step_name(step));
-                    all.push(Obligation { lemma: Some(position), name, error });
+                    obligations.push(Obligation { lemma: Some(position), name, error });
                 }
             }
             known.claims.push(claim);
@@ -177,9 +177,13 @@ impl Obligations {
             known.check_that_all_steps_stop()?;
         } else {
             let error = known.blocked(&argument.helpful, &mut protocol)?;
-            all.push(Obligation { lemma: None, name: "a helpful action is enabled".to_owned(), error });
+            obligations.push(Obligation {
+                lemma: None,
+                name: "a helpful action is enabled".to_owned(),
+                error,
+            });
         }
-        Ok(Obligations { protocol, first_probe: monitor.protocol.actions.len(), all })
+        Ok(Obligations { protocol, first_probe: monitor.protocol.actions.len(), all: obligations })
     }
 
     /// Returns the theory, and the goal of each obligation.

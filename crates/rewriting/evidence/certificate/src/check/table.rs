@@ -170,7 +170,7 @@ impl Plan {
         // An item is evaluated as soon as the row has all its variables.
         let mut planned = Vec::new();
         for (variables, item) in
-            items.extract_if(.., |(needed, _)| needed.iter().all(|one| joined.contains(one)))
+            items.extract_if(.., |(needed, _)| needed.iter().all(|variable| joined.contains(variable)))
         {
             let positions = variables.iter().filter_map(|variable| find(&joined, *variable)).collect();
             planned.push(PlacedItem { positions, item });

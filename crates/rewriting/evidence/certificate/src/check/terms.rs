@@ -50,8 +50,8 @@ pub(super) fn extend(
     // The first row is the blank note.
     terms.leaf(None, &mut Meter::new(budget))?;
     let configurations = resolved.configurations.iter().zip(&proof.configurations);
-    let listed = query.section.read_each("configurations", configurations, |(one, listed)| {
-        terms.read(query.system, &proof.terms, one.predicate, &listed.error.terms)
+    let listed = query.section.read_each("configurations", configurations, |(configuration, listed)| {
+        terms.read(query.system, &proof.terms, configuration.predicate, &listed.error.terms)
     })?;
     if !terms.automata.is_empty() {
         extensions.markings.push(terms, listed);
@@ -107,8 +107,9 @@ impl Terms {
         }
         let terms = self.automata.iter_mut().zip(self.rows.get(row));
         let event = self.events.get(number);
-        let next =
-            terms.map(|(one, term)| one.after(*term, (number, event), meter)).collect::<Result<_, _>>()?;
+        let next = terms
+            .map(|(automaton, term)| automaton.after(*term, (number, event), meter))
+            .collect::<Result<_, _>>()?;
         let next = self.rows.intern(next);
         self.successors.insert((row, number), next);
         Ok(next)
@@ -136,8 +137,11 @@ impl Extension<Marking> for Terms {
     fn join(&mut self, context: &mut Context<'_>, join: &Join, marking: &Marking, notes: [Note; 2]) -> Noted {
         let Context { query, meter, .. } = context;
         let both = self.rows.get(notes[0]).iter().zip(self.rows.get(notes[1]));
-        let row =
-            self.automata.iter_mut().zip(both).map(|(one, (left, right))| one.join(*left, *right, meter));
+        let row = self
+            .automata
+            .iter_mut()
+            .zip(both)
+            .map(|(automaton, (left, right))| automaton.join(*left, *right, meter));
         let row = row.collect::<Result<_, _>>()?;
         let mut row = self.rows.intern(row);
         for PlacedItem { positions, item } in &join.items {
@@ -172,7 +176,7 @@ impl Extension<Marking> for Terms {
     /// Each actual term must be at most the listed one.
     fn covers(&mut self, _: &Marking, listed: Note, actual: Note) -> bool {
         let both = self.rows.get(actual).iter().zip(self.rows.get(listed));
-        self.automata.iter_mut().zip(both).all(|(one, (low, high))| one.is_below(*low, *high))
+        self.automata.iter_mut().zip(both).all(|(automaton, (low, high))| automaton.is_below(*low, *high))
     }
 }
 
@@ -204,7 +208,7 @@ impl Automaton {
                     literal::variables(atom).map(|variable| 1 << variable.index()).collect()
                 }
             };
-            free.push(bits.iter().fold(0, |all, more| all | more));
+            free.push(bits.iter().fold(0, |union, more| union | more));
         }
         Automaton {
             free,

@@ -60,9 +60,9 @@ fn body(system: &System, rule: &Rule) -> Vec<String> {
     for (position, interaction) in rule.interactions.iter().enumerate() {
         let named =
             interaction.participants.iter().map(|(port, x)| format!("{}({})", system.ports[*port], name(x)));
-        let all: Vec<_> =
+        let participants: Vec<_> =
             named.chain(interaction.quantified.iter().map(|part| quantified(system, part))).collect();
-        lines.push(format!("interaction {position}: {}", all.join(", ")));
+        lines.push(format!("interaction {position}: {}", participants.join(", ")));
     }
 
     for pattern in &rule.patterns {

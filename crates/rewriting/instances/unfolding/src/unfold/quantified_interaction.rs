@@ -124,7 +124,8 @@ impl<'a> Document<'a> {
     fn covered(&self, node: usize, quantified: &Quantified, named: &[Menu]) -> Covered {
         let region = self.region(node, &quantified.region).into_iter().flatten().map(|at| self.order[at]);
         let others = region.filter(|&component| named.iter().all(|menu| menu.component != component));
-        let mut members: Vec<Menu> = others.filter_map(|one| self.menu(one, quantified.port)).collect();
+        let mut members: Vec<Menu> =
+            others.filter_map(|component| self.menu(component, quantified.port)).collect();
         members.sort_by_key(|menu| menu.component);
         Covered { quantifier: quantified.quantifier, members }
     }

@@ -218,6 +218,7 @@ impl<'a> Rewriter<'a> {
             ExprKind::Constant(_) | ExprKind::Size(_) => expression.kind.clone(),
             ExprKind::Count(_) | ExprKind::Formula(_) if matches!(time, Time::Now) => expression.kind.clone(),
             ExprKind::Count(_) | ExprKind::Formula(_) | ExprKind::Deadlock => return Err(Inexpressible),
+
             ExprKind::Local(name) => {
                 return match &bindings[name] {
                     Binding::Value(bound) => Ok(bound.clone()),
@@ -231,6 +232,7 @@ impl<'a> Rewriter<'a> {
             ExprKind::Compare(comparison, sides) => {
                 return self.comparison(*comparison, sides, bindings, time);
             }
+
             ExprKind::Not(inner) => return bounded(not(copy(inner)?)),
             ExprKind::And(operands) => ExprKind::And(operands.iter().map(copy).try_collect()?),
             ExprKind::Or(operands) => ExprKind::Or(operands.iter().map(copy).try_collect()?),
@@ -244,6 +246,7 @@ impl<'a> Rewriter<'a> {
             ExprKind::If(parts) => {
                 ExprKind::If(Box::new([copy(&parts[0])?, copy(&parts[1])?, copy(&parts[2])?]))
             }
+
             ExprKind::Quantified(quantifier, binder, body) => {
                 let name = self.rename(binder, bindings);
                 ExprKind::Quantified(*quantifier, name, Box::new(self.copy(body, bindings, time)?))

@@ -333,6 +333,7 @@ impl Declarer<'_> {
                 ),
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
             };
+
             let variable = Variable {
                 name: format!("{}{path}", name.text),
                 owner,
@@ -347,6 +348,7 @@ impl Declarer<'_> {
             };
             self.report.extend(check_elements(name, &variable.indices).err());
             let id = self.protocol.variables.push(variable);
+
             if !matches!(declared, DataType::Scalar(_)) {
                 let part = Part {
                     name: name.text.clone(),
@@ -466,7 +468,7 @@ pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
     match body {
         TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Vec::new(),
         TypeBody::Alias(alias) => vec![alias],
-        TypeBody::Record(all) => all.iter().map(|fields| &fields.domain).collect(),
+        TypeBody::Record(groups) => groups.iter().map(|fields| &fields.domain).collect(),
     }
 }
 

@@ -43,15 +43,15 @@ pub(super) fn lower(
         properties.insert(&name.text, item);
     }
 
-    let mut all = BTreeMap::new();
+    let mut by_property = BTreeMap::new();
     for (name, item) in properties.iter().filter(|(_, item)| !item.hints().is_empty()) {
         match resolve(model, protocol, &properties, item) {
-            Ok(hints) => _ = all.insert((*name).to_owned(), hints),
+            Ok(hints) => _ = by_property.insert((*name).to_owned(), hints),
             Err(error) => report.push(error),
         }
     }
-    report.extend(cycle(&properties, &all));
-    all
+    report.extend(cycle(&properties, &by_property));
+    by_property
 }
 
 fn resolve(model: &Model, protocol: &Protocol, properties: &Properties<'_>, user: &Item) -> Lowering<Hints> {
@@ -125,11 +125,17 @@ fn check_lemma(name: &Ident, lemma: &Item, user: &Item) -> Lowering<()> {
 }
 
 /// Returns the error for two or more properties that rely on each other, if there are any.
-fn cycle(properties: &Properties<'_>, all: &BTreeMap<String, Hints>) -> Option<Diagnostic> {
+fn cycle(properties: &Properties<'_>, by_property: &BTreeMap<String, Hints>) -> Option<Diagnostic> {
     let mut found = None;
     used_first(
-        all.keys(),
-        |user| all.get(user).into_iter().flat_map(|hints| &hints.lemmas).filter(move |lemma| *lemma != user),
+        by_property.keys(),
+        |user| {
+            by_property
+                .get(user)
+                .into_iter()
+                .flat_map(|hints| &hints.lemmas)
+                .filter(move |lemma| *lemma != user)
+        },
         |cycle| _ = found.get_or_insert(cycle),
     );
 

@@ -145,6 +145,7 @@ impl Scope<'_> {
             _ => format!("a value of `{}`", self.protocol.type_name(ty)),
         };
         let name = self.protocol.type_name(expected);
+
         let (message, help) = match (&found.kind, &found.ty.domain, &expected.domain) {
             (ExprKind::Constant(value), Domain::Enumeration(_), Domain::Enumeration(values)) => {
                 let written = self.protocol.symbol(*value);
@@ -154,6 +155,7 @@ impl Scope<'_> {
                     near.unwrap_or_else(|| "use one of these values".to_owned()),
                 )
             }
+
             (_, domain, _) => {
                 let help = match (domain, &expected.domain) {
                     (_, Domain::Bool) if matches!(found.kind, ExprKind::Count(_)) => {
@@ -336,7 +338,7 @@ impl Scope<'_> {
             .into_iter()
             .map(|value| value.filter(|value| (-MAX_NUMBER..=MAX_NUMBER).contains(value)));
         let Some((low, high)) =
-            extremes.collect::<Option<Vec<_>>>().and_then(|all| all.into_iter().minmax().into_option())
+            extremes.collect::<Option<Vec<_>>>().and_then(|values| values.into_iter().minmax().into_option())
         else {
             return Err(too_large("the value of this expression can exceed 2^61", span));
         };

@@ -239,21 +239,21 @@ fn check_finite_start(protocol: &Protocol, id: VariableId, initial: &Initial) ->
 }
 
 pub(super) fn variables(model: &Model) -> Vec<&data::Variables> {
-    let mut all = items!(model, Variables).collect_vec();
+    let mut groups = items!(model, Variables).collect_vec();
     for item in items!(model, Component).flat_map(|component| &component.items) {
         if let ComponentItem::Variables(variables) = item {
-            all.push(variables);
+            groups.push(variables);
         }
     }
-    all
+    groups
 }
 
 /// Returns the types that are written in declarations.
 fn written_types(model: &Model) -> Vec<&data::Type> {
-    let mut all = items!(model, Type).flat_map(|definition| constituents(&definition.body)).collect_vec();
-    all.extend(variables(model).into_iter().flat_map(variable_types));
-    all.extend(model.items.iter().flat_map(parameters).map(|group| &group.domain));
-    all
+    let mut types = items!(model, Type).flat_map(|definition| constituents(&definition.body)).collect_vec();
+    types.extend(variables(model).into_iter().flat_map(variable_types));
+    types.extend(model.items.iter().flat_map(parameters).map(|group| &group.domain));
+    types
 }
 
 /// Returns the position of a declaration that needs the built-in type `nat`.

@@ -89,7 +89,11 @@ impl<'a> Scope<'a> {
         let (variable, owner) = match &expression.kind {
             Kind::Name(name) if self.is_variable(&name.text) => self.unprefixed(name)?,
             Kind::Field(written, name)
-                if protocol.names.fields.get(&name.text).is_some_and(|all| all.iter().any(is_array)) =>
+                if protocol
+                    .names
+                    .fields
+                    .get(&name.text)
+                    .is_some_and(|fields| fields.iter().any(is_array)) =>
             {
                 let prefix = self.prefix(written)?;
                 if select_field(&prefix, name, span)?.is_some() {
@@ -176,6 +180,7 @@ impl<'a> Scope<'a> {
             _ => (expression, &[][..]),
         };
         let may_be_element = !indices.is_empty() && self.protocol.has_passive_types();
+
         let (variable, owner) = match &base.kind {
             Kind::Name(name) if !may_be_element || self.is_variable(&name.text) => self.unprefixed(name)?,
             Kind::Field(written, name)

@@ -148,7 +148,9 @@ fn has_harmless_data(whole: &Protocol, unreachable: &[String]) -> bool {
 /// Removes the variables, the types, the parameters and the assumptions. Returns all names of data.
 fn remove_data(model: &mut Model, whole: &Protocol) -> Vec<String> {
     let mut declared = Vec::new();
-    declared.extend(variables(model).into_iter().flat_map(|group| &group.declared).map(|one| &one.name));
+    declared.extend(
+        variables(model).into_iter().flat_map(|group| &group.declared).map(|variable| &variable.name),
+    );
     declared.extend(items!(model, Type).map(|definition| &definition.name));
     declared.extend(items!(model, Parameters).flat_map(|parameters| &parameters.names));
 
@@ -178,11 +180,11 @@ fn remove_dependents(model: &mut Model, names: Vec<String>) -> Omitted {
         }
     }
 
-    let all =
+    let dependent =
         reachable(names.iter().map(String::as_str), |name| users.get(name).into_iter().flatten().copied());
-    let all: FxHashSet<String> = all.into_iter().map(str::to_owned).collect();
-    model.items.retain(|item| condition_name(item).is_none_or(|name| !all.contains(name)));
-    Omitted(all)
+    let dependent: FxHashSet<String> = dependent.into_iter().map(str::to_owned).collect();
+    model.items.retain(|item| condition_name(item).is_none_or(|name| !dependent.contains(name)));
+    Omitted(dependent)
 }
 
 /// Returns the name of a component type, a predicate or a link.

@@ -58,6 +58,7 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
                 .help(help))
             }
         },
+
         data::Type::Set(member) => {
             let ty = resolve(protocol, member)?;
             check_finite(protocol, &ty, "the members of a set", member.span())?;
@@ -70,6 +71,7 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
             Ok(DataType::Sequence(Some(Box::new(ty))))
         }
         data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder has such a domain"),
+
         data::Type::Range(bounds) => match (constants.value(&bounds[0])?, constants.value(&bounds[1])?) {
             (low, high) if low <= high => Ok(DataType::Scalar(Type::range(low, high))),
             (low, high) => Err(Diagnostic::new(
@@ -144,10 +146,10 @@ pub(super) fn resolve_optional(
 }
 
 /// Resolves the record type whose name is at `span`.
-pub(super) fn resolve_record(protocol: &Protocol, all: &[Fields], span: Span) -> Lowering<DataType> {
-    check_fields(&all.iter().flat_map(|fields| &fields.names).collect_vec())?;
+pub(super) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span) -> Lowering<DataType> {
+    check_fields(&groups.iter().flat_map(|fields| &fields.names).collect_vec())?;
     let mut record = Vec::new();
-    for fields in all {
+    for fields in groups {
         let ty = resolve_optional(protocol, &fields.domain, fields.is_optional)?;
         record.extend(fields.names.iter().map(|name| (name.text.clone(), ty.clone())));
     }

@@ -292,7 +292,9 @@ impl Expr {
             ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => {
                 (Some(inner), &[])
             }
-            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => (None, all),
+            ExprKind::And(operands) | ExprKind::Or(operands) | ExprKind::Related(_, operands) => {
+                (None, operands)
+            }
             ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
                 (None, &both[..])
             }
@@ -326,7 +328,9 @@ impl Expr {
             | ExprKind::Deadlock => Vec::new(),
             ExprKind::Read(place) => place.operands_mut().collect(),
             ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
-            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter_mut().collect(),
+            ExprKind::And(operands) | ExprKind::Or(operands) | ExprKind::Related(_, operands) => {
+                operands.iter_mut().collect()
+            }
             ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
                 both.iter_mut().collect()
             }

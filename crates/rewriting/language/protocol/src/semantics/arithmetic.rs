@@ -44,8 +44,8 @@ impl Interpreter<'_> {
         let neighbors = itertools::iproduct!([1, -1, 2, -2], &distances, &known)
             .filter_map(|(factor, distance, number)| number.plus(factor, *distance));
         let between = known.iter().tuple_windows().map(|(low, high)| low.midpoint(*high));
-        let all = known.iter().copied().chain(neighbors).chain(between);
-        all.filter(|number| ty.contains(*number)).map(Number::encoded).unique().collect()
+        let candidates = known.iter().copied().chain(neighbors).chain(between);
+        candidates.filter(|number| ty.contains(*number)).map(Number::encoded).unique().collect()
     }
 
     /// Evaluates a sum of an action with these `arguments`. A result that is out of range is [`Stop::Work`].

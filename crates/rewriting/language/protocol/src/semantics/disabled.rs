@@ -40,7 +40,7 @@ impl Interpreter<'_> {
             Some(_) => action.body.guard.operands().into_iter().flat_map(conjuncts).collect(),
             None => conjuncts(&action.body.guard),
         };
-        let mut all = Vec::new();
+        let mut disabled = Vec::new();
         self.choose(&types, &self.known(state), &mut |arguments, _| {
             let mut unmet = Unmet::Nothing;
             for (position, conjunct) in conjuncts.iter().enumerate() {
@@ -50,9 +50,9 @@ impl Interpreter<'_> {
                     break;
                 }
             }
-            all.push((arguments.to_vec(), unmet));
+            disabled.push((arguments.to_vec(), unmet));
             Ok(())
         })?;
-        Ok(all)
+        Ok(disabled)
     }
 }

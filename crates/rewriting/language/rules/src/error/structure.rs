@@ -125,8 +125,8 @@ impl StructuralFormula {
         for (position, operand) in operands.iter_mut().enumerate() {
             *operand = self.copy(*operand, path.strip_prefix(&[position]).unwrap_or_default(), copied);
         }
-        let (all, known) = copied;
-        *known.entry(subformula).or_insert_with_key(|new| all.push(new.clone()))
+        let (subformulas, known) = copied;
+        *known.entry(subformula).or_insert_with_key(|new| subformulas.push(new.clone()))
     }
 
     /// Returns the atoms of all literals.

@@ -183,8 +183,8 @@ impl Actions<'_> {
 
     /// Returns the transitions on these ports, where `None` stands for the internal ones.
     pub fn moves_on(&self, ports: &[Option<PortId>]) -> Set {
-        let all = self.system.types.iter().flat_map(|component| component.transitions.iter());
-        self.numbering.moves(all.positions(|transition| ports.contains(&transition.port)))
+        let transitions = self.system.types.iter().flat_map(|component| component.transitions.iter());
+        self.numbering.moves(transitions.positions(|transition| ports.contains(&transition.port)))
     }
 
     /// Partitions the interactions of a rule so that each action lies within one part.
@@ -238,7 +238,7 @@ impl Actions<'_> {
             Exclusion::Alone { own: Some(states), others } => (states, others, Role::All, false),
             Exclusion::Local { .. } | Exclusion::Alone { own: None, .. } => return Vec::new(),
         };
-        let mut all = Vec::new();
+        let mut guards = Vec::new();
         for (position, atom) in self.system.rules[id].atoms.iter().enumerate() {
             if let Atom::Instance(atom) = atom
                 && first.iter().any(|(ty, _)| *ty == atom.component)
@@ -246,10 +246,10 @@ impl Actions<'_> {
                 let region =
                     Region::Around { side: is_ordered.then_some((Side::Right, position)), within: None };
                 let rest = role(Scope { region, named: vec![atom.variable] });
-                all.push(vec![self.guard(Role::Named(atom.variable), first), self.guard(rest, others)]);
+                guards.push(vec![self.guard(Role::Named(atom.variable), first), self.guard(rest, others)]);
             }
         }
-        all
+        guards
     }
 
     fn internal(&self, variable: VariableId, component: TypeId) -> Vec<Action> {

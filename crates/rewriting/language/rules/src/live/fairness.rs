@@ -167,10 +167,10 @@ impl Fairness {
         self.map(|strength| strength.min(most))
     }
 
-    /// Returns these assumptions with the strength `all` for every action that is not unfair.
+    /// Returns these assumptions with the strength `uniform` for every action that is not unfair.
     #[must_use]
-    pub fn throughout(&self, all: Strength) -> Fairness {
-        self.map(|strength| if strength == Strength::Unfair { strength } else { all })
+    pub fn throughout(&self, uniform: Strength) -> Fairness {
+        self.map(|strength| if strength == Strength::Unfair { strength } else { uniform })
     }
 
     /// Returns the strengths of the named subjects, and then that of `*`.

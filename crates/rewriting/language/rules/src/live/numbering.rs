@@ -46,17 +46,17 @@ impl Numbering {
     /// Numbers the places and the transitions of `system`.
     pub fn new(system: &System) -> Numbering {
         let (places_by_type, moves_by_type, states, ends) = Default::default();
-        let mut all = Numbering { places_by_type, moves_by_type, states, ends };
+        let mut numbering = Numbering { places_by_type, moves_by_type, states, ends };
         for (id, component) in system.types.enumerate() {
-            let first_place = all.states.len();
-            let first_move = all.ends.len();
-            all.states.extend(component.states.indices().map(|state| (id, state)));
+            let first_place = numbering.states.len();
+            let first_move = numbering.ends.len();
+            numbering.states.extend(component.states.indices().map(|state| (id, state)));
             let ends = component.transitions.iter().map(|transition| [transition.from, transition.to]);
-            all.ends.extend(ends.map(|both| both.map(|state| first_place + state.index())));
-            all.places_by_type.push(first_place..all.states.len());
-            all.moves_by_type.push(first_move..all.ends.len());
+            numbering.ends.extend(ends.map(|both| both.map(|state| first_place + state.index())));
+            numbering.places_by_type.push(first_place..numbering.states.len());
+            numbering.moves_by_type.push(first_move..numbering.ends.len());
         }
-        all
+        numbering
     }
 
     /// Returns the number of a place.

@@ -12,9 +12,9 @@ pub use paramcheck_rewriting_syntax::ast::live::declaration;
 /// is empty if only progress is assumed. For assumptions that came from a source text, parsing the result
 /// gives the same assumptions.
 pub fn fairness(system: &System, fairness: &Fairness) -> String {
-    let all = items(system, fairness);
+    let all_items = items(system, fairness);
     let line = |strength: Strength| {
-        let items = all.iter().zip(fairness.strengths()).filter(|(_, other)| *other == strength);
+        let items = all_items.iter().zip(fairness.strengths()).filter(|(_, other)| *other == strength);
         let text = items.map(|(item, _)| item).unique().join(", ");
         let is_default = strength == Strength::Progress && fairness.otherwise.strength == strength;
         (!text.is_empty() && !is_default).then(|| format!("{} {text};", declaration(strength)))
@@ -66,9 +66,10 @@ fn name(system: &System, fairness: &Fairness, subject: Subject, declared: Declar
         }
         Subject::Internal(component, id) => {
             let ty = &system.types[component];
-            let mut all = ty.internal_transitions().map(|(other, _)| fairness.written(component, other));
+            let mut statements =
+                ty.internal_transitions().map(|(other, _)| fairness.written(component, other));
             if !matches!(declared.grouping, Grouping::Union(_))
-                && all.all(|other| is_alike(Subject::Internal(component, other)))
+                && statements.all(|other| is_alike(Subject::Internal(component, other)))
             {
                 return format!("{} ->", ty.name);
             }

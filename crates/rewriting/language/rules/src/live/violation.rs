@@ -294,7 +294,7 @@ impl Violation {
         let waiting = reached
             .iter()
             .copied()
-            .filter(|state| self.waiting.as_ref().is_some_and(|all| is_in(all, *state)));
+            .filter(|state| self.waiting.as_ref().is_some_and(|waiting| is_in(waiting, *state)));
         let starving = reach(waiting.collect(), &[&self.serving, &self.avoided]);
         let any = reach(if self.is_from_start { atom.initial.clone() } else { reached }, &[&self.avoided]);
 
@@ -348,9 +348,9 @@ impl Violation {
                 needs_deadlock |= is_fair && interaction.is_quantified();
                 for types in typings.into_iter().filter(|_| !interaction.is_quantified()) {
                     let ready = |(&(port, variable), ty): (&(PortId, VariableId), TypeId)| {
-                        let all = system.types[ty].transitions_on(port);
-                        let certain =
-                            all.filter(|(transition, _)| !fairness.uncertain.contains(&(ty, *transition)));
+                        let transitions = system.types[ty].transitions_on(port);
+                        let certain = transitions
+                            .filter(|(transition, _)| !fairness.uncertain.contains(&(ty, *transition)));
                         (
                             variable,
                             certain.map(|(_, transition)| (ty, transition.from)).sorted().dedup().collect(),

@@ -286,6 +286,7 @@ impl<'a> Links<'a> {
                 return self.too_large(link_use, budget, report);
             }
             budget.left -= size;
+
             let last = interaction.participants.iter().position_max_by_key(|part| part.variable);
             let link =
                 last.map(|last| NamedLink { name: self.declarations[link_use.link].name.text.clone(), last });
@@ -301,6 +302,7 @@ impl<'a> Links<'a> {
             }
             collector.add_interaction(interaction, report);
         }
+
         for pattern in &expanded.patterns {
             if budget.left < pattern.conditions.len() {
                 return self.too_large(link_use, budget, report);

@@ -158,6 +158,7 @@ fn flow_graph(
                     types.parameters[*callee]..types.parameters[*callee] + draft.predicates[*callee].arity;
                 sources.extend(parameters.map(|parameter| (parameter, None)));
             }
+
             for (position, argument) in atom.arguments.iter().enumerate() {
                 let node = first + argument.index();
                 match &atom.target {

@@ -485,12 +485,12 @@ impl Expression {
             }
             Kind::Record(fields) => fields.iter().map(|field| &field.value).collect(),
             Kind::Index(first, rest) => [&**first].into_iter().chain(rest).collect(),
-            Kind::Call(_, all)
-            | Kind::Closure(_, all)
-            | Kind::And(all)
-            | Kind::Or(all)
-            | Kind::Set(all)
-            | Kind::Sequence(all) => all.iter().collect(),
+            Kind::Call(_, operands)
+            | Kind::Closure(_, operands)
+            | Kind::And(operands)
+            | Kind::Or(operands)
+            | Kind::Set(operands)
+            | Kind::Sequence(operands) => operands.iter().collect(),
             Kind::Binary(_, operands) | Kind::In(operands) => operands.iter().collect(),
             Kind::If(operands) => operands.iter().collect(),
         }

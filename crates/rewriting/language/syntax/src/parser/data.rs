@@ -175,12 +175,12 @@ fn type_definition(start: Input<'_>) -> ParseResult<'_, TypeDefinition> {
 /// Parses `{src, dst: Proc, stamp: Stamp?}`. A trailing comma is allowed.
 fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
     let mut input = open.advance();
-    let mut all = Vec::new();
+    let mut groups = Vec::new();
     while !input.at(Symbol::RightBrace) {
         let (rest, names) = input.list(Symbol::Comma, |input| name("a field").parse(input))?;
         let (rest, _) = symbol(Symbol::Colon, "`:` and the type of the field").parse(rest)?;
         let (rest, domain) = type_of(rest, 0)?;
-        all.push(Fields { names, domain, is_optional: rest.at(Symbol::Optional) });
+        groups.push(Fields { names, domain, is_optional: rest.at(Symbol::Optional) });
         input = rest.skip(Symbol::Optional);
         if is_semicolon_for_comma(input)
             || input.at(Symbol::Semicolon) && input.is_ahead(1, Symbol::RightBrace)
@@ -191,7 +191,7 @@ fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
         }
         input = input.advance();
     }
-    Ok((input.close(open.peek().span, Symbol::RightBrace)?.0, TypeBody::Record(all)))
+    Ok((input.close(open.peek().span, Symbol::RightBrace)?.0, TypeBody::Record(groups)))
 }
 
 /// Parses `var …`, without its `;`.
@@ -237,16 +237,16 @@ fn parameters(input: Input<'_>) -> ParseResult<'_, Parameters> {
 fn parameter_list(input: Input<'_>) -> ParseResult<'_, Vec<Parameters>> {
     let (input, open) = symbol(Symbol::LeftParen, "`(` and the parameters, or `()`").parse(input)?;
     let mut input = input;
-    let mut all = Vec::new();
-    while all.is_empty() && !input.at(Symbol::RightParen) || is_semicolon_for_comma(input) {
+    let mut groups = Vec::new();
+    while groups.is_empty() && !input.at(Symbol::RightParen) || is_semicolon_for_comma(input) {
         if is_semicolon_for_comma(input) {
             input.report(input.mismatch(&codes::UNEXPECTED, "`,` between the parameters"));
         }
         let (rest, more) = list(input.skip(Symbol::Semicolon), parameters)?;
-        all.extend(more);
+        groups.extend(more);
         input = rest;
     }
-    Ok((input.close(open, Symbol::RightParen)?.0, all))
+    Ok((input.close(open, Symbol::RightParen)?.0, groups))
 }
 
 /// Whether a `;` separates parameters here, as in Murphi.

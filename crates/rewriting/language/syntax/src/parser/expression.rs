@@ -99,8 +99,12 @@ fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expres
         within_limit(input, depth + height(&left))?;
         check_operator(input, &left, level)?;
         let (rest, kind) = match operator {
-            Infix::And => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::And(all)))?,
-            Infix::Or => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::Or(all)))?,
+            Infix::And => {
+                junction(left, input, level, depth).map(|(rest, operands)| (rest, Kind::And(operands)))?
+            }
+            Infix::Or => {
+                junction(left, input, level, depth).map(|(rest, operands)| (rest, Kind::Or(operands)))?
+            }
             Infix::In => {
                 let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
                 (rest, Kind::In(Box::new([left, set])))
@@ -140,17 +144,17 @@ fn junction(
     level: Level,
     depth: usize,
 ) -> ParseResult<'_, Vec<Expression>> {
-    let mut all = vec![first];
+    let mut operands = vec![first];
     let spelling = if level == Level::And { "&" } else { "|" };
     while infix(input).is_some_and(|(found, ..)| found == level) {
         if input.word() != spelling {
             input.report(wrong_connective(input, spelling));
         }
         let (rest, next) = climb(input.advance(), right_level(level), depth + 1)?;
-        all.push(next);
+        operands.push(next);
         input = rest;
     }
-    Ok((input, all))
+    Ok((input, operands))
 }
 
 /// Parses the further terms of a sum. The input is at the first `+`.
@@ -417,6 +421,7 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
             let (rest, inner) = climb(rest, Level::Arrow, depth)?;
             Ok((rest.close(start, Symbol::RightParen)?.0, Kind::Parenthesized(Box::new(inner))))
         }
+
         TokenKind::Symbol(Symbol::Hash) => size(input, depth),
         TokenKind::Symbol(Symbol::LeftBrace) => braced(input, depth + 1),
         TokenKind::Symbol(Symbol::LeftBracket) if rest.at(Symbol::RightBracket) => {
@@ -426,6 +431,7 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
             let (rest, elements) = bracketed(input, Symbol::RightBracket, depth + 1)?;
             Ok((rest, Kind::Sequence(elements)))
         }
+
         TokenKind::Name if begins_count(input) => {
             count(rest, depth).map_err(|error| hints::add(error, Some(hints::COUNT)))
         }
@@ -443,6 +449,7 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
             let (rest, arrangement) = structure::arrangement(input)?;
             Ok((rest, Kind::Formula(Box::new(ComponentFormula::Arrangement(arrangement)))))
         }
+
         TokenKind::Name if rest.at(Symbol::LeftParen) && rest.is_ahead(1, Symbol::RightParen) => {
             Ok((rest.advance().advance(), Kind::Call(input.ident(), Vec::new())))
         }
@@ -541,8 +548,9 @@ pub(super) fn has_several_arguments(mut input: Input<'_>) -> bool {
 
 /// Parses a nonempty list of expressions. The input is at the opening bracket.
 fn bracketed(input: Input<'_>, closing: Symbol, depth: usize) -> ParseResult<'_, Vec<Expression>> {
-    let (rest, all) = input.advance().list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
-    Ok((rest.close(input.peek().span, closing)?.0, all))
+    let (rest, expressions) =
+        input.advance().list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
+    Ok((rest.close(input.peek().span, closing)?.0, expressions))
 }
 
 /// Parses one or more groups of names, as in `a in A, i, j < e`.

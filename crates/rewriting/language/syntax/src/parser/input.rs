@@ -61,16 +61,16 @@ pub(crate) fn list<'a, T>(
     mut input: Input<'a>,
     element: fn(Input<'a>) -> ParseResult<'a, T>,
 ) -> ParseResult<'a, Vec<T>> {
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     loop {
         let (rest, next) = element(input)?;
-        all.push(next);
+        elements.push(next);
         if !rest.at(Symbol::Comma) {
-            return Ok((rest, all));
+            return Ok((rest, elements));
         }
         input = rest.advance();
         if input.at(Symbol::Semicolon) {
-            return Ok((input, all));
+            return Ok((input, elements));
         }
     }
 }

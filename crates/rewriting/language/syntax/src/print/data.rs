@@ -83,8 +83,8 @@ impl<'a> Printer<'a> {
     }
 
     /// Lays out `open`, the expressions and the one-character bracket `close`.
-    fn bracketed(&mut self, open: String, all: &[Expression], close: &str, tail: usize) -> Doc {
-        let inside = self.list(all, tail + 1, |element| element.span.start, Self::expression);
+    fn bracketed(&mut self, open: String, elements: &[Expression], close: &str, tail: usize) -> Doc {
+        let inside = self.list(elements, tail + 1, |element| element.span.start, Self::expression);
         Doc::group(vec![text(open), inside, text(close)])
     }
 
@@ -157,11 +157,15 @@ impl<'a> Printer<'a> {
                 let field = format!(".{}", name.text);
                 vec![self.expression(owner, tail + field.len()), text(field)]
             }
-            Kind::Index(array, all) => {
-                vec![self.expression(array, 0), self.bracketed("[".to_owned(), all, "]", tail)]
+            Kind::Index(array, indices) => {
+                vec![self.expression(array, 0), self.bracketed("[".to_owned(), indices, "]", tail)]
             }
-            Kind::Call(name, all) => vec![self.bracketed(format!("{}(", name.text), all, ")", tail)],
-            Kind::Closure(name, all) => vec![self.bracketed(format!("{}+(", name.text), all, ")", tail)],
+            Kind::Call(name, arguments) => {
+                vec![self.bracketed(format!("{}(", name.text), arguments, ")", tail)]
+            }
+            Kind::Closure(name, arguments) => {
+                vec![self.bracketed(format!("{}+(", name.text), arguments, ")", tail)]
+            }
 
             Kind::In(operands) => {
                 vec![self.expression(&operands[0], 0), text(" in "), self.expression(&operands[1], tail)]
@@ -196,8 +200,8 @@ impl<'a> Printer<'a> {
             Kind::Parenthesized(inner) => vec![text("("), self.expression(inner, tail + 1), text(")")],
             Kind::Not(inner) => vec![text("!"), self.expression(inner, tail)],
             Kind::Negative(inner) => vec![text("-"), self.expression(inner, tail)],
-            Kind::And(all) => self.junction("& ", all, tail),
-            Kind::Or(all) => self.junction("| ", all, tail),
+            Kind::And(operands) => self.junction("& ", operands, tail),
+            Kind::Or(operands) => self.junction("| ", operands, tail),
             Kind::Binary(operator, operands) => self.binary(operator, operands, tail),
             Kind::If(_) => self.conditional(expression, tail),
             Kind::Quantified(quantifier, binder, body) => {
@@ -209,10 +213,10 @@ impl<'a> Printer<'a> {
 
     /// Lays out the operands of `&` or `|`. If they need several lines, simple operands fill the lines, and
     /// each compound operand has its own.
-    fn junction(&mut self, sign: &str, all: &[Expression], tail: usize) -> Vec<Doc> {
-        let mut parts = all.first().map(|first| self.operand("", first, 0)).into_iter().collect_vec();
-        for (position, (previous, next)) in all.iter().tuple_windows().enumerate() {
-            let tail = if position + 2 == all.len() { tail } else { 0 };
+    fn junction(&mut self, sign: &str, operands: &[Expression], tail: usize) -> Vec<Doc> {
+        let mut parts = operands.first().map(|first| self.operand("", first, 0)).into_iter().collect_vec();
+        for (position, (previous, next)) in operands.iter().tuple_windows().enumerate() {
+            let tail = if position + 2 == operands.len() { tail } else { 0 };
             let step = vec![self.line(next.span.start), self.operand(sign, next, tail)];
             match is_compound(previous) || is_compound(next) {
                 true => parts.extend(step),
@@ -331,8 +335,8 @@ impl<'a> Printer<'a> {
     pub(super) fn type_definition(&mut self, definition: &TypeDefinition) -> Doc {
         let body = match &definition.body {
             TypeBody::Opaque => Vec::new(),
-            TypeBody::Record(all) => {
-                let inside = self.list(all, "};".len(), |fields| fields.names[0].span.start, Self::fields);
+            TypeBody::Record(groups) => {
+                let inside = self.list(groups, "};".len(), |fields| fields.names[0].span.start, Self::fields);
                 vec![text(" = {"), inside, text("}")]
             }
             TypeBody::Natural => vec![text(": nat")],

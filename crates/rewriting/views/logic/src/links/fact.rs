@@ -54,11 +54,11 @@ impl Term {
 
     /// Returns the term and the terms inside it, in preorder.
     pub(super) fn subterms(&self) -> Vec<&Term> {
-        let mut all = vec![self];
+        let mut subterms = vec![self];
         if let Term::Value(_, arguments) = self {
-            all.extend(arguments.iter().flat_map(Term::subterms));
+            subterms.extend(arguments.iter().flat_map(Term::subterms));
         }
-        all
+        subterms
     }
 
     fn replaced(&self, old: &Term, new: &Term) -> Term {

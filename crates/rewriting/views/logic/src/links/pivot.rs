@@ -32,16 +32,16 @@ impl Pivot {
     pub fn all(theory: &Theory, sort: SortId, formula: &Formula) -> Vec<Pivot> {
         let mut binders = Binders { theory, sort, chosen: 0, next: 0 };
         binders.pin(formula);
-        let mut all: Vec<_> = (0..binders.next).map(|number| Pivot::Witness(sort, number)).collect();
+        let mut pivots: Vec<_> = (0..binders.next).map(|number| Pivot::Witness(sort, number)).collect();
 
         for choice in [Pivot::First, Pivot::Least, Pivot::Greatest] {
             for pivot in formula.atoms().map(|atom| choice(atom.field)) {
-                if pivot.sort(theory) == Some(sort) && !all.contains(&pivot) {
-                    all.push(pivot);
+                if pivot.sort(theory) == Some(sort) && !pivots.contains(&pivot) {
+                    pivots.push(pivot);
                 }
             }
         }
-        all
+        pivots
     }
 
     /// Returns the sort of the pivot, or `None` if it is not well-formed.

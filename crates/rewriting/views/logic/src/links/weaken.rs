@@ -173,7 +173,7 @@ impl<'a> Weakener<'a> {
         match &field.range {
             _ if field.is_derived() => Formula::constant(true),
             _ if field.is_topological() || field.is_order() => self.relation(atom, values.bits()),
-            Range::Finite(all) => self.among(&value, values.bits(), &(0..all.len()).collect_vec(), 0),
+            Range::Finite(range) => self.among(&value, values.bits(), &(0..range.len()).collect_vec(), 0),
             Range::Reference { .. } => {
                 let mut listed = Vec::new();
                 for &name in &values.names {

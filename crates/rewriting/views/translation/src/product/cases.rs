@@ -344,9 +344,10 @@ impl Run<'_, '_> {
             named.push(parties.swap_remove(self.choose(parties.len())?));
         }
         let mut rest = Vec::new();
-        for (ty, all) in everyone.enumerate().filter(|(ty, _)| self.rest[*ty] != everyone[*ty]).collect_vec()
+        for (ty, group) in
+            everyone.enumerate().filter(|(ty, _)| self.rest[*ty] != everyone[*ty]).collect_vec()
         {
-            let idle: Moves = all.rows.iter().map(|row| (row.from, row.from)).collect();
+            let idle: Moves = group.rows.iter().map(|row| (row.from, row.from)).collect();
             rest.extend(
                 self.parties(&self.rest[ty].clone(), fires)?.into_iter().filter(|party| party.moves != idle),
             );

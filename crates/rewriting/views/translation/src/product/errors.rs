@@ -335,6 +335,7 @@ impl Builder<'_> {
                         Order::First => Atom::In(variable, visible.clone()),
                         Order::Second => Atom::Subset(Set::Variable(variable), visible.clone()),
                     };
+
                     // The body becomes `!guard | body` below ∀, and `guard & body` below ∃.
                     let guard = subformulas.push(Subformula::Literal(guard, !quantifier.is_universal));
                     let connective = if quantifier.is_universal { Subformula::Or } else { Subformula::And };

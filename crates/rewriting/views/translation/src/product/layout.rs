@@ -191,8 +191,8 @@ impl<'a> Layout<'a> {
         ty: TypeId,
         values: Vec<Vec<i64>>,
     ) -> Result<Vec<Valuation>, NoProduct> {
-        let all = values.into_iter().multi_cartesian_product().take(MAX_STATES + 1).collect_vec();
-        if all.len() > MAX_STATES { Err(self.too_many_states(ty)) } else { Ok(all) }
+        let valuations = values.into_iter().multi_cartesian_product().take(MAX_STATES + 1).collect_vec();
+        if valuations.len() > MAX_STATES { Err(self.too_many_states(ty)) } else { Ok(valuations) }
     }
 
     /// Returns the state of a component in the architecture, in which a type without states has one.

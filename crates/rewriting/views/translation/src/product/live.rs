@@ -135,6 +135,7 @@ impl LiveProduct {
         {
             return unsupported("the property compares opaque or ordered values");
         }
+
         let cone = Cone::new(protocol, &conditions, (Variables::Cone, omitted), budget)?;
         if goal.is_possibility() && !omitted.iter().all(|id| is_only_tested(&cone.protocol, *id)) {
             return unsupported("a step depends on an omitted variable");
@@ -150,6 +151,7 @@ impl LiveProduct {
             LiveGoal::States(live) => (builder.of_states(live.violation(&protocol.architecture)), false),
             LiveGoal::Response(response) => builder.of_response(response)?,
         };
+
         let running = builder.running();
         let early =
             builder.splitter.states(layout.shared).filter(|state| !running.contains(&(*state, *state)));
@@ -162,10 +164,12 @@ impl LiveProduct {
             violation.waiting.iter_mut().for_each(|waiting| waiting.retain(|place| initial.contains(place)));
             violation.is_from_start = true;
         }
+
         let rule = builder.system.predicates[builder.system.root].rules[0];
         violation.forbidden.extend(
             (!early.is_empty()).then(|| Exclusion::Local { rule, conditions: vec![(hidden(), early)] }),
         );
+
         let encoding = Encoding::new(&builder.splitter);
         let Builder { system, origins, splitter: Splitter { drops_each, .. }, .. } = builder;
         Ok(LiveProduct {
@@ -202,6 +206,7 @@ impl LiveProduct {
             },
         };
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
+
         let strength = |origin: &Origin| {
             let each = origin.actions.iter().map(|&id| granted.of([Subject::Action(id.index())]));
             each.chain((!origin.is_whole).then_some(Strength::Progress)).fold(Strength::Strong, Strength::min)
@@ -336,6 +341,7 @@ impl Builder<'_> {
             (_, _, _, [_, ..]) => return None,
             ([SHARED], 0, [], _) => violation.avoided.extend(sources(&named[SHARED])),
             ([] | [1], 0, [], _) => violation.serving.extend(sources(&named[starving])),
+
             // The case is about a component other than the starving one.
             (&[who], 1, [], _) if who == others.start => {
                 let states = sources(&named[who]);
@@ -346,6 +352,7 @@ impl Builder<'_> {
                 }
                 violation.avoided.extend(states);
             }
+
             (_, 1, [], _) if starving == SHARED => {
                 let [first, second] = [SHARED, 1].map(|who| sources(&named[who]));
                 violation.forbidden.push(Exclusion::Pair { first, second, is_ordered: false });

@@ -151,7 +151,7 @@ impl Run<'_, '_> {
         transitions
             .iter()
             .map(|id| self.can_fire(&written[*id].body, Some(who)))
-            .process_results(|mut all| all.contains(&true))
+            .process_results(|mut outcomes| outcomes.contains(&true))
     }
 
     /// Whether an action [can fire](Run::can_fire) with the current arguments, or else another member of its union.

@@ -432,6 +432,7 @@ impl<'a> Builder<'a> {
                 "the step `{name}` tests a position that `all` and `some` cannot express"
             ))
         };
+
         let shared = &case.named[SHARED];
         let is_idle =
             shared.moves.iter().copied().eq(self.splitter.states(shared.ty).map(|state| (state, state)));
@@ -452,6 +453,8 @@ impl<'a> Builder<'a> {
                     interaction.participants.push((self.port(name, *ty, moves, is_uncertain), variable));
                 }
             }
+
+            // The participants that the rule does not name are picked by `some`, and the rest are covered by `all`.
             let picked = case
                 .named
                 .iter()
@@ -471,6 +474,7 @@ impl<'a> Builder<'a> {
                     region,
                 });
             }
+
             self.splitter.spend(self.system.rules[site.rule].interactions.len())?;
             let rule = &self.system.rules[site.rule];
             let cases = &self.system.fairness.cases;

@@ -221,10 +221,10 @@ fn without_transitions(protocol: &Protocol) -> Option<System> {
 }
 
 fn initial_states(states: &States, initial: &Initial) -> Vec<StateId> {
-    let all = states.values.indices();
+    let ids = states.values.indices();
     match initial {
-        Initial::Any => all.collect(),
-        Initial::OneOf(values) => all.filter(|state| values.contains(&states.values[*state])).collect(),
+        Initial::Any => ids.collect(),
+        Initial::OneOf(values) => ids.filter(|state| values.contains(&states.values[*state])).collect(),
         Initial::Owner | Initial::Number(_) | Initial::Neighbor(_) => unreachable!("a state is a symbol"),
     }
 }

@@ -40,8 +40,11 @@ pub(super) fn exists(components: &[Typed], body: Formula) -> Formula {
 impl Translation<'_> {
     /// Translates an error condition. `deadlock` may be a conjunct.
     pub(super) fn error(&mut self, error: &Expr) -> Translated<ErrorStates> {
-        let conjuncts =
-            if let ExprKind::And(all) = &error.kind { &all[..] } else { std::slice::from_ref(error) };
+        let conjuncts = if let ExprKind::And(operands) = &error.kind {
+            &operands[..]
+        } else {
+            std::slice::from_ref(error)
+        };
         let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
         let others = conjuncts.iter().filter(|part| !is_deadlock(part)).cloned();
         let (uncut, others): (Vec<_>, _) = others.partition(|part| self.protocol.excludes_cuts(part));

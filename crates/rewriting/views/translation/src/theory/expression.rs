@@ -89,8 +89,8 @@ pub(super) fn only<T>(result: T) -> Cases<T> {
 }
 
 /// Returns the cases for some results, each with its condition.
-pub(super) fn when<T>(all: impl IntoIterator<Item = (Formula, Option<T>)>) -> Cases<T> {
-    let possible = all.into_iter().filter(|(condition, _)| !condition.is(false));
+pub(super) fn when<T>(results: impl IntoIterator<Item = (Formula, Option<T>)>) -> Cases<T> {
+    let possible = results.into_iter().filter(|(condition, _)| !condition.is(false));
     let premises =
         |condition: Formula| if condition.is(true) { Vec::new() } else { vec![Premise::Holds(condition)] };
     possible.map(|(condition, result)| Case { premises: premises(condition), result }).collect()
@@ -155,20 +155,22 @@ impl Translation<'_> {
         cases: Cases<T>,
         mut next: impl FnMut(&mut Self, T) -> Translated<Cases<U>>,
     ) -> Translated<Cases<U>> {
-        let mut all = Vec::new();
+        let mut combined = Vec::new();
         for Case { premises, result } in cases {
             self.budget.check()?;
             let rest = result
                 .map_or_else(|| Ok(when([(Formula::constant(true), None)])), |value| next(self, value))?;
-            all.extend(
+            combined.extend(
                 rest.into_iter()
                     .map(|case| Case { premises: [&premises[..], &case.premises].concat(), ..case }),
             );
-            if all.len() > MAX_ITEMS || all.last().is_some_and(|case| case.premises.len() > MAX_DEPTH) {
+            if combined.len() > MAX_ITEMS
+                || combined.last().is_some_and(|case| case.premises.len() > MAX_DEPTH)
+            {
                 return unsupported("an expression has too many cases");
             }
         }
-        Ok(all)
+        Ok(combined)
     }
 
     /// Returns the formula that the value of a table satisfies `test`.

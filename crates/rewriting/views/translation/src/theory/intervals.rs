@@ -46,7 +46,7 @@ pub(super) fn approximated(formula: Formula, truth: bool) -> Formula {
 /// Weakens the conditions of an update until they are without [`inexact`].
 pub(super) fn widened(update: Update) -> Update {
     match update {
-        Update::Choice(all) => Update::Choice(all.into_iter().map(widened).collect()),
+        Update::Choice(choices) => Update::Choice(choices.into_iter().map(widened).collect()),
         Update::If(condition, inner) => Update::If(approximated(condition, true), Box::new(widened(*inner))),
         Update::Target(name, atom, inner) => Update::Target(name, atom, Box::new(widened(*inner))),
         leaf => leaf,

@@ -135,7 +135,7 @@ impl Translation<'_> {
     /// Returns the formula that each numeral has as many numbers below it as its value says. If it is `none`, there are
     /// at most that many numbers.
     pub(super) fn counted_numerals(&mut self) -> Translated<Formula> {
-        let mut all = Vec::new();
+        let mut definitions = Vec::new();
         for (numeral, &variable) in &self.protocol.passive.numerals {
             let read = build::read(self.protocol, variable, Vec::new());
             let value = build::constant(numeral.value, &Type::range(numeral.value, numeral.value));
@@ -154,9 +154,9 @@ impl Translation<'_> {
                 build::compare(count(ExprKind::Size(numeral.ty)), Comparison::AtMost, value.clone());
             let is_exact = build::equal(count(ExprKind::Sum(local, Box::new(is_less))), value);
             let definition = build::by_cases(&build::equal(read, build::none()), is_beyond, is_exact);
-            all.push(self.condition(&definition)?.holds);
+            definitions.push(self.condition(&definition)?.holds);
         }
-        Ok(Formula::all(all))
+        Ok(Formula::all(definitions))
     }
 
     /// Returns the formulas that `field` refers to the nearest number in one direction, if there is one.

@@ -152,8 +152,9 @@ impl Translation<'_> {
             .parameters
             .iter()
             .filter(|parameter| self.sort(&parameter.ty).is_none() && !subsets::is_eliminated(parameter));
-        let sizes = finite
-            .map(|parameter| finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |all| all.len()));
+        let sizes = finite.map(|parameter| {
+            finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |values| values.len())
+        });
         // If there are many combinations, a parameter with many values is an unknown value of its type.
         let limit =
             if sizes.fold(1, usize::saturating_mul) <= MAX_UNROLLED { MAX_UNROLLED } else { MAX_VALUES };

@@ -31,7 +31,7 @@ fn conjuncts(formula: &Formula) -> &[Formula] {
 fn constant(update: &Update) -> Option<Mask> {
     match update {
         Update::Constant(value) => Some(*value),
-        Update::Choice(all) => constant(all.iter().exactly_one().ok()?),
+        Update::Choice(choices) => constant(choices.iter().exactly_one().ok()?),
         _ => None,
     }
 }

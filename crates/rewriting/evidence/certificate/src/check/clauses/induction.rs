@@ -205,8 +205,8 @@ impl Checker<'_> {
     }
 }
 
-fn premise<'a>(all: &'a [Formula], index: usize, kind: &str) -> Read<&'a Formula> {
-    all.get(index).map_or_else(|| reject(format!("{kind} {index} cannot be assumed here")), Ok)
+fn premise<'a>(available: &'a [Formula], index: usize, kind: &str) -> Read<&'a Formula> {
+    available.get(index).map_or_else(|| reject(format!("{kind} {index} cannot be assumed here")), Ok)
 }
 
 fn counted_sort(theory: &Theory, name: &str) -> Read<SortId> {

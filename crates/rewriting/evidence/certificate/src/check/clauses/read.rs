@@ -81,8 +81,10 @@ impl<'a> Vocabulary<'a> {
 
     pub(super) fn field(&self, name: &str) -> Read<FieldId> {
         let basic = self.theory.fields.enumerate().filter(|(_, field)| !field.is_derived());
-        let mut all = basic.map(|(id, field)| (field.name.as_str(), id)).chain(self.derived.iter().copied());
-        all.find(|(other, _)| *other == name)
+        let mut fields =
+            basic.map(|(id, field)| (field.name.as_str(), id)).chain(self.derived.iter().copied());
+        fields
+            .find(|(other, _)| *other == name)
             .map_or_else(|| reject(format!("unknown field `{name}`")), |(_, id)| Ok(id))
     }
 

@@ -165,7 +165,7 @@ impl Tableau<'_> {
 
     /// Returns each element of a sort with `branch`, and a new one with a larger branch.
     fn choose(&self, branch: Branch, sort: SortId) -> Result<Vec<(usize, Branch)>, Rejection> {
-        let mut all = branch
+        let mut cases = branch
             .sorts
             .iter()
             .positions(|other| *other == sort)
@@ -174,8 +174,8 @@ impl Tableau<'_> {
         let mut larger = branch;
         larger.sorts.push(sort);
         let is_small = larger.sorts.len() <= MAX_ELEMENTS;
-        all.push((larger.sorts.len() - 1, larger));
-        if is_small { Ok(all) } else { Err(Rejection::Stopped(Stop::Work)) }
+        cases.push((larger.sorts.len() - 1, larger));
+        if is_small { Ok(cases) } else { Err(Rejection::Stopped(Stop::Work)) }
     }
 
     /// Returns one branch for each way to place the parameters of a step.
@@ -327,7 +327,7 @@ fn outcome(update: &Update, atom: &Atom, values: &Values) -> Formula {
         Update::Table(source, table) => {
             source.within(table.iter().rfold(0, |mask, value| mask << 1 | Mask::from(is_listed(*value))))
         }
-        Update::Choice(all) => Formula::any(all.iter().map(|choice| outcome(choice, atom, values))),
+        Update::Choice(choices) => Formula::any(choices.iter().map(|choice| outcome(choice, atom, values))),
         Update::If(condition, inner) => Formula::all([condition.clone(), outcome(inner, atom, values)]),
         Update::Target(name, source, inner) => {
             Formula::target(*name, source.clone(), outcome(inner, atom, values))

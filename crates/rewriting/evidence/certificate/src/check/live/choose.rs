@@ -128,6 +128,7 @@ impl<'c> Chooser<'c> {
         let forced =
             if query.looks_ahead() { self.look_ahead(store, &mut outline)? } else { BTreeSet::new() };
         let mut choices = weakest(query, store, vec![(outline, false)], &self.to_come[0])?;
+
         let mut position = 0;
         for Laws { steps, cases } in &self.laws {
             for (_, law) in steps {
@@ -142,12 +143,14 @@ impl<'c> Chooser<'c> {
                 position += 1;
                 choices = weakest(query, store, choices, &self.to_come[position])?;
             }
+
             for (outline, is_busy) in std::mem::take(&mut choices) {
-                let all = satisfying(query, store, &cases[usize::from(is_busy)], vec![outline])?;
-                choices.extend(all.into_iter().map(|outline| (outline, false)));
+                let outlines = satisfying(query, store, &cases[usize::from(is_busy)], vec![outline])?;
+                choices.extend(outlines.into_iter().map(|outline| (outline, false)));
             }
             choices = weakest(query, store, choices, &self.to_come[position])?;
         }
+
         let mut projected = Vec::new();
         for (outline, _) in choices {
             self.project(store, outline, &mut projected)?;
@@ -156,7 +159,12 @@ impl<'c> Chooser<'c> {
     }
 
     /// Replaces the slots that the result does not have by their features, and appends each way to do so.
-    fn project(&self, store: &mut Store, outline: Outline, all: &mut Vec<Choice>) -> Result<(), Rejection> {
+    fn project(
+        &self,
+        store: &mut Store,
+        outline: Outline,
+        choices: &mut Vec<Choice>,
+    ) -> Result<(), Rejection> {
         let Chooser { query, junction, .. } = self;
         let mut groups = Vec::new();
         for (&variable, &slot) in junction.variables.iter().zip(&outline.slots) {
@@ -172,8 +180,8 @@ impl<'c> Chooser<'c> {
         let outline = Outline { slots, ..outline };
         for chosen in groups.into_iter().multi_cartesian_product() {
             let groups = chosen.into_iter().flatten().filter(|_| !query.features.is_empty()).collect();
-            all.push((Outline { groups, ..outline.clone() }, false));
-            hold(all.len(), junction.variables.len())?;
+            choices.push((Outline { groups, ..outline.clone() }, false));
+            hold(choices.len(), junction.variables.len())?;
         }
         Ok(())
     }
@@ -257,7 +265,9 @@ fn satisfying(
     query.spend(outlines.len()).and(hold(outlines.len(), 8))?;
     match law {
         Law::And(parts) => {
-            return parts.iter().try_fold(outlines, |all, part| satisfying(query, store, part, all));
+            return parts
+                .iter()
+                .try_fold(outlines, |outlines, part| satisfying(query, store, part, outlines));
         }
         Law::Or(parts) => {
             return parts

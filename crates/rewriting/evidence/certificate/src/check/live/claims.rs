@@ -31,19 +31,19 @@ pub(super) struct Claims(Vec<(u32, i64)>);
 
 impl Claims {
     /// Keeps the useful claims, and only the best of each lower bound.
-    pub(super) fn new(sets: &Sets, mut all: Vec<(u32, i64)>) -> Claims {
-        all.retain_mut(|(set, value)| {
+    pub(super) fn new(sets: &Sets, mut claims: Vec<(u32, i64)>) -> Claims {
+        claims.retain_mut(|(set, value)| {
             let Set { kind, initial, .. } = sets.get(*set);
             if let Kind::Linear(bound) = kind {
                 *value = (*value).min(*bound);
             }
             kind.is_marked(*value) && kind.is_useful(*initial, *value)
         });
-        all.sort_unstable_by_key(|&(set, value)| (set, -value));
-        all.dedup_by(|next, kept| {
+        claims.sort_unstable_by_key(|&(set, value)| (set, -value));
+        claims.dedup_by(|next, kept| {
             next == kept || (next.0 == kept.0 && sets.get(kept.0).kind.is_lower_bound())
         });
-        Claims(all)
+        Claims(claims)
     }
 
     /// The claims of a bare component, given its initial state and, if that is known, its state in the witness. A
@@ -124,18 +124,18 @@ impl Unions {
         right: Option<&Claims>,
         results: &Sets,
     ) -> Result<Claims, Rejection> {
-        let mut all = Vec::new();
+        let mut claims = Vec::new();
         for &(set, value) in &left.0 {
             for &(other, result) in &self.0[set as usize] {
                 let sum = |more: i64| (result, results.get(result).kind.add_marked(value, more));
                 match right {
-                    Some(right) => all.extend(right.values(other).map(sum)),
-                    None => all.push(sum(0)),
+                    Some(right) => claims.extend(right.values(other).map(sum)),
+                    None => claims.push(sum(0)),
                 }
             }
-            query.spend(self.0[set as usize].len()).and(hold(all.len(), 0))?;
+            query.spend(self.0[set as usize].len()).and(hold(claims.len(), 0))?;
         }
-        Ok(Claims::new(results, all))
+        Ok(Claims::new(results, claims))
     }
 }
 

@@ -44,7 +44,7 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
     let whole = Deriver { query, store: &mut store, rule, slots: &[] }.whole();
 
     // All laws come first, because they determine which features are counted up to two.
-    let mut all = Vec::new();
+    let mut junctions = Vec::new();
     for junction in &grammar.junctions {
         let mut choosers = Choosers::default();
         let contexts = &grammar.contexts[junction.result.symbol];
@@ -56,7 +56,7 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
             query.spend(64 * types.len())?;
             choosers.insert(types.clone(), Chooser::new(query, &mut store, (junction, contexts), &types)?);
         }
-        all.push((junction, choosers));
+        junctions.push((junction, choosers));
     }
 
     // Start from the listed configurations. Those of the root must not describe a violating run.
@@ -70,7 +70,7 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
     }
 
     // The tables must be closed under every junction.
-    for (junction, choosers) in &all {
+    for (junction, choosers) in &junctions {
         if junction.is_leaf {
             checker.guess(junction)?;
         }
@@ -145,6 +145,7 @@ impl Checker<'_> {
         // Claims and lookahead need the state in the witness.
         let has_claims =
             query.witness.is_some() && atom.is_some() && !query.system.has_quantified_interactions();
+
         for domain in query.violation.domains(query.system, &query.lemmas, leaf.rule, variable) {
             let within = query.numbering.set(&domain.places);
             let size = if has_claims || query.looks_ahead() { 1 } else { usize::MAX };
@@ -156,6 +157,7 @@ impl Checker<'_> {
                     domain.component,
                     start.map(|initial| (initial, state)),
                 );
+
                 let slot =
                     Slot::new(query.numbering, domain.component, within.clone(), query.numbering.set(places));
                 let mut outline = Outline {
@@ -244,16 +246,16 @@ impl Checker<'_> {
         given: impl Iterator<Item = (&'p u32, &'p usize)>,
     ) -> Option<Vec<u32>> {
         let slots = &mut self.store.slots;
-        let mut all = vec![None; width];
+        let mut merged = vec![None; width];
         for (&demands, &position) in given {
-            if let Some(known) = all[position].replace(demands) {
+            if let Some(known) = merged[position].replace(demands) {
                 // Different types have no state in common.
                 if slots.get(known).witness.is_disjoint(&slots.get(demands).witness) {
                     return None;
                 }
-                all[position] = Some(slots.and(self.query, known, demands));
+                merged[position] = Some(slots.and(self.query, known, demands));
             }
         }
-        all.into_iter().collect()
+        merged.into_iter().collect()
     }
 }

@@ -95,8 +95,8 @@ impl Grammar {
             let rule = &query.system.rules[id];
             let unpassed = unpassed_parameters(query.system, rule)
                 .map(|parameter| RulePart::Parameter(parameter.index()));
-            let all = (0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed);
-            if order.is_empty() || !all.eq(order.iter().copied().sorted()) {
+            let expected = (0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed);
+            if order.is_empty() || !expected.eq(order.iter().copied().sorted()) {
                 return Err(malformed(
                     "cuts",
                     format!("each part of rule {} must be listed exactly once", rule.label),
@@ -151,15 +151,15 @@ impl Grammar {
     }
 
     /// Adds the junctions that build a rule's head from its parts.
-    fn join(&mut self, query: &Query<'_>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
+    fn join(&mut self, query: &Query<'_>, id: RuleId, pieces: &[Piece]) -> Result<(), Rejection> {
         let rule = &query.system.rules[id];
-        let mut result = all[0].clone();
+        let mut result = pieces[0].clone();
         let mut waiting = query.actions().units(id, &query.exclusions);
-        for count in 2..=all.len().max(2) {
+        for count in 2..=pieces.len().max(2) {
             // Add the next part, if there is one, and the units whose variables are now all present.
-            let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
+            let parts: Vec<Piece> = [result].into_iter().chain(pieces.get(count - 1).cloned()).collect();
             let present: BTreeSet<_> = parts.iter().flat_map(|part| part.variables.iter().copied()).collect();
-            query.spend(all.len() + waiting.len()).and(hold(count, present.len()))?;
+            query.spend(pieces.len() + waiting.len()).and(hold(count, present.len()))?;
             let units = waiting
                 .extract_if(.., |unit| unit.variables.iter().all(|variable| present.contains(variable)))
                 .collect();
@@ -167,8 +167,8 @@ impl Grammar {
             // The last junction yields the head. An earlier one also keeps the variables that are still needed.
             let mut symbol = rule.head.index();
             let mut kept = (0..rule.parameter_count).map(VariableId::new).collect_vec();
-            if count < all.len() {
-                kept.extend(all[count..].iter().flat_map(|part| &part.variables));
+            if count < pieces.len() {
+                kept.extend(pieces[count..].iter().flat_map(|part| &part.variables));
                 kept.extend(waiting.iter().flat_map(|unit| &unit.variables));
                 kept =
                     kept.into_iter().filter(|variable| present.contains(variable)).sorted().dedup().collect();

@@ -89,7 +89,7 @@ impl Slot {
         let numbers = components(range.len(), |state| &successors[state]);
         let number = |place: usize| numbers[place - range.start];
         let mut inner = edges.into_iter().into_group_map_by(|edge| numbering.ends[*edge].map(number));
-        let mut all = Vec::new();
+        let mut cycles = Vec::new();
         for (number, places) in
             self.within.ones().into_group_map_by(|place| number(*place)).into_iter().sorted()
         {
@@ -97,10 +97,10 @@ impl Slot {
             if self.meets.iter().chain([&self.witness]).all(|set| places.iter().any(|place| set[*place]))
                 && self.takes.iter().all(|set| moves.iter().any(|edge| set[*edge]))
             {
-                all.push(Cycle { visited: numbering.places(places), taken: numbering.moves(moves) });
+                cycles.push(Cycle { visited: numbering.places(places), taken: numbering.moves(moves) });
             }
         }
-        Ok(all)
+        Ok(cycles)
     }
 
     /// Returns the needs that the component may have, each with its position. A self-loop matters only to an atom that
@@ -219,7 +219,7 @@ impl Slots {
         let mut open = vec![(self.get(number).clone(), 0, 0)];
         while let Some((slot, position, needed)) = open.pop() {
             let allowed =
-                needs.iter().skip(position).fold(slot.allowed.clone(), |all, (_, more)| &all | more);
+                needs.iter().skip(position).fold(slot.allowed.clone(), |moves, (_, more)| &moves | more);
             let cycles = Slot { allowed, ..slot.clone() }.cycles(query)?;
             if let Some((bit, moves)) = needs.get(position).filter(|_| !cycles.is_empty()) {
                 open.push((slot.clone().taking(moves), position + 1, needed | 1 << bit));

@@ -233,14 +233,14 @@ impl Deriver<'_> {
                 let picks = parties
                     .iter()
                     .filter(|other| other.is_picked() && !other.states.is_disjoint(&party.states));
-                let mut all = self.states(Role::All(scope), picks.count().clamp(1, 3) - 1, others);
-                all.takes.extend(
+                let mut statement = self.states(Role::All(scope), picks.count().clamp(1, 3) - 1, others);
+                statement.takes.extend(
                     exempt
                         .iter()
                         .filter(|exemption| Some(exemption.0) == party.parameter)
                         .flat_map(|exemption| exemption.1.ones()),
                 );
-                all
+                statement
             }
         }
     }
@@ -276,8 +276,8 @@ impl Deriver<'_> {
             let reasons = self.disabled(parties, None);
             self.query.spend(ways.len() * reasons.len() * self.query.numbering.states.len())?;
             for way in std::mem::take(&mut ways) {
-                let all: BTreeSet<Way> = reasons.iter().filter_map(|more| at_once(&way, more)).collect();
-                ways.extend(if all.contains(&way) { [way].into() } else { all });
+                let extended: BTreeSet<Way> = reasons.iter().filter_map(|more| at_once(&way, more)).collect();
+                ways.extend(if extended.contains(&way) { [way].into() } else { extended });
             }
             hold(ways.len(), members.len())?;
         }

@@ -197,9 +197,9 @@ impl Store {
         outline.groups.extend((!query.features.is_empty()).then_some(sum));
 
         // Apply the rest of each requirement to the parameters that its atoms create, by cases.
-        let mut all = vec![outline];
+        let mut outlines = vec![outline];
         for mut requirement in open {
-            let mut cases = all.drain(..).map(|outline| (outline, requirement.count)).collect_vec();
+            let mut cases = outlines.drain(..).map(|outline| (outline, requirement.count)).collect_vec();
             let atoms = std::mem::take(&mut requirement.atoms);
             for slot in creators.iter().positions(|atom| atom.is_some_and(|atom| atoms.contains(&atom))) {
                 if !requirement.named.contains(&VariableId::new(slot)) {
@@ -219,11 +219,11 @@ impl Store {
                     outline.add(&self.require(query, Requirement { count, ..requirement.clone() }));
                 }
                 if requirement.beyond.is_some() || !is_unmet {
-                    all.push(outline);
+                    outlines.push(outline);
                 }
             }
         }
-        Ok(all)
+        Ok(outlines)
     }
 
     /// Returns the cases for one component in the region of a requirement.

@@ -43,7 +43,7 @@ fn require(condition: bool, problem: &str) -> Result<(), String> {
 /// Returns the set with these names, given the number of each name.
 fn lookup(numbers: &FxHashMap<String, usize>, capacity: usize, names: &[String]) -> Result<Set, String> {
     let each = names.iter().map(|name| numbers.get(name).ok_or_else(|| format!("the model has no `{name}`")));
-    each.process_results(|all| set_of(capacity, all.copied()))
+    each.process_results(|numbers| set_of(capacity, numbers.copied()))
 }
 
 /// A reader of one certificate.
@@ -89,9 +89,10 @@ impl<'a> Reader<'a> {
             return Err(malformed("fairness", "it is for other declarations than those of the model"));
         }
         let strengths = Section::Main.read_each("fairness", given, |entry| {
-            let mut all =
+            let mut strengths =
                 [Strength::Unfair, Strength::Progress, Strength::Weak, Strength::Strong].into_iter();
-            all.find(|strength| print::declaration(*strength) == entry.strength)
+            strengths
+                .find(|strength| print::declaration(*strength) == entry.strength)
                 .ok_or_else(|| "there is no such strength".to_owned())
         })?;
         // The junctions compare whole actions, but the ending asks of each member of a union whether it is unfair.

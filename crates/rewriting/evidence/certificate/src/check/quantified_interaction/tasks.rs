@@ -81,7 +81,7 @@ impl<'a> QuantifiedInteractions<'a> {
     /// # Errors
     /// [`Rejection::Model`] if two `all` cover one component, [`Rejection::Stopped`].
     pub(super) fn new(system: &'a System, followed: &[RuleId], budget: &Budget) -> Result<Self, Rejection> {
-        let mut all = QuantifiedInteractions {
+        let mut result = QuantifiedInteractions {
             system,
             keys: system.predicates.iter().map(|_| Vec::new()).collect(),
             tasks: system.rules.iter().map(|_| Vec::new()).collect(),
@@ -89,32 +89,34 @@ impl<'a> QuantifiedInteractions<'a> {
             new: Vec::new(),
         };
         for &rule in followed {
-            for interaction in system.rules[rule].interactions.iter().filter(|one| one.is_quantified()) {
+            for interaction in
+                system.rules[rule].interactions.iter().filter(|interaction| interaction.is_quantified())
+            {
                 budget.check()?;
-                all.add_interaction(rule, interaction)?;
+                result.add_interaction(rule, interaction)?;
             }
         }
 
         // A task may create keys. A pending key needs tasks where its predicate is used, and any other where
         // it is defined.
         let rules = occurring_rules(system);
-        while let Some((predicate, position)) = all.new.pop() {
+        while let Some((predicate, position)) = result.new.pop() {
             budget.check()?;
-            let key = all.keys[predicate][position].clone();
+            let key = result.keys[predicate][position].clone();
             for &rule in &rules {
                 if key.is_pending() {
-                    all.pending(rule, predicate, position, &key)?;
+                    result.pending(rule, predicate, position, &key)?;
                 } else if system.rules[rule].head == predicate {
                     let parameters = (0..system.rules[rule].parameter_count).map(VariableId::new).collect();
-                    let task = all.task(rule, &key, parameters, |_, _| true)?;
-                    all.tasks[rule].push(Task { result: Some(position), ..task });
+                    let task = result.task(rule, &key, parameters, |_, _| true)?;
+                    result.tasks[rule].push(Task { result: Some(position), ..task });
                 }
             }
         }
 
-        let names = |key: &Key| key.terms.iter().map(|(offer, beyond)| all.name(offer, *beyond)).collect();
-        let names = all.keys.iter().map(|keys| keys.iter().map(names).collect()).collect();
-        Ok(QuantifiedInteractions { names, ..all })
+        let names = |key: &Key| key.terms.iter().map(|(offer, beyond)| result.name(offer, *beyond)).collect();
+        let names = result.keys.iter().map(|keys| keys.iter().map(names).collect()).collect();
+        Ok(QuantifiedInteractions { names, ..result })
     }
 
     fn add_interaction(&mut self, rule: RuleId, interaction: &Interaction) -> Result<(), Rejection> {

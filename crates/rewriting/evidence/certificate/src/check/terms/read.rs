@@ -32,8 +32,9 @@ impl Terms {
             return Err(format!("{} terms instead of {}", positions.len(), self.automata.len()));
         }
         let listed = self.automata.iter_mut().zip(positions);
-        let row =
-            listed.map(|(one, position)| one.read(system, table, (*position, one.formula.whole, predicate)));
+        let row = listed.map(|(automaton, position)| {
+            automaton.read(system, table, (*position, automaton.formula.whole, predicate))
+        });
         Ok(self.rows.intern(row.collect::<Result<_, _>>()?))
     }
 }

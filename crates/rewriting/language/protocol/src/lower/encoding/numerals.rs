@@ -41,17 +41,17 @@ pub(super) fn declare(protocol: &mut Protocol) {
 
 /// Returns the outermost expressions of the steps, the conditions and the properties.
 fn expressions(protocol: &Protocol) -> Vec<&Expr> {
-    let mut all = Vec::new();
+    let mut expressions = Vec::new();
     for body in protocol.bodies() {
-        all.push(&body.guard);
-        Statement::visit(&body.block, &mut |statement| all.extend(statement.expressions()));
+        expressions.push(&body.guard);
+        Statement::visit(&body.block, &mut |statement| expressions.extend(statement.expressions()));
     }
-    all.extend(protocol.initial.iter().chain(&protocol.termination));
-    all.extend(protocol.properties.iter().map(|property| &property.error));
+    expressions.extend(protocol.initial.iter().chain(&protocol.termination));
+    expressions.extend(protocol.properties.iter().map(|property| &property.error));
     for response in &protocol.responses {
-        all.extend(response.from.iter().chain([&response.to]));
+        expressions.extend(response.from.iter().chain([&response.to]));
     }
-    all
+    expressions
 }
 
 /// The large constants found so far.

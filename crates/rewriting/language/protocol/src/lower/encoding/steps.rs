@@ -283,10 +283,12 @@ impl Encoder<'_> {
                     block.push(self.assignment(place, value.as_ref(), &mut cuts)?)
                 }
                 Statement::Let(_, value) => block.extend(self.evaluating(value)?),
+
                 Statement::If(test, then, otherwise) => {
                     let encoded = self.expression(test)?;
                     let then = self.assuming(test, true, |encoder| encoder.block(then))?;
                     let otherwise = self.assuming(test, false, |encoder| encoder.block(otherwise))?;
+
                     for (truth, cut) in [(true, then.cut), (false, otherwise.cut)] {
                         if !build::is(&cut, false) {
                             cuts.push(build::all([
@@ -302,6 +304,7 @@ impl Encoder<'_> {
                         _ => block.push(Statement::If(encoded, then.block, otherwise.block)),
                     }
                 }
+
                 Statement::For(local, body) => {
                     let body = self.block(body)?;
                     cuts.push(build::exists(std::slice::from_ref(local), body.cut));

@@ -133,7 +133,7 @@ impl Terms {
                     literal::variables(atom)
                 }
                 Subformula::And(parts) | Subformula::Or(parts) => {
-                    parts.iter().fold(0, |all, &part| all | free[part])
+                    parts.iter().fold(0, |union, &part| union | free[part])
                 }
                 Subformula::Quantified(_, variable, scope) => free[*scope] & !(1 << variable.index()),
             });

@@ -72,6 +72,7 @@ pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
         let enter = atom.map(|atom| Change::Enter { atom, arguments: variables.clone() });
         steps.push(Step { variables, enter, required_ports: vec![], complete: vec![], finish: vec![] });
     }
+
     for (id, interaction) in
         rule.interactions.enumerate().filter(|(_, interaction)| interaction.participants.len() > 1)
     {
@@ -153,10 +154,10 @@ impl Terms {
         term: TermId,
         type_at: impl Fn(usize) -> TypeId,
     ) -> Result<Partial, NoTerm> {
-        let Partial { term: mut all, mut vanished } = before;
+        let Partial { term: mut joined, mut vanished } = before;
         if let Some(enter) = &step.enter {
             let term = self.change(term, enter)?;
-            all = self.join(all, term)?;
+            joined = self.join(joined, term)?;
         }
 
         if self.has_ties {
@@ -173,12 +174,12 @@ impl Terms {
                 if let Ok(at) = vanished.binary_search(id) {
                     vanished.remove(at);
                 } else {
-                    all = self.change(all, tie)?;
+                    joined = self.change(joined, tie)?;
                 }
             }
         }
 
-        let term = step.finish.iter().try_fold(all, |all, change| self.change(all, change))?;
+        let term = step.finish.iter().try_fold(joined, |joined, change| self.change(joined, change))?;
         Ok(Partial { term, vanished })
     }
 
@@ -199,10 +200,10 @@ impl Terms {
         let steps = Arc::clone(steps);
         let nothing = self.nothing()?;
         let terms = std::iter::repeat_n(nothing, steps.len() - atoms.len()).chain(atoms.iter().copied());
-        let mut all = Partial::from(nothing);
+        let mut partial = Partial::from(nothing);
         for (step, term) in steps.iter().zip(terms) {
-            all = self.add(system, all, step, term, |position| type_of(step.variables[position]))?;
+            partial = self.add(system, partial, step, term, |position| type_of(step.variables[position]))?;
         }
-        Ok(all.term)
+        Ok(partial.term)
     }
 }
