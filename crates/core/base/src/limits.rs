@@ -48,16 +48,6 @@ impl Stop {
     pub fn of_code(code: u8) -> Option<Stop> {
         Stop::ALL.get(usize::from(code.checked_sub(1)?)).copied()
     }
-
-    /// Returns the name of the reason in machine-readable output.
-    pub fn word(self) -> &'static str {
-        match self {
-            Stop::Time | Stop::Work => "time-limit",
-            Stop::Memory => "memory-limit",
-            Stop::Interrupted => "interrupted",
-            Stop::Lost => "process-lost",
-        }
-    }
 }
 
 impl std::fmt::Display for Stop {

@@ -15,9 +15,8 @@ pub struct Tree<S, L> {
     states: Numbering<S>,
     /// For each state that is not initial, its predecessor and the label of the step.
     parents: Vec<Option<(usize, L)>>,
-    /// The state that is being visited, and its distance from the initial states.
+    /// The state that is being visited.
     current: usize,
-    depth: usize,
 }
 
 impl<S: Clone + Eq + Hash, L> Tree<S, L> {
@@ -28,13 +27,8 @@ impl<S: Clone + Eq + Hash, L> Tree<S, L> {
         mut visit: impl FnMut(&mut Self, &S) -> ControlFlow<B>,
     ) -> ControlFlow<B, usize> {
         let states: Numbering<S> = initial.into_iter().collect();
-        let mut level_end = states.len();
-        let mut tree = Tree { parents: states.iter().map(|_| None).collect(), states, current: 0, depth: 0 };
+        let mut tree = Tree { parents: states.iter().map(|_| None).collect(), states, current: 0 };
         while let Some(state) = tree.states.get_index(tree.current).cloned() {
-            if tree.current == level_end {
-                level_end = tree.states.len();
-                tree.depth += 1;
-            }
             visit(&mut tree, &state)?;
             tree.current += 1;
         }
@@ -65,16 +59,6 @@ impl<S: Clone + Eq + Hash, L> Tree<S, L> {
             ControlFlow::Break(visited.map(|_| Run { positions, end: End::Open }))
         });
         found.break_value().transpose()
-    }
-
-    /// The states found so far.
-    pub fn states(&self) -> &Numbering<S> {
-        &self.states
-    }
-
-    /// The distance of the current state from the initial states.
-    pub fn depth(&self) -> usize {
-        self.depth
     }
 
     /// Adds a successor of the current state, unless it is known.

@@ -132,21 +132,6 @@ impl Source<'_> {
         self.comments.get(first).is_some_and(|comment| comment.span.start < end)
     }
 
-    /// Returns the offset of the first character from `at` on that is neither white space nor part of a
-    /// comment.
-    pub fn next(self, at: usize) -> Option<usize> {
-        let mut at = at;
-        loop {
-            let rest = self.text.get(at..)?;
-            at += rest.len() - rest.trim_start().len();
-            let found = self.comments.binary_search_by_key(&at, |comment| comment.span.start).ok();
-            match found.and_then(|found| self.comments.get(found)) {
-                Some(comment) => at = comment.span.end,
-                None => return Some(at),
-            }
-        }
-    }
-
     /// Returns the offset of `word` if it is the last token before `end`, ignoring `=` signs.
     pub fn word_before(self, word: &str, end: usize) -> Option<usize> {
         let mut end = end;

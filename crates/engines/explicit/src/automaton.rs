@@ -88,9 +88,4 @@ impl Automaton {
             transition.target == state && transition.marks == self.marks && transition.cube.is_all()
         })
     }
-
-    /// The number of transitions.
-    pub fn transitions(&self) -> usize {
-        self.states.iter().map(Vec::len).sum()
-    }
 }

@@ -259,12 +259,6 @@ impl Layout {
         }
     }
 
-    /// The bits that give a field a value, whatever it was: word, its bits there, their value.
-    pub fn assignment(&self, field: impl Idx, to: impl Idx) -> (usize, u64, u64) {
-        let field = self.fields[FieldId::new(field.index())];
-        (field.word, field.mask(), field.bits_of(to))
-    }
-
     /// The bits in which two values of a field differ: word and bits.
     pub fn difference<V: Idx>(&self, field: impl Idx, from: V, to: V) -> (usize, u64) {
         let field = self.fields[FieldId::new(field.index())];

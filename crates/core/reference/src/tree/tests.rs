@@ -14,7 +14,7 @@ fn steps(state: u32) -> [(char, u32); 2] {
 fn a_tree_visits_each_state_once_at_its_distance() {
     let mut visited = Vec::new();
     let count = Tree::search([1, 1], |tree, state| {
-        visited.push((*state, tree.depth()));
+        visited.push((*state, tree.path().1.len()));
         for (label, next) in steps(*state) {
             tree.add(label, next);
         }

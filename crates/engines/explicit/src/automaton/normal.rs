@@ -4,8 +4,8 @@
 //! [`Arena`]. Equal formulas have equal indices, so comparison is cheap and shared subformulas are stored
 //! once. The arena also simplifies each formula bottom-up as it is built ([`rewrite`](self)).
 //!
-//! [`Arena::add`] takes a [`Formula`] over [`Atom`]s and returns its index, which can be inspected as a
-//! [`Node`].
+//! [`Arena::add_negated`] takes a [`Formula`] over [`Atom`]s and returns the index of its negation, which can be
+//! inspected as a [`Node`].
 
 mod classes;
 mod implied;
@@ -114,7 +114,8 @@ impl Arena {
     }
 
     /// The formula in negation normal form.
-    pub fn add(&mut self, formula: &Formula<Atom>) -> NormalId {
+    #[cfg(test)]
+    pub(super) fn add(&mut self, formula: &Formula<Atom>) -> NormalId {
         self.signed(formula, true)
     }
 

@@ -26,10 +26,14 @@ fn automaton(formula: &Formula<Atom>) -> Automaton {
     Automaton::new(&arena, id, &Budget::unlimited()).unwrap()
 }
 
+fn transitions(automaton: &Automaton) -> usize {
+    automaton.states.iter().map(Vec::len).sum()
+}
+
 /// States, transitions, marks.
 fn sizes(formula: &Formula<Atom>) -> (usize, usize, u32) {
     let automaton = automaton(formula);
-    (automaton.states.len(), automaton.transitions(), automaton.marks.count_ones())
+    (automaton.states.len(), transitions(&automaton), automaton.marks.count_ones())
 }
 
 #[test]
@@ -183,9 +187,9 @@ fn reduction_makes_automata_smaller() {
         let id = arena.add(&formula);
         let raw = tableau::build(&arena, id, &Budget::unlimited()).unwrap();
         let reduced = Automaton::new(&arena, id, &Budget::unlimited()).unwrap();
-        assert!(reduced.states.len() <= raw.states.len() && reduced.transitions() <= raw.transitions());
-        before += raw.transitions();
-        after += reduced.transitions();
+        assert!(reduced.states.len() <= raw.states.len() && transitions(&reduced) <= transitions(&raw));
+        before += transitions(&raw);
+        after += transitions(&reduced);
     }
     assert!(after * 5 < before * 4, "{before} {after}");
 }

@@ -53,27 +53,13 @@ impl Reached {
     pub fn own_states(&self) -> impl Iterator<Item = &[u64]> {
         self.store.states().map(|state| &state[..self.words])
     }
-
-    /// Whether the state with these words was found.
-    ///
-    /// # Panics
-    /// The search was shared by a cluster.
-    pub fn contains(&self, state: &[u64]) -> bool {
-        self.store.contains(state)
-    }
 }
 
 trait Store: Send + Sync {
-    fn contains(&self, state: &[u64]) -> bool;
     fn states(&self) -> Box<dyn Iterator<Item = &[u64]> + '_>;
 }
 
 impl<S: State> Store for Exploration<S> {
-    fn contains(&self, state: &[u64]) -> bool {
-        assert!(self.share.is_none(), "no process of a cluster has all states");
-        self.visited.contains(&S::from_words(state))
-    }
-
     fn states(&self) -> Box<dyn Iterator<Item = &[u64]> + '_> {
         Box::new(self.own_states().map(State::words))
     }

@@ -411,11 +411,6 @@ impl<S: State> Visited<S> {
         self.shards.iter().map(|shard| shard.level(level).len()).sum()
     }
 
-    /// Whether the state was found.
-    pub(super) fn contains(&self, state: &S) -> bool {
-        self.shards[self.shard_of(state)].find(state, Hash(state.hash())).is_ok()
-    }
-
     /// Whether the state is at this level.
     pub(super) fn is_in_level(&self, state: &S, level: usize) -> bool {
         let shard = &self.shards[self.shard_of(state)];

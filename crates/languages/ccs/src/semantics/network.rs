@@ -164,11 +164,6 @@ impl<'a> Interpreter<'a> {
         Ok(Interpreter { system, budget, algebra, network, behaviors })
     }
 
-    /// Returns the number of agents.
-    pub fn agents(&self) -> usize {
-        self.network.agents.len()
-    }
-
     /// Returns the names of the agents.
     pub fn agent_names(&self) -> Vec<String> {
         show::agents(self.system, &self.network.agents)

@@ -32,19 +32,6 @@ pub enum Section {
     Check(CheckSection),
 }
 
-impl Section {
-    /// Returns the span from the section's keyword to its closing brace.
-    pub fn span(&self) -> Span {
-        match self {
-            Section::System(section) => section.span,
-            Section::Stigmergy(section) => section.span,
-            Section::Agent(section) => section.span,
-            Section::Assume(section) => section.span,
-            Section::Check(section) => section.span,
-        }
-    }
-}
-
 /// `system { extern = …  environment = …  spawn = …  definitions }`
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SystemSection {

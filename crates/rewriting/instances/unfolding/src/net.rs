@@ -403,34 +403,6 @@ impl Net {
             && self.roles().iter().all(|roles| roles.enabled(marking).count() == 0)
     }
 
-    /// Whether some [step](Net::steps) has a move that is `wanted`. Choices are not listed for this.
-    pub fn enables_move(&self, marking: &Marking, wanted: impl Fn(&Move) -> bool) -> bool {
-        if self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted)) {
-            return true;
-        }
-
-        let is_ready = |local_move: &Move| marking[local_move.component] == local_move.from;
-        for roles in self.roles() {
-            for (_, candidate) in roles.members.iter().flat_map(|member| &member.moves) {
-                if !wanted(candidate) || !is_ready(candidate) {
-                    continue;
-                }
-
-                let choices = roles.such_that(|id, taken| {
-                    if id == candidate.component {
-                        taken == Some(candidate)
-                    } else {
-                        taken.is_none_or(is_ready)
-                    }
-                });
-                if choices.count() > 0 {
-                    return true;
-                }
-            }
-        }
-        false
-    }
-
     /// The marking after `transition`, or `None` if that is not enabled.
     pub fn fire(&self, transition: NetTransitionId, marking: &Marking) -> Option<Marking> {
         self.is_enabled(transition, marking).then(|| self.transitions[transition].after(marking))

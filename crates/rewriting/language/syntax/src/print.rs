@@ -36,11 +36,6 @@ pub fn print(model: &Model) -> String {
     with_comments(model, Source::default())
 }
 
-/// Returns the canonical text of a component's statement, on one line and without a final `;`.
-pub fn statement(item: &ComponentItem) -> String {
-    flattened(&component_item(item, Source::default())).trim_end_matches(';').to_owned()
-}
-
 /// Prints an expression on one line.
 pub fn one_line(expression: &Expression) -> String {
     flattened(&Printer::new(Source::default(), 0).expression(expression, 0))

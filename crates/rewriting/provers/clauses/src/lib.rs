@@ -166,8 +166,3 @@ impl Default for Options {
         Options { depth: Depth::Full, seed: 0, skipped: Vec::new() }
     }
 }
-
-/// Returns the name of the method that has found a proof.
-pub fn method(proof: &Proof) -> &'static str {
-    if proof.induction.is_some() { "induction" } else { "backward search" }
-}

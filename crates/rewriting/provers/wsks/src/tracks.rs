@@ -138,7 +138,7 @@ impl Tracks {
     }
 
     /// Decodes the tree and marking that the sets describe. The sets are not trusted, but checking that the
-    /// rules fit together is left to [`check_tree`](paramcheck_rewriting_unfolding::unfold::check_tree).
+    /// rules fit together is left to `check_tree` of the crate `unfolding`.
     ///
     /// # Errors
     /// The first node that does not have exactly one rule, or has a component without exactly one state.

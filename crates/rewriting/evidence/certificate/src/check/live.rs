@@ -21,7 +21,7 @@ mod read;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_rules::error::NamedError;
-use paramcheck_rewriting_rules::live::violation::{Exclusion, Violation, excluded};
+use paramcheck_rewriting_rules::live::violation::{Violation, excluded};
 use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_rules::system::System;
 
@@ -111,12 +111,4 @@ fn check_safety(
         Rejection::Stopped(_) => reason,
         _ => Rejection::Safety { field, reason: Box::new(reason) },
     })
-}
-
-/// Returns the states that the lemmas of a certificate exclude.
-///
-/// # Errors
-/// The certificate names something that the system does not have.
-pub fn lemmas(system: &System, certificate: &LivenessCertificate) -> Result<Vec<Exclusion>, Rejection> {
-    Reader::new(system, certificate)?.lemmas()
 }

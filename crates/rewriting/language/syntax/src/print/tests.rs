@@ -2,7 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
-use super::{format, one_line, statement};
+use super::{format, one_line};
 use crate::ast::Item;
 use crate::parse;
 
@@ -189,11 +189,9 @@ component P {
 }
 
 #[test]
-fn expressions_and_statements_print_on_one_line() {
+fn expressions_print_on_one_line() {
     let guard = ["p.waiting[i, j] != none"; 8].join(" & ");
-    let transition = format!("a -> b when {guard} {{ if x {{ y := 1; }} }}");
-    let model = parse(&format!("invariant e = {guard}; component C {{ {transition} }}")).model;
-    let [Item::Safety(safety), Item::Component(component)] = &model.items[..] else { panic!("{model:?}") };
+    let model = parse(&format!("invariant e = {guard};")).model;
+    let [Item::Safety(safety)] = &model.items[..] else { panic!("{model:?}") };
     assert_eq!(one_line(&safety.body), guard);
-    assert_eq!(statement(&component.items[0]), transition);
 }
