@@ -68,14 +68,14 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
     for (property, goal) in subject.properties.iter().zip(subject.goals) {
         let Goal::Safety(Violation::Condition(error)) = goal else { continue };
         let stated = Equation::all_in(protocol, error);
-        let is_usable = |own: &Equation| {
-            open.contains(&own.variable) && !own.value.mentions(|other| is_wide(protocol, other))
+        let is_usable = |equation: &Equation| {
+            open.contains(&equation.variable) && !equation.value.mentions(|other| is_wide(protocol, other))
         };
         if property.kind == paramcheck_interface::Kind::Invariant
             && !stated.is_empty()
             && stated.iter().all(is_usable)
         {
-            open.retain(|variable| stated.iter().all(|own| own.variable != *variable));
+            open.retain(|variable| stated.iter().all(|equation| equation.variable != *variable));
             equations.invariants.push(property.formula.clone());
         }
     }

@@ -350,7 +350,7 @@ fn renumbered(interpreter: &Interpreter<'_>, mut run: Counterexample) -> Counter
     {
         *all = values
             .iter()
-            .filter(|(value, own)| of_sort(value, own) == Some(sort))
+            .filter(|(value, slot)| of_sort(value, slot) == Some(sort))
             .map(|(value, _)| **value)
             .sorted()
             .dedup()

@@ -67,7 +67,7 @@ pub enum EngineChoice {
     /// The direct engine.
     #[default]
     Direct,
-    /// The paper's formulas, decided by the linked MONA.
+    /// BI's formulas, decided by the linked MONA.
     Mona(MonaSetup),
     /// The same formulas, decided by the standalone program.
     MonaProgram(super::MonaProgram),

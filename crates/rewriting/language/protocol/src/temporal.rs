@@ -264,6 +264,7 @@ impl Instance<'_> {
                 .map(|component| Obligation { component: Some(component), demand: demand(Some(component)) })
                 .collect()
         };
+
         match live {
             Liveness::Terminates => whole(Demand::Formula(
                 Formula::Atom(Atom::Step(Kind::Step, Selector::Any)).negated().globally().finally(),

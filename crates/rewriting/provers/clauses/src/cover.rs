@@ -124,8 +124,11 @@ impl Cover {
             });
         }
         let literals = grounds.iter().flat_map(|ground| &ground.literals).chain(&cube.literals);
-        let orders =
-            literals.filter(|it| it.place.is_order()).map(|it| it.place.field()).unique().collect_vec();
+        let orders = literals
+            .filter(|literal| literal.place.is_order())
+            .map(|literal| literal.place.field())
+            .unique()
+            .collect_vec();
         for order in orders {
             let ordered =
                 cube.elements().filter(|element| theory.sorts[cube.sort(*element)].order == Some(order));
@@ -185,7 +188,9 @@ fn refute(
         let remaining = Vec::with_capacity(open.len());
         for ground in std::mem::replace(&mut open, remaining) {
             let mut undecided: SmallVec<[Literal; 8]> = SmallVec::new();
-            let note = |it: &Literal| cube.decides(*it).unwrap_or_else(|| (undecided.push(*it), true).1);
+            let note = |literal: &Literal| {
+                cube.decides(*literal).unwrap_or_else(|| (undecided.push(*literal), true).1)
+            };
             if !ground.literals.iter().all(note) {
                 continue;
             }

@@ -112,9 +112,9 @@ impl Place {
         field: FieldId,
         arguments: impl IntoIterator<Item = Element>,
     ) -> Place {
-        let own = &theory.fields[field];
-        let flags = if own.range.sort().is_some() { IS_REFERENCE } else { 0 }
-            | if own.is_order() { IS_ORDER } else { 0 };
+        let declared = &theory.fields[field];
+        let flags = if declared.range.sort().is_some() { IS_REFERENCE } else { 0 }
+            | if declared.is_order() { IS_ORDER } else { 0 };
         Place((field.index() as u64) << FIELD_SHIFT | flags).at(arguments)
     }
 
@@ -229,12 +229,12 @@ impl Cube {
 
     /// Returns the tuples of elements at which `field` has a place of its own.
     pub(crate) fn places(&self, theory: &Theory, field: FieldId) -> Vec<Place> {
-        let own = &theory.fields[field];
+        let declared = &theory.fields[field];
         let fits = |sort: &Option<SortId>| match sort {
             Some(sort) => self.of_sort(*sort).collect_vec(),
             None => self.components(theory).collect(),
         };
-        let tuples = own.arguments.iter().map(fits).multi_cartesian_product();
+        let tuples = declared.arguments.iter().map(fits).multi_cartesian_product();
         tuples
             .filter_map(|tuple| Some(Literal::new(theory, field, &tuple, TRUE).ok()?.place))
             .unique()
@@ -245,7 +245,7 @@ impl Cube {
     #[inline]
     pub(crate) fn get(&self, place: Place) -> Mask {
         self.literals
-            .binary_search_by_key(&place, |own| own.place)
+            .binary_search_by_key(&place, |known| known.place)
             .map_or(Mask::MAX, |at| self.literals[at].mask)
     }
 
@@ -260,7 +260,7 @@ impl Cube {
     /// Adds a literal. Returns `false` if that makes the cube empty; the cube is then unchanged.
     pub(crate) fn restrict(&mut self, theory: &Theory, Literal { place, mask }: Literal) -> bool {
         let all = theory.fields[place.field()].range.all();
-        match self.literals.binary_search_by_key(&place, |own| own.place) {
+        match self.literals.binary_search_by_key(&place, |known| known.place) {
             Ok(at) if self.literals[at].mask & mask != 0 => self.literals[at].mask &= mask,
             Err(_) if mask & all == all => {}
             Err(at) if mask & all != 0 => self.literals.insert(at, Literal { place, mask: mask & all }),
@@ -304,7 +304,9 @@ impl Cube {
         kept.iter().enumerate().for_each(|(new, old)| map[usize::from(*old)] = new as Element);
         let mut cube =
             Cube { sorts: kept.iter().map(|element| self.sort(*element)).collect(), literals: Vec::new() };
-        for &literal in self.literals.iter().filter(|it| set_of(it.place.arguments()) & !is_kept == 0) {
+        for &literal in
+            self.literals.iter().filter(|literal| set_of(literal.place.arguments()) & !is_kept == 0)
+        {
             let mut mask = literal.mask;
             if let Some(sort) = theory.fields[literal.place.field()].range.sort()
                 && literal.targets().any(|element| is_kept >> element & 1 == 0)
@@ -325,8 +327,10 @@ impl Cube {
     /// Returns the components that are not in `dropped`, and then the values that some reference of theirs holds.
     pub(crate) fn essential(&self, theory: &Theory, dropped: ElementSet) -> Elements {
         let is_held = |value: Element| {
-            let is_kept = |it: &Literal| set_of(it.place.arguments()) & dropped == 0;
-            self.literals.iter().any(|it| it.place.is_reference() && it.mask == target(value) && is_kept(it))
+            let is_kept = |literal: &Literal| set_of(literal.place.arguments()) & dropped == 0;
+            self.literals.iter().any(|literal| {
+                literal.place.is_reference() && literal.mask == target(value) && is_kept(literal)
+            })
         };
         let values =
             self.elements().filter(|element| !theory.is_component(self.sort(*element)) && is_held(*element));
@@ -358,17 +362,17 @@ impl Cube {
 
     /// The inverse of [`Cube::export`].
     pub(crate) fn import(theory: &Theory, cube: &logic::Cube) -> Cube {
-        let mut own = Cube { sorts: cube.sorts[..].into(), literals: Vec::new() };
+        let mut packed = Cube { sorts: cube.sorts[..].into(), literals: Vec::new() };
         let element = |name| logic::position(name) as Element;
         for (atom, values) in &cube.literals {
             let listed = values.names.iter().fold(values.mask, |mask, name| mask | target(element(*name)));
             let place = Place::new(theory, atom.field, atom.arguments.iter().copied().map(element));
-            own.restrict(
+            packed.restrict(
                 theory,
                 Literal { place, mask: if values.is_complement { !listed } else { listed } },
             );
         }
-        own
+        packed
     }
 }
 
@@ -382,16 +386,18 @@ impl Pattern {
             Meaning::Witness(_) | Meaning::Threshold(_) => (level(literal), u32::MAX),
             _ => (level(literal), 0),
         });
-        let starts =
-            (0..cube.sorts.len() + 2).map(|own| literals.partition_point(|it| level(it) < own)).collect();
-        let is_symmetric = |&own: &Element| {
+        let starts = (0..cube.sorts.len() + 2)
+            .map(|depth| literals.partition_point(|literal| level(literal) < depth))
+            .collect();
+        let is_symmetric = |&element: &Element| {
             let mut swap = cube.elements().collect_vec();
-            swap.swap(usize::from(own) - 1, usize::from(own));
-            theory.is_component(cube.sort(own))
-                && cube.sort(own) == cube.sort(own - 1)
+            swap.swap(usize::from(element) - 1, usize::from(element));
+            theory.is_component(cube.sort(element))
+                && cube.sort(element) == cube.sort(element - 1)
                 && literals.iter().all(|literal| literals.contains(&literal.renamed(&swap)))
         };
-        let is_wide = cube.sorts.len() > 4 && !literals.iter().all(|it| is_static(theory, it.place.field()));
+        let is_wide =
+            cube.sorts.len() > 4 && !literals.iter().all(|literal| is_static(theory, literal.place.field()));
         let symmetric = set_of(cube.elements().skip(1).filter(|_| is_wide).filter(is_symmetric));
         Pattern { sorts: cube.sorts.clone(), literals, starts, symmetric }
     }

@@ -58,7 +58,7 @@ impl Scope {
     }
 
     pub(crate) fn get(&self, name: Name) -> Element {
-        let found = self.0.iter().rev().find(|(own, _)| *own == name);
+        let found = self.0.iter().rev().find(|(bound, _)| *bound == name);
         match (found, name) {
             (Some((_, element)), _) => *element,
             (None, Name::Constant(number)) => number as Element,
@@ -126,13 +126,15 @@ impl Expander<'_> {
                 parts.iter().any(|part| self.implies(cube, part, scope, truth))
             }
             Formula::Test(atom, values) => {
-                self.test(atom, values, scope).map_or_else(Some, |it| cube.decides(it)) == Some(truth)
+                self.test(atom, values, scope).map_or_else(Some, |literal| cube.decides(literal))
+                    == Some(truth)
             }
             Formula::Same(left, right, is_equal) => {
                 ((scope.get(*left) == scope.get(*right)) == *is_equal) == truth
             }
             Formula::Target(name, atom, body) => cube.of_sort(self.target_sort(atom)).any(|element| {
-                self.literal(atom, target(element), scope).is_ok_and(|it| cube.decides(it) == Some(true))
+                self.literal(atom, target(element), scope)
+                    .is_ok_and(|literal| cube.decides(literal) == Some(true))
                     && self.implies(cube, body, &scope.with(*name, element), truth)
             }),
             Formula::Exists(name, sort, body) => {
@@ -197,7 +199,7 @@ impl Expander<'_> {
                 for (element, mut region) in self.choices(&region, self.target_sort(atom))? {
                     if self
                         .literal(atom, target(element), scope)
-                        .is_ok_and(|it| region.cube.restrict(self.theory, it))
+                        .is_ok_and(|literal| region.cube.restrict(self.theory, literal))
                     {
                         self.add(region, body, &scope.with(*name, element), out)?;
                     }

@@ -229,12 +229,12 @@ impl Printer<'_> {
             }
             name
         });
-        let new = cube.sorts.iter().enumerate().skip(given.len()).map(|(own, sort)| {
+        let new = cube.sorts.iter().enumerate().skip(given.len()).map(|(at, sort)| {
             let name = self.theory.is_component(*sort).then(|| free.next()).flatten();
-            name.unwrap_or_else(|| format!("{}#{own}", self.theory.sorts[*sort].name))
+            name.unwrap_or_else(|| format!("{}#{at}", self.theory.sorts[*sort].name))
         });
         let mut names = given.iter().cloned().chain(new).collect_vec();
-        for value in (given.len()..names.len()).filter(|own| !self.theory.is_component(cube.sorts[*own])) {
+        for value in (given.len()..names.len()).filter(|at| !self.theory.is_component(cube.sorts[*at])) {
             if let Some(holder) = holder(cube, value) {
                 names[value] = self.place(holder, &names);
             }
@@ -256,21 +256,24 @@ impl Printer<'_> {
     }
 
     fn relation(&self, field: FieldId, arguments: &[&str]) -> Text {
-        let own = &self.theory.fields[field];
+        let declared = &self.theory.fields[field];
         let protocol = self.translation.protocol;
         let relations = self
             .translation
             .relations
             .iter()
-            .filter(|(_, own)| **own == field)
+            .filter(|(_, other)| **other == field)
             .map(|(relation, _)| *relation);
-        let holds = match (&own.meaning, relations.min(), arguments) {
+        let holds = match (&declared.meaning, relations.min(), arguments) {
             (Meaning::Less, _, [x, y]) => return Text { is_order: true, ..Text::compare(x, ["<", ">"], y) },
             (Meaning::Tree(TreeRelation::Left), _, [x, y]) => {
                 return Text { is_order: true, ..Text::compare(x, ["left of", "right of"], y) };
             }
             (Meaning::Tree(_), _, [x, y]) => {
-                return Text::new(format!("{x} {} {y}", own.name), format!("!({x} {} {y})", own.name));
+                return Text::new(
+                    format!("{x} {} {y}", declared.name),
+                    format!("!({x} {} {y})", declared.name),
+                );
             }
             (_, Some(Relation::Link(link)), _) => {
                 format!("{}({})", protocol.architecture.links[link].name, arguments.join(", "))
@@ -281,7 +284,7 @@ impl Printer<'_> {
             (_, None, [x]) if let Some(atom) = self.brackets(field) => {
                 return Text::compare(x, ["is created as", "is not created as"], &atom);
             }
-            _ => format!("{}({})", own.name, arguments.join(", ")),
+            _ => format!("{}({})", declared.name, arguments.join(", ")),
         };
         Text::new(holds.clone(), format!("!{holds}"))
     }
@@ -379,8 +382,8 @@ impl Printer<'_> {
                     .into_iter()
                     .chain(targets)
                     .collect_vec();
-                let is_one = joined(listed.iter().map(|own| format!("{place} == {own}")), " | ", "false");
-                let is_none = joined(listed.iter().map(|own| format!("{place} != {own}")), " & ", "true");
+                let is_one = joined(listed.iter().map(|value| format!("{place} == {value}")), " | ", "false");
+                let is_none = joined(listed.iter().map(|value| format!("{place} != {value}")), " & ", "true");
                 Text::new(if listed.len() > 1 { format!("({is_one})") } else { is_one }, is_none)
                     .negated_if(values.is_complement)
             }
@@ -425,8 +428,12 @@ impl Printer<'_> {
         let components =
             sorts.iter().zip(names).skip(first).filter(|(sort, _)| self.theory.is_component(**sort));
         let groups = components.chunk_by(|(sort, _)| **sort);
-        let groups = groups.into_iter().map(|(sort, own)| {
-            format!("{word} {} in {}: ", own.map(|(_, name)| name).format(", "), self.theory.sorts[sort].name)
+        let groups = groups.into_iter().map(|(sort, group)| {
+            format!(
+                "{word} {} in {}: ",
+                group.map(|(_, name)| name).format(", "),
+                self.theory.sorts[sort].name
+            )
         });
         groups.collect()
     }
@@ -447,8 +454,8 @@ impl Printer<'_> {
         let groups = components.chunk_by(|(sort, _)| **sort);
         groups
             .into_iter()
-            .map(|(sort, own)| {
-                format!("{}: {}", own.map(|(_, name)| name).format(", "), self.theory.sorts[sort].name)
+            .map(|(sort, group)| {
+                format!("{}: {}", group.map(|(_, name)| name).format(", "), self.theory.sorts[sort].name)
             })
             .join("; ")
     }
@@ -517,13 +524,13 @@ impl Printer<'_> {
                 "false",
             ));
         }
-        let conjunct = |own: &String, is_alone| {
-            if is_alone || !own.contains(" | ") { own.clone() } else { format!("({own})") }
+        let conjunct = |text: &String, is_alone| {
+            if is_alone || !text.contains(" | ") { text.clone() } else { format!("({text})") }
         };
         groups
             .iter()
             .map(|(head, all)| {
-                format!("{head}{}", all.iter().map(|own| conjunct(own, all.len() == 1)).format(" & "))
+                format!("{head}{}", all.iter().map(|text| conjunct(text, all.len() == 1)).format(" & "))
             })
             .collect()
     }

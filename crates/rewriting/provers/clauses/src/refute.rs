@@ -437,9 +437,9 @@ impl<'a> Refuter<'a> {
     /// Returns the inferences that lead to `core`, with their quantifiers and constants renumbered.
     fn refutation(&self, core: Vec<usize>) -> Refutation {
         let kept = reachable(core, |fact| self.parents(fact)).into_iter().sorted().collect_vec();
-        let own = self.quantifiers.iter().positions(|quantifier| quantifier.fact.is_none());
+        let of_query = self.quantifiers.iter().positions(|quantifier| quantifier.fact.is_none());
         let quantifiers =
-            own.chain(kept.iter().flat_map(|fact| self.facts[*fact].quantifiers.clone())).collect_vec();
+            of_query.chain(kept.iter().flat_map(|fact| self.facts[*fact].quantifiers.clone())).collect_vec();
         let constants =
             self.origins.iter().positions(|fact| fact.is_none_or(|fact| kept.contains(&fact))).collect_vec();
         let among = |kept: &[usize], old: usize| kept.partition_point(|other| *other < old);

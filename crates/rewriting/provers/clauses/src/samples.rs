@@ -122,7 +122,10 @@ impl<'a> Samples<'a> {
         if system.bounded.is_empty() {
             return self.size;
         }
-        self.instances.iter().map(|own| system.strip_bounds(own.net.tree()).size()).fold(0, usize::max)
+        self.instances
+            .iter()
+            .map(|sampled| system.strip_bounds(sampled.net.tree()).size())
+            .fold(0, usize::max)
     }
 
     pub(crate) fn forget_ghosts(&mut self) {
@@ -131,8 +134,14 @@ impl<'a> Samples<'a> {
 
     /// Walks on in every instance, for the number of steps that `steps` computes from those that it has had.
     pub(crate) fn explore(&mut self, steps: impl Fn(usize) -> usize, effort: &Effort) -> Result<(), Stop> {
-        self.instances.iter_mut().try_for_each(|it| {
-            it.explore(self.translation, steps(it.steps), Focus::RareActions, &mut self.random, effort)
+        self.instances.iter_mut().try_for_each(|sampled| {
+            sampled.explore(
+                self.translation,
+                steps(sampled.steps),
+                Focus::RareActions,
+                &mut self.random,
+                effort,
+            )
         })
     }
 
@@ -146,8 +155,8 @@ impl<'a> Samples<'a> {
         effort: &Effort,
     ) -> Vec<Hit> {
         let mut hits = Vec::new();
-        let _ = self.instances.iter().enumerate().try_for_each(|(instance, own)| {
-            own.matches(theory, pattern, &[], &own.rows(among), effort, &mut |image, rows| {
+        let _ = self.instances.iter().enumerate().try_for_each(|(instance, sampled)| {
+            sampled.matches(theory, pattern, &[], &sampled.rows(among), effort, &mut |image, rows| {
                 let samples =
                     rows.iter().flat_map(|row| bits(row.bits).map(|bit| SampleId::at(row.word, bit)));
                 // Different images are more likely to differ in what blocks a step.
@@ -162,9 +171,9 @@ impl<'a> Samples<'a> {
     /// Whether some sample is in `cube`, whose values must be held by references.
     pub(crate) fn intersect(&self, theory: &Theory, cube: &Cube, among: Among, effort: &Effort) -> bool {
         let pattern = Pattern::new(theory, cube);
-        self.instances
-            .iter()
-            .any(|own| own.rows(among).chunks(CHUNK).any(|rows| own.contains(theory, &pattern, rows, effort)))
+        self.instances.iter().any(|sampled| {
+            sampled.rows(among).chunks(CHUNK).any(|rows| sampled.contains(theory, &pattern, rows, effort))
+        })
     }
 
     /// Tries to add a sample in `cube`, whose components must come first: an initial state, or else a ghost that has
@@ -180,11 +189,12 @@ impl<'a> Samples<'a> {
         let pattern = Pattern::new(theory, &cube.without(theory, 0));
         let places = self.hits(theory, &shape, Among::Shapes, 200, effort);
         for (instance, places) in &places.into_iter().chunk_by(|hit| hit.instance) {
-            let own = &mut self.instances[instance];
+            let sampled = &mut self.instances[instance];
             let images = places.map(|hit| hit.image).collect_vec();
-            let is_wanted =
-                |own: &Sampled, sample| own.contains(theory, &pattern, &own.rows(Among::One(sample)), effort);
-            let found = own.construct(
+            let is_wanted = |sampled: &Sampled, sample| {
+                sampled.contains(theory, &pattern, &sampled.rows(Among::One(sample)), effort)
+            };
+            let found = sampled.construct(
                 self.translation,
                 cube,
                 &images,

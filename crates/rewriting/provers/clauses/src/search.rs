@@ -290,7 +290,7 @@ impl<'a> Search<'a> {
         // A clause that is needed anyway brings no new duties.
         let all = clauses.map(|id| (*id, &self.clauses[*id]));
         let is_free = |(_, clause): &(ClauseId, &Clause)| clause.is_needed || clause.is_proved;
-        let ordered = all.clone().filter(is_free).chain(all.filter(move |own| !is_free(own)));
+        let ordered = all.clone().filter(is_free).chain(all.filter(move |item| !is_free(item)));
         Cover::new(&self.theory, &self.effort, cube, ordered.map(|(id, clause)| (id, &clause.pattern)))
     }
 
@@ -501,7 +501,7 @@ impl<'a> Search<'a> {
             self.clauses[id].is_needed = true;
             open.extend(self.used_by(id).filter(|used| !self.clauses[*used].is_needed));
             for &duty in
-                self.clauses[id].duties.iter().flatten().filter(|it| self.duties[**it].used.is_none())
+                self.clauses[id].duties.iter().flatten().filter(|duty| self.duties[**duty].used.is_none())
             {
                 let Duty { origin, region: Region { cube, .. }, .. } = &self.duties[duty];
                 let size = [cube.width(&self.theory), cube.sorts.len(), cube.literals.len()];
@@ -529,9 +529,9 @@ impl<'a> Search<'a> {
             .collect_vec();
 
         let body = cube.export().body();
-        for (step, own) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
-            let components = own.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
-            for (scope, region) in expander.preimage(cube, &body, own)? {
+        for (step, definition) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
+            let components = definition.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+            for (scope, region) in expander.preimage(cube, &body, definition)? {
                 duties.push(duty(
                     Origin::Step(step),
                     region,

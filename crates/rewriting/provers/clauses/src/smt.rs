@@ -78,9 +78,12 @@ impl Writer<'_> {
     }
 
     fn forall(&self, bound: &[(Name, Option<SortId>)], body: String) -> String {
-        let declared =
-            bound.iter().map(|(own, sort)| format!("({} {})", name(*own), self.sort(*sort))).join(" ");
-        let members = apply("and", "true", bound.iter().map(|(own, sort)| self.member(&name(*own), *sort)));
+        let declared = bound
+            .iter()
+            .map(|(variable, sort)| format!("({} {})", name(*variable), self.sort(*sort)))
+            .join(" ");
+        let members =
+            apply("and", "true", bound.iter().map(|(variable, sort)| self.member(&name(*variable), *sort)));
         if bound.is_empty() { body } else { format!("(forall ({declared}) (=> {members} {body}))") }
     }
 
@@ -126,7 +129,7 @@ impl Writer<'_> {
                     None => {
                         let term = self.term(atom);
                         let operator = if *is_complement { "not" } else { "and" };
-                        let listed = names.iter().map(|own| format!("(= {term} {})", name(*own)));
+                        let listed = names.iter().map(|member| format!("(= {term} {})", name(*member)));
                         format!(
                             "({operator} {})",
                             apply("or", "false", listed.chain([self.within(&term, atom.field, *mask)]))
@@ -137,18 +140,22 @@ impl Writer<'_> {
             Formula::Same(left, right, is_equal) => {
                 format!("({} {} {})", if *is_equal { "=" } else { "distinct" }, name(*left), name(*right))
             }
-            Formula::Target(own, atom, body) => self.target(*own, atom, &self.formula(body)),
-            Formula::Forall(own, sort, body) => self.forall(&[(*own, Some(*sort))], self.formula(body)),
-            Formula::Exists(own, sort, body) => format!(
+            Formula::Target(bound, atom, body) => self.target(*bound, atom, &self.formula(body)),
+            Formula::Forall(bound, sort, body) => self.forall(&[(*bound, Some(*sort))], self.formula(body)),
+            Formula::Exists(bound, sort, body) => format!(
                 "(not {})",
-                self.forall(&[(*own, Some(*sort))], format!("(not {})", self.formula(body)))
+                self.forall(&[(*bound, Some(*sort))], format!("(not {})", self.formula(body)))
             ),
         }
     }
 
-    fn target(&self, own: Name, atom: &Atom, body: &str) -> String {
+    fn target(&self, bound: Name, atom: &Atom, body: &str) -> String {
         let term = self.term(atom);
-        format!("(and (not {}) (let (({} {term})) {body}))", self.within(&term, atom.field, NONE), name(own))
+        format!(
+            "(and (not {}) (let (({} {term})) {body}))",
+            self.within(&term, atom.field, NONE),
+            name(bound)
+        )
     }
 
     /// Returns the claim that `new` is a possible result of `update` for `atom`.
@@ -158,18 +165,22 @@ impl Writer<'_> {
             Update::Copy(source) => format!("(= {new} {})", self.term(source)),
             Update::Any => "true".to_owned(),
             Update::Constant(value) => self.within(new, atom.field, *value),
-            Update::Element(own) => format!("(= {new} {})", name(*own)),
+            Update::Element(element) => format!("(= {new} {})", name(*element)),
             Update::Table(source, table) => {
                 let row = |(from, to): (usize, &Mask)| {
                     format!("(and (= {} {from}) {})", self.term(source), self.within(new, atom.field, *to))
                 };
                 apply("or", "false", table.iter().enumerate().map(row))
             }
-            Update::Choice(all) => apply("or", "false", all.iter().map(|own| self.update(own, atom, new))),
-            Update::If(condition, own) => {
-                format!("(and {} {})", self.formula(condition), self.update(own, atom, new))
+            Update::Choice(all) => {
+                apply("or", "false", all.iter().map(|choice| self.update(choice, atom, new)))
             }
-            Update::Target(bound, source, own) => self.target(*bound, source, &self.update(own, atom, new)),
+            Update::If(condition, inner) => {
+                format!("(and {} {})", self.formula(condition), self.update(inner, atom, new))
+            }
+            Update::Target(bound, source, inner) => {
+                self.target(*bound, source, &self.update(inner, atom, new))
+            }
         }
     }
 
@@ -177,7 +188,7 @@ impl Writer<'_> {
     fn generic(&self, field: FieldId) -> (Atom, Vec<(Name, Option<SortId>)>) {
         let bound =
             (0..).map(Name::argument).zip(self.theory.fields[field].arguments.iter().copied()).collect_vec();
-        (Atom::new(field, bound.iter().map(|(own, _)| *own)), bound)
+        (Atom::new(field, bound.iter().map(|(variable, _)| *variable)), bound)
     }
 
     /// Declares a field, and asserts its range and its laws.
@@ -201,7 +212,10 @@ impl Writer<'_> {
         if field.is_irreflexive() && bound.len() > 1 {
             laws.push(self.forall(
                 &bound,
-                format!("(or (= {term} 0) (distinct {}))", bound.iter().map(|(own, _)| name(*own)).join(" ")),
+                format!(
+                    "(or (= {term} 0) (distinct {}))",
+                    bound.iter().map(|(variable, _)| name(*variable)).join(" ")
+                ),
             ));
         }
         if field.is_order() {
@@ -223,12 +237,12 @@ impl Writer<'_> {
     /// Returns the query that `step` leads from a state that satisfies `before` to one that violates `after`.
     fn step(&self, step: &Step, before: Vec<String>, after: String) -> Query {
         let next = Writer { theory: self.theory, after: Some(step) };
-        let constants = step
-            .parameters
-            .iter()
-            .map(|(own, sort)| format!("(declare-const {} {})\n", name(*own), self.sort(Some(*sort))));
+        let constants = step.parameters.iter().map(|(parameter, sort)| {
+            format!("(declare-const {} {})\n", name(*parameter), self.sort(Some(*sort)))
+        });
         let changed = self.theory.fields.indices().filter(|field| self.changes(step, *field));
-        let members = step.parameters.iter().map(|(own, sort)| self.member(&name(*own), Some(*sort)));
+        let members =
+            step.parameters.iter().map(|(parameter, sort)| self.member(&name(*parameter), Some(*sort)));
         let updates = step.updates.iter().map(|(field, update)| {
             let (atom, bound) = self.generic(*field);
             self.forall(&bound, self.update(update, &atom, &next.term(&atom)))
@@ -248,7 +262,7 @@ impl Writer<'_> {
     fn error(&self, goal: &ErrorStates, mut claims: Vec<String>) -> Query {
         for step in self.theory.steps.iter().filter(|_| goal.is_deadlock) {
             let components = step.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
-            let components = components.map(|(own, sort)| (*own, Some(*sort))).collect_vec();
+            let components = components.map(|(parameter, sort)| (*parameter, Some(*sort))).collect_vec();
             claims.push(self.forall(&components, format!("(not {})", self.formula(&step.enabled))));
         }
         Query { title: "the error".to_owned(), declarations: String::new(), claims }

@@ -48,10 +48,10 @@ fn define(
     let known = theory
         .fields
         .enumerate()
-        .find(|(_, own)| own.witness() == Some(&cubes[..]) && own.arguments == arguments);
+        .find(|(_, field)| field.witness() == Some(&cubes[..]) && field.arguments == arguments);
     Ok(known.map(|(id, _)| id).or_else(|| {
         let name =
-            format!("witness {}", theory.fields.iter().filter(|own| own.witness().is_some()).count() + 1);
+            format!("witness {}", theory.fields.iter().filter(|field| field.witness().is_some()).count() + 1);
         Some(theory.fields.push(Field {
             name,
             arguments,
@@ -63,13 +63,13 @@ fn define(
 
 /// Returns the names that a formula uses, free or bound.
 pub(crate) fn names(formula: &Formula) -> Vec<Name> {
-    let own = formula.subformulas().flat_map(|part| match part {
+    let names = formula.subformulas().flat_map(|part| match part {
         Formula::Test(atom, values) => [&atom.arguments[..], &values.names].concat(),
         Formula::Target(_, atom, _) => atom.arguments.to_vec(),
         Formula::Same(left, right, _) => vec![*left, *right],
         _ => Vec::new(),
     });
-    own.collect()
+    names.collect()
 }
 
 /// Returns "some component violates it" for each outermost universal formula in `formula`, whose free names are in
@@ -90,7 +90,7 @@ pub(crate) fn blockers(
             }
             let violated = formula
                 .negated()
-                .renamed(&|name| anchors.iter().position(|own| *own == name).map_or(name, element));
+                .renamed(&|name| anchors.iter().position(|anchor| *anchor == name).map_or(name, element));
             return Ok(define(theory, effort, &sorts, &violated)?.into_iter().collect());
         }
         Formula::Exists(name, sort, _) => Some((*name, *sort)),
@@ -135,8 +135,8 @@ fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId]) -> Propose
     let mut all = Vec::new();
     for &link in links {
         let arity = theory.fields[link].arguments.len();
-        for own in 0..arity {
-            let body = related(link, (1..=own).chain([0]).chain(own + 1..arity));
+        for position in 0..arity {
+            let body = related(link, (1..=position).chain([0]).chain(position + 1..arity));
             all.extend(for_all_types(
                 theory,
                 effort,
@@ -228,14 +228,14 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
         let tests = variables.iter().filter_map(|&(field, sort, all)| {
             let Source { variable, values, .. } = &sources[&field];
             let ty = theory.component_type(sort)?;
-            let states = protocol.states[ty].as_ref().filter(|own| own.variable == *variable)?;
+            let states = protocol.states[ty].as_ref().filter(|states| states.variable == *variable)?;
             let flag = hidden_flag(protocol, ty, port);
             let bits =
                 values.iter().positions(|value| flag.iter().any(|state| states.values[*state] == *value));
             let mask: Mask = bits.map(|bit| 1 << bit).sum();
             (mask.count_ones() > 1 && mask != all).then_some((field, sort, mask))
         });
-        Some(Template(tests.collect())).filter(|own| !own.0.is_empty())
+        Some(Template(tests.collect())).filter(|template| !template.0.is_empty())
     };
     let values = |&(field, sort, all): &(_, _, Mask)| {
         bits(all).map(move |bit| Template(vec![(field, sort, 1 << bit)]))
@@ -249,14 +249,19 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
 /// keeps the membership.
 fn hidden_flag(protocol: &Protocol, ty: TypeId, port: PortId) -> BTreeSet<StateId> {
     let internal = protocol.actions.iter().filter_map(|action| Some((None, action.arrow.as_ref()?)));
-    let arrows = protocol.port_transitions.iter().map(|own| (Some(own.port), &own.arrow)).chain(internal);
+    let arrows = protocol
+        .port_transitions
+        .iter()
+        .map(|transition| (Some(transition.port), &transition.arrow))
+        .chain(internal);
     let edges = arrows.filter(|(_, arrow)| arrow.owner == ty).flat_map(|(port, arrow)| {
         arrow.from.iter().map(move |from| (port, [*from, arrow.to.unwrap_or(*from)]))
     });
     let edges = edges.into_group_map();
     let mut flag: BTreeSet<_> = edges.get(&Some(port)).into_iter().flatten().map(|[_, to]| *to).collect();
     loop {
-        let keeping = edges.values().filter(|own| !own.iter().map(|[_, to]| flag.contains(to)).all_equal());
+        let keeping =
+            edges.values().filter(|moves| !moves.iter().map(|[_, to]| flag.contains(to)).all_equal());
         let crossing = keeping.flatten().filter(|[from, to]| flag.contains(from) != flag.contains(to));
         match crossing.flatten().copied().collect_vec() {
             ends if ends.is_empty() => return flag,
@@ -274,8 +279,9 @@ impl Template {
         effort: &Effort,
         relation: Option<FieldId>,
     ) -> Result<Vec<Vec<FieldId>>, Stop> {
-        let sides = relation
-            .map_or(vec![Formula::constant(true)], |own| vec![related(own, [0, 1]), related(own, [1, 0])]);
+        let sides = relation.map_or(vec![Formula::constant(true)], |relation| {
+            vec![related(relation, [0, 1]), related(relation, [1, 0])]
+        });
         let formula = |side: Formula| {
             Formula::any(self.0.iter().map(|&(field, sort, values)| {
                 let has_value = Atom::new(field, [element(1)]).within(values);

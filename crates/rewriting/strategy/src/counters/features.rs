@@ -125,11 +125,11 @@ pub(super) fn all(
     excluded: &BTreeSet<VariableId>,
 ) -> Vec<Feature> {
     let counted = names.len() - 1;
-    let (own, others): (Vec<_>, Vec<_>) =
+    let (of_counted, others): (Vec<_>, Vec<_>) =
         terms(protocol, counter, names, excluded).into_iter().partition(|term| term.mentions(counted));
 
     let mut features = Vec::new();
-    for term in &own {
+    for term in &of_counted {
         features.extend(test(term));
         for other in others.iter().filter(|other| other.ty.join(&term.ty).is_some()) {
             features.push(Feature::Equal(term.clone(), other.clone()));
@@ -192,7 +192,8 @@ fn terms(
         }
 
         for operands in choices.into_iter().multi_cartesian_product().take(MAX_ELEMENTS) {
-            let text = read_text(protocol, id, &operands.iter().map(|own| own.text.clone()).collect_vec());
+            let text =
+                read_text(protocol, id, &operands.iter().map(|operand| operand.text.clone()).collect_vec());
             terms.push(Term { form: Form::Read(id, operands), ty: protocol.variables[id].ty.clone(), text });
         }
     }

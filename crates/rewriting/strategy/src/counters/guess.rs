@@ -113,8 +113,9 @@ impl<'a> Table<'a> {
                 let mut components: Vec<Class> = Vec::new();
                 for component in instance.values(counted) {
                     let names = [&operands[..], &[component]].concat();
-                    components
-                        .push(self.features.iter().map(|own| own.value(instance, &names, state)).collect());
+                    components.push(
+                        self.features.iter().map(|feature| feature.value(instance, &names, state)).collect(),
+                    );
                 }
                 components.sort();
                 self.rows.insert(Row { components, value: state[id], initial: start[id] });
@@ -183,8 +184,11 @@ impl<'a> Table<'a> {
         let (operands, counted) = self.names.split_at(self.names.len() - 1);
 
         let quantifiers = operands.iter().map(|name| format!("forall {}: ", binder(name))).join("");
-        let counter =
-            read_text(protocol, self.counter, &operands.iter().map(|own| own.name.clone()).collect_vec());
+        let counter = read_text(
+            protocol,
+            self.counter,
+            &operands.iter().map(|operand| operand.name.clone()).collect_vec(),
+        );
         let offset = match shape {
             Shape::Plain => String::new(),
             Shape::Down => format!("{initial} - "),

@@ -104,7 +104,7 @@ impl Search<'_> {
         }
         let mut steps = Vec::new();
         interpreter.add_steps_of(wanted.origin.action()?, state, &known, None, &mut steps).ok()?;
-        let agrees = |own: &State| self.exact_slots().all(|slot| own[slot] == target[slot]);
+        let agrees = |state: &State| self.exact_slots().all(|slot| state[slot] == target[slot]);
         let processes = wanted.components(interpreter.instance);
         steps.retain(|step| {
             step.components(interpreter.instance) == processes && step.target.as_ref().is_ok_and(agrees)

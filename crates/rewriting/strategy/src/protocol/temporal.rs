@@ -268,12 +268,11 @@ pub fn judge(
             Atom::State(..) => unreachable!("an obligation has resolved its components"),
         };
         let values: Vec<bool> = atoms.iter().map(in_state).try_collect()?;
-        let of_step =
-            |step| {
-                letter(atoms.iter().map(
-                    |atom| matches!(atom, Atom::Step(Kind::Step | Kind::Last, own) if selects(*own, step)),
+        let of_step = |step| {
+            letter(atoms.iter().map(
+                    |atom| matches!(atom, Atom::Step(Kind::Step | Kind::Last, selector) if selects(*selector, step)),
                 ))
-            };
+        };
         positions.push((letter(values.into_iter()), run.steps.get(at).map(of_step)));
     }
     let alphabet = Alphabet::new(&atoms.iter().map(Atom::kind).collect_vec()).keeping_last();
@@ -316,16 +315,17 @@ pub(super) fn unfair_cycle(
     let by_state: Vec<FxHashSet<_>> =
         enabled.iter().map(|steps| steps.iter().flat_map(units_of).collect()).collect();
     // A trace does not distinguish steps with the same name and effect. They can take turns in successive rounds.
-    let alike = itertools::izip!(states, enabled, taken).flat_map(|(state, steps, own)| {
+    let alike = itertools::izip!(states, enabled, taken).flat_map(|(state, steps, chosen)| {
         let looks = |step: &Step| (instance.step_name(state, step), step.label(instance).participants);
-        let twins = steps.iter().filter(move |step| step.target == own.target && looks(step) == looks(own));
-        twins.chain([own])
+        let twins =
+            steps.iter().filter(move |step| step.target == chosen.target && looks(step) == looks(chosen));
+        twins.chain([chosen])
     });
     let taken: FxHashSet<_> = alike.flat_map(units_of).collect();
     let is_starved = |(unit, strength): (_, Strength)| {
         !taken.contains(&unit)
             && (strength == Strength::Strong
-                || strength == Strength::Weak && by_state.iter().all(|own| own.contains(&unit)))
+                || strength == Strength::Weak && by_state.iter().all(|units| units.contains(&unit)))
     };
     let mut steps =
         states.iter().zip(enabled).flat_map(|(state, steps)| steps.iter().map(move |step| (state, step)));

@@ -145,7 +145,7 @@ pub(super) fn for_chains(search: &Search<'_>) -> Vec<Least> {
     let components = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
 
     let mut sets = hinted_sets(search);
-    sets.extend(theory.steps.iter().flat_map(|step| contenders(theory, step)).map(|own| own.set));
+    sets.extend(theory.steps.iter().flat_map(|step| contenders(theory, step)).map(|contender| contender.set));
     sets.extend(components.iter().map(|&sort| Set { sort, condition: Formula::constant(true) }));
     sets.extend(by_variable(theory));
 
@@ -217,8 +217,8 @@ fn contenders<'a>(theory: &Theory, step: &'a Step) -> Vec<Contenders<'a>> {
 
 /// Returns the relation that one component blocks another as the parameter `name`, if `blocker` defines one.
 fn blocking(theory: &Theory, step: &Step, name: Name, sort: SortId, blocker: &Formula) -> Option<Formula> {
-    let Formula::Forall(other, own, allows) = blocker else { return None };
-    (*own == sort && is_only_about(blocker, step, name))
+    let Formula::Forall(other, other_sort, allows) = blocker else { return None };
+    (*other_sort == sort && is_only_about(blocker, step, name))
         .then(|| theory.normalized(&allows.negated(), &[*other, name]))
 }
 
@@ -236,14 +236,18 @@ fn opened(formula: &Formula) -> Vec<(SortId, Formula)> {
     let mut all = Vec::new();
     match formula {
         Formula::Exists(name, sort, body) => {
-            all.push((*sort, body.renamed(&|own| if own == *name { PAIR[0] } else { own })));
+            all.push((*sort, body.renamed(&|other| if other == *name { PAIR[0] } else { other })));
             all.extend(
-                opened(body).into_iter().map(|(own, body)| (own, Formula::exists(*name, *sort, body))),
+                opened(body)
+                    .into_iter()
+                    .map(|(opened_sort, body)| (opened_sort, Formula::exists(*name, *sort, body))),
             );
         }
         Formula::Target(name, atom, body) => {
             all.extend(
-                opened(body).into_iter().map(|(own, body)| (own, Formula::target(*name, atom.clone(), body))),
+                opened(body)
+                    .into_iter()
+                    .map(|(opened_sort, body)| (opened_sort, Formula::target(*name, atom.clone(), body))),
             );
         }
         Formula::And(parts) => {

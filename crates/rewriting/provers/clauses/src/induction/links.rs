@@ -113,7 +113,8 @@ impl AlongLinks {
     pub(super) fn refute(self, search: &mut Search<'_>, claims: &mut Claims) -> Result<bool, Stop> {
         for chosen in [self.needed.clone(), self.related(search, claims)].into_iter().dedup() {
             let premises = chosen.iter().map(|position| &self.premises[*position]);
-            let formula = claims.obligation(search, self.task).given(premises.clone().map(|(_, own)| own));
+            let formula =
+                claims.obligation(search, self.task).given(premises.clone().map(|(_, premise)| premise));
             if let Some(links) = decide(search, &formula, &claims.axiom)? {
                 let assumed = premises.map(|(inference, _)| inference.clone());
                 claims.record(self.task, assumed.chain([Inference::Links(links.into())]).collect());

@@ -140,8 +140,9 @@ impl Printer<'_> {
         let length = self.length_of(cell.field)?;
         let sources = &self.translation.sources;
         let indices = &sources[&cell.field].indices;
-        let (&field, _) =
-            sources.iter().find(|(_, own)| own.variable == length && indices.starts_with(&own.indices))?;
+        let (&field, _) = sources
+            .iter()
+            .find(|(_, source)| source.variable == length && indices.starts_with(&source.indices))?;
         let (&at, outer) = cell.arguments.split_last()?;
         Some((Atom::new(field, outer.iter().copied()), at))
     }
@@ -185,7 +186,7 @@ impl Printer<'_> {
     fn survey_atom(&self, atom: &Atom, scope: &[Named], survey: &mut Survey) {
         let mut arguments = Vec::new();
         for (at, name) in atom.arguments.iter().enumerate() {
-            let Some(named) = scope.iter().rfind(|own| own.name == *name) else {
+            let Some(named) = scope.iter().rfind(|bound| bound.name == *name) else {
                 unreachable!("every name is bound")
             };
             arguments.push(Named { name: element(at), ..*named });
@@ -217,7 +218,7 @@ impl Printer<'_> {
                 }
             }
             _ if self.length_of(atom.field).is_some() => {
-                match arguments.iter().map(|own| own.outer).collect::<Option<Vec<_>>>() {
+                match arguments.iter().map(|argument| argument.outer).collect::<Option<Vec<_>>>() {
                     Some(elements) => survey.cells.push(Atom::new(atom.field, elements)),
                     None => survey.has_encoding = true,
                 }
@@ -228,7 +229,7 @@ impl Printer<'_> {
 
             // Of the relations of the architecture, values only have the order among the numbers of one type.
             _ => {
-                let sorts = arguments.iter().map(|own| own.sort).dedup().collect_vec();
+                let sorts = arguments.iter().map(|argument| argument.sort).dedup().collect_vec();
                 let orders_numbers =
                     field.is_order() && matches!(sorts[..], [sort] if is_natural(self.theory, sort));
                 survey.has_encoding |= !orders_numbers && sorts.iter().any(|sort| self.is_passive(*sort));
@@ -246,9 +247,9 @@ impl Printer<'_> {
             _ if self.searched_length(formula).is_some() => {}
             Formula::Test(atom, _) => {
                 // A formula prints every order as `<`, which components lack.
-                let first = scope.iter().rfind(|own| Some(&own.name) == atom.arguments.first());
+                let first = scope.iter().rfind(|bound| Some(&bound.name) == atom.arguments.first());
                 survey.may_be_rejected |=
-                    atom.field == self.theory.left && first.is_some_and(|own| !self.is_passive(own.sort));
+                    atom.field == self.theory.left && first.is_some_and(|bound| !self.is_passive(bound.sort));
                 self.survey_atom(atom, scope, survey);
             }
             Formula::Target(name, atom, body) => {

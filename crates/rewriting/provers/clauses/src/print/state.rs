@@ -58,13 +58,13 @@ impl Printer<'_> {
         };
 
         let mut numbers: Vec<Option<Number>> = Vec::new();
-        for (own, sort) in cube.sorts.iter().enumerate() {
-            let previous = (0..own).find(|&other| {
-                states(Arithmetic::Successor, Some(other), own)
-                    || states(Arithmetic::Predecessor, Some(own), other)
+        for (at, sort) in cube.sorts.iter().enumerate() {
+            let previous = (0..at).find(|&other| {
+                states(Arithmetic::Successor, Some(other), at)
+                    || states(Arithmetic::Predecessor, Some(at), other)
             });
             let constant = cube.literals.iter().find_map(|(atom, _)| match self.arithmetic(atom.field)? {
-                role @ Arithmetic::Constant(value) if states(role, None, own) => Some(value as usize),
+                role @ Arithmetic::Constant(value) if states(role, None, at) => Some(value as usize),
                 _ => None,
             });
             numbers.push(match previous.and_then(|previous| numbers[previous].clone()) {
@@ -81,17 +81,13 @@ impl Printer<'_> {
     pub(crate) fn state(&self, cube: &Cube) -> Vec<String> {
         let names = self.numbered(cube);
         let numbers = self.numbers(cube);
-        let others = numbers.iter().positions(Option::is_none).map(|own| &names[own]).join(", ");
+        let others = numbers.iter().positions(Option::is_none).map(|at| &names[at]).join(", ");
         let mut lines = Vec::from_iter((!others.is_empty()).then(|| format!("elements, in order: {others}")));
         for &sort in cube.sorts.iter().unique() {
-            let own = cube
-                .sorts
-                .iter()
-                .positions(|other| *other == sort)
-                .flat_map(|own| &numbers[own])
-                .collect_vec();
-            if own.iter().any(|number| number.unknown.is_some()) {
-                let order = own.iter().map(|number| number.text()).join(" < ");
+            let of_sort =
+                cube.sorts.iter().positions(|other| *other == sort).flat_map(|at| &numbers[at]).collect_vec();
+            if of_sort.iter().any(|number| number.unknown.is_some()) {
+                let order = of_sort.iter().map(|number| number.text()).join(" < ");
                 lines.push(format!("values of {}: {order}", self.theory.sorts[sort].name));
             }
         }

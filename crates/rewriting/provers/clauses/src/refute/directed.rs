@@ -95,8 +95,10 @@ impl<'a> Directed<'a> {
         let ground = &mut self.refuter.ground;
         for &key in ground.places.keys().skip(self.considered) {
             if let Some(sort) = ground.field(key).range.sort() {
-                let generation =
-                    1 + key.arguments().map(|own| ground.constant(own).generation).fold(0, usize::max);
+                let generation = 1 + key
+                    .arguments()
+                    .map(|argument| ground.constant(argument).generation)
+                    .fold(0, usize::max);
                 self.confinements.push(Confinement {
                     term: Term::Reference(key),
                     sort,
@@ -109,14 +111,14 @@ impl<'a> Directed<'a> {
         self.confinements.sort_by_key(|confinement| confinement.generation);
 
         for Confinement { term, sort, switch, .. } in
-            self.confinements.iter_mut().filter(|it| it.switch.is_none())
+            self.confinements.iter_mut().filter(|confinement| confinement.switch.is_none())
         {
             let free =
                 self.free.iter().copied().filter(|free| ground.constant(*free).sort == *sort).collect_vec();
             let mut cases = vec![!*switch.insert(ground.sat.fresh(false))];
             match *term {
                 Term::Reference(key) => {
-                    cases.extend(key.arguments().map(|own| !ground.constant(own).is_present));
+                    cases.extend(key.arguments().map(|argument| !ground.constant(argument).is_present));
                     cases.push(ground.has(key, Value::NONE));
                     cases.extend(free.into_iter().map(|free| ground.has(key, Value::Target(free))));
                 }

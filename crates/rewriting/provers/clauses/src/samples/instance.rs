@@ -180,7 +180,8 @@ fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cub
     let bindings = net.bindings(&theory.architecture);
     let components =
         |place: Place| place.arguments().map(|element| ComponentId::new(element.into())).collect_vec();
-    for (&relation, &field) in translation.relations.iter().filter(|(it, _)| !matches!(it, Relation::Link(_)))
+    for (&relation, &field) in
+        translation.relations.iter().filter(|(relation, _)| !matches!(relation, Relation::Link(_)))
     {
         relations.extend(
             whole
@@ -189,15 +190,15 @@ fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cub
                 .filter(|place| instance.holds(relation, &components(*place))),
         );
     }
-    for (field, own) in theory.fields.enumerate() {
-        match &own.meaning {
+    for (field, declared) in theory.fields.enumerate() {
+        match &declared.meaning {
             Meaning::CreatedBy(head) => {
                 let creator = |place: &Place| nodes[net.components()[components(*place)[0]].node].rule;
                 relations.extend(
                     whole
                         .places(theory, field)
                         .into_iter()
-                        .filter(|it| theory.architecture.rules[creator(it)].head == *head),
+                        .filter(|place| theory.architecture.rules[creator(place)].head == *head),
                 );
             }
             Meaning::Bound(uses) => {
@@ -284,8 +285,11 @@ impl Sampled {
                 features += if sort.is_none() { columns } else { 0 };
             }
         }
-        let mut owners: IndexVec<SlotId, ElementSet> =
-            instance.slots.iter().map(|it| set_of(it.owner.map(|it| it.index() as Element))).collect();
+        let mut owners: IndexVec<SlotId, ElementSet> = instance
+            .slots
+            .iter()
+            .map(|slot| set_of(slot.owner.map(|owner| owner.index() as Element)))
+            .collect();
         slots.iter().for_each(|(place, slot): (&Place, &Slot)| owners[slot.id] = set_of(place.arguments()));
         let parameters = translation.protocol.parameters.variables.iter();
         let valuations =
@@ -481,7 +485,7 @@ impl Sampled {
             .present
             .iter_mut()
             .enumerate()
-            .filter(|(own, _)| ghost.is_none_or(|set| set >> own & 1 == 1));
+            .filter(|(element, _)| ghost.is_none_or(|set| set >> element & 1 == 1));
         present.for_each(|(_, column)| column[word] |= bit);
         if ghost.is_none() && (parent.from.is_none() || self.novelty.record(&features, &changed)) {
             self.novel.push(id);
@@ -519,11 +523,11 @@ impl Sampled {
         is_wanted: &dyn Fn(&Self, SampleId) -> bool,
     ) -> Option<SampleId> {
         let is_own = |command: &Action| {
-            let own = self.system.commands[*command as usize]
+            let actual = self.system.commands[*command as usize]
                 .arguments
                 .iter()
                 .map(|component| component.index() as Element);
-            let fits = translation.actions[step].is_none() || own.eq(arguments.iter().copied());
+            let fits = translation.actions[step].is_none() || actual.eq(arguments.iter().copied());
             self.action(*command) == translation.actions[step] && fits && self.named(*command) & !present == 0
         };
         let mut targets = Vec::new();
@@ -585,15 +589,15 @@ impl Sampled {
         let mut states = Vec::new();
         let interpreter = Interpreter::new(&instance, &effort.budget);
         // The values of the cube get ranks that respect their order, if it is transitively closed.
-        let is_less = |it: &&Literal| {
+        let is_less = |literal: &&Literal| {
             matches!(
-                translation.theory.fields.get(it.place.field()).map(|it| &it.meaning),
+                translation.theory.fields.get(literal.place.field()).map(|field| &field.meaning),
                 Some(Meaning::Less)
             )
         };
-        let greater = |it: &Literal| it.place.arguments().nth(usize::from(it.mask == TRUE));
+        let greater = |literal: &Literal| literal.place.arguments().nth(usize::from(literal.mask == TRUE));
         let below = |value: &Element| {
-            cube.literals.iter().filter(is_less).filter(|it| greater(it) == Some(*value)).count()
+            cube.literals.iter().filter(is_less).filter(|literal| greater(literal) == Some(*value)).count()
         };
         for components in images {
             let values = components.len() as Element..cube.elements().end;
@@ -615,8 +619,8 @@ impl Sampled {
                     drawn
                         .ok()
                         .flatten()
-                        .and_then(|it| self.system.pack(&interpreter.canonical(&it)))
-                        .map(|it| (it, components.clone())),
+                        .and_then(|state| self.system.pack(&interpreter.canonical(&state)))
+                        .map(|packed| (packed, components.clone())),
                 ),
             }
             if states.len() == 8 && !cube.literals.is_empty() {
@@ -644,7 +648,7 @@ fn draw(
     let mut state =
         if is_initial { interpreter.partial() } else { instance.slots.iter().map(|_| UNSET).collect() };
     let others = instance.slots.indices().filter(|id| state[*id] == UNSET).map(|id| (id, None)).collect_vec();
-    for (id, wanted) in wanted.iter().map(|it| (it.0.id, Some(it))).chain(others) {
+    for (id, wanted) in wanted.iter().map(|entry| (entry.0.id, Some(entry))).chain(others) {
         let ty = instance.slot_type(id);
         let mut options = match state[id] {
             UNSET if is_initial => interpreter.initial_values(id, &state)?,

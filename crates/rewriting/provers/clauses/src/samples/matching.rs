@@ -65,7 +65,7 @@ impl Sampled {
     /// Returns the samples from the word of sample `first` on that are set in `word`.
     pub(super) fn rows_from(&self, first: usize, word: impl Fn(usize) -> u64) -> Vec<Row> {
         let words = first / 64..self.samples.len().div_ceil(64);
-        let mut rows: Vec<_> = words.map(|own| Row { word: own, bits: word(own) }).collect();
+        let mut rows: Vec<_> = words.map(|index| Row { word: index, bits: word(index) }).collect();
         rows.retain(|row| row.bits != 0);
         rows
     }
@@ -241,7 +241,11 @@ impl Search<'_> {
             None => instance.members[sort],
         };
         for candidate in bits(candidates.into()) {
-            if !self.image.iter().zip(&pattern.sorts).any(|(taken, own)| (*taken, *own) == (candidate, sort))
+            if !self
+                .image
+                .iter()
+                .zip(&pattern.sorts)
+                .any(|(taken, taken_sort)| (*taken, *taken_sort) == (candidate, sort))
             {
                 self.image.push(candidate);
                 self.run(rows)?;

@@ -25,10 +25,12 @@ pub(super) struct Novelty {
     recent: Vec<VecDeque<Rc<[u64]>>>,
 }
 
-/// Returns the features of the bit set `own` that `other` lacks.
-fn difference<'a>(own: &'a [u64], other: &'a [u64]) -> impl Iterator<Item = usize> + 'a {
-    let words = own.iter().zip(other).enumerate();
-    words.flat_map(|(word, (own, other))| bits(own & !other).map(move |bit| 64 * word + usize::from(bit)))
+/// Returns the features of the bit set `set` that `other` lacks.
+fn difference<'a>(set: &'a [u64], other: &'a [u64]) -> impl Iterator<Item = usize> + 'a {
+    let words = set.iter().zip(other).enumerate();
+    words.flat_map(|(word, (members, other))| {
+        bits(members & !other).map(move |bit| 64 * word + usize::from(bit))
+    })
 }
 
 impl Novelty {
@@ -44,7 +46,7 @@ impl Novelty {
         all.iter().for_each(|feature| set[feature / 64] |= 1 << (feature % 64));
         let set = Rc::<[u64]>::from(set);
         let distance = |other: &&Rc<[u64]>| -> u32 {
-            set.iter().zip(other.iter()).map(|(own, other)| (own & !other).count_ones()).sum()
+            set.iter().zip(other.iter()).map(|(members, other)| (members & !other).count_ones()).sum()
         };
 
         let mut is_novel = false;
@@ -78,13 +80,13 @@ impl Novelty {
         let mut is_novel = false;
         for &second in seconds {
             let row = &self.table[row_of(second)];
-            if row.iter().zip(set).fold(0, |new, (seen, own)| new | own & !seen) == 0 {
+            if row.iter().zip(set).fold(0, |new, (seen, members)| new | members & !seen) == 0 {
                 continue;
             }
 
             let is_new = |third| self.table[row_of(third)][second / 64] >> (second % 64) & 1 == 0;
             is_novel = is_novel || difference(set, row).any(is_new);
-            self.table[row_of(second)].iter_mut().zip(set).for_each(|(seen, own)| *seen |= own);
+            self.table[row_of(second)].iter_mut().zip(set).for_each(|(seen, members)| *seen |= members);
         }
         is_novel
     }

@@ -72,8 +72,11 @@ impl Search<'_> {
     /// Shows that no instance starts in `region`, which is a part of the cube of `owner`. If it says that some kind of
     /// component is missing, the proof may name one that every instance has.
     fn start(&mut self, owner: ClauseId, region: &Region) -> Result<Vec<ClauseId>, Interrupt> {
-        let has_witness =
-            region.cube.literals.iter().any(|it| self.theory.fields[it.place.field()].witness().is_some());
+        let has_witness = region
+            .cube
+            .literals
+            .iter()
+            .any(|literal| self.theory.fields[literal.place.field()].witness().is_some());
         match self.start_without_split(owner, &region.cube) {
             Err(Interrupt::Ends(_)) if has_witness => {}
             result => return result,
@@ -179,7 +182,7 @@ impl Search<'_> {
                     break;
                 }
             }
-            let (literal, own) = match covered {
+            let (literal, needed) = match covered {
                 Some(covered) => covered,
                 None if !context.may_guess => return Ok(None),
                 None => match self.progress(context, &region, escape, &forced)? {
@@ -189,7 +192,7 @@ impl Search<'_> {
                     None => continue,
                 },
             };
-            used.extend(own);
+            used.extend(needed);
             if !region.cube.restrict(&self.theory, literal.negated()) {
                 return Ok(Some(used));
             }
@@ -249,7 +252,7 @@ impl Search<'_> {
             next.literals.extend(some.iter().map(|&place| Literal { place, mask: FALSE }));
             next.literals.sort_unstable();
             match (cover.solve(theory, &self.effort, &next)?, some) {
-                (Err(own), _) => (current, escape) = (next, own),
+                (Err(next_escape), _) => (current, escape) = (next, next_escape),
                 (Ok(_), &[only]) => forced.push(only),
                 (Ok(_), _) => open.extend([&some[some.len() / 2..], &some[..some.len() / 2]]),
             }
@@ -289,10 +292,10 @@ impl Search<'_> {
     ) -> Result<Option<Vec<ClauseId>>, Interrupt> {
         let mut used = Vec::new();
         for case in self.cases(region, literal)? {
-            let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
+            let Some(needed) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
                 return Ok(None);
             };
-            used.extend(own);
+            used.extend(needed);
         }
         if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
             let id = self.add(Role::Split(literal.place.atom(), used), cube);
@@ -379,12 +382,12 @@ impl Search<'_> {
 
     /// Whether a reachable sample violates a property, according to the reference semantics.
     pub(crate) fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
-        let own = &self.samples.instances[hit.instance];
-        if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
+        let sampled = &self.samples.instances[hit.instance];
+        if self.properties[position].goal.is_deadlock && !sampled.is_dead(hit.sample) {
             return Ok(false);
         }
-        let instance = own.instance(self.samples.translation, &self.effort)?;
-        let state = own.system.unpack(own.state(hit.sample));
+        let instance = sampled.instance(self.samples.translation, &self.effort)?;
+        let state = sampled.system.unpack(sampled.state(hit.sample));
         let interpreter = Interpreter::new(&instance, &self.effort.budget);
         Ok(match self.properties[position].source {
             SafetyGoal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
@@ -405,10 +408,11 @@ impl Search<'_> {
             let arguments = self.duties[context.duty]
                 .arguments
                 .iter()
-                .flat_map(|own| leaf.elements.iter().positions(move |it| it == own));
+                .flat_map(|argument| leaf.elements.iter().positions(move |element| element == argument));
             let arguments = arguments.map(|position| hit.image[position]).collect_vec();
-            let is_wanted =
-                |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
+            let is_wanted = |sampled: &Sampled, sample| {
+                sampled.contains(theory, pattern, &sampled.rows(Among::One(sample)), effort)
+            };
             if let Some(ghost) =
                 instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
             {

@@ -112,19 +112,23 @@ impl<'s> Search<'s> {
     ) -> Result<Option<Leaf>, Interrupt> {
         let theory = &self.theory;
         // Clauses never say that a witness variable is true.
-        cube.literals.retain(|it| it.mask == FALSE || theory.fields[it.place.field()].witness().is_none());
+        cube.literals.retain(|literal| {
+            literal.mask == FALSE || theory.fields[literal.place.field()].witness().is_none()
+        });
         for value in cube.elements().filter(|element| !theory.is_component(duty.sort(*element))) {
-            let may_hold = |it: &&mut Literal| it.targets().contains(&value) && it.mask & target(value) != 0;
+            let may_hold = |literal: &&mut Literal| {
+                literal.targets().contains(&value) && literal.mask & target(value) != 0
+            };
             let is_held = cube.holds(value);
             cube.literals
                 .iter_mut()
                 .filter(|_| !is_held)
                 .find(may_hold)
                 .into_iter()
-                .for_each(|it| it.mask = target(value));
+                .for_each(|literal| literal.mask = target(value));
         }
         let elements = cube.essential(theory, 0);
-        let [mut cube, duty, implied] = [&cube, duty, &implied].map(|own| own.select(theory, &elements));
+        let [mut cube, duty, implied] = [&cube, duty, &implied].map(|cube| cube.select(theory, &elements));
         let shape = cube.shape(theory);
         let limit = if self.relations.is_empty() { 1 } else { MAX_EMBEDDINGS };
         let places = self.relations.iter().flat_map(|relation| shape.places(theory, *relation)).collect_vec();
@@ -217,8 +221,9 @@ impl<'s> Search<'s> {
         let rank = |literal: &Literal| self.rank(leaf, *literal);
         let mut literals = leaf.cube.literals.clone();
         literals.sort_by_cached_key(|literal| (rank(literal), self.priority(*literal)));
-        let with_rank =
-            |ranks: &[Rank]| literals.iter().copied().filter(|it| ranks.contains(&rank(it))).collect_vec();
+        let with_rank = |ranks: &[Rank]| {
+            literals.iter().copied().filter(|literal| ranks.contains(&rank(literal))).collect_vec()
+        };
 
         let mut guess = Guess { search: self, among, cube: leaf.cube.clone(), dropped: 0 };
         guess.drop_all(&with_rank(&[Rank::Chosen]))?;
@@ -348,7 +353,7 @@ impl<'s> Search<'s> {
         for kept in bits(components.into()).combinations(self.attempt.max_width) {
             let elements = whole.essential(theory, components & !set_of(kept));
             let [cube, duty, implied] =
-                [&whole, &leaf.duty, &leaf.implied].map(|own| own.select(theory, &elements));
+                [&whole, &leaf.duty, &leaf.implied].map(|cube| cube.select(theory, &elements));
             if !self.samples.intersect(theory, &cube, Among::All, &self.effort) {
                 return Ok(self.generalize(&Leaf { cube, elements, duty, implied }, Among::All)?);
             }

@@ -93,7 +93,7 @@ impl<'a> Frozen<'a> {
         for margin in MARGINS {
             let mut bounds = system.bounds(net.tree());
             for (bound, &bounded) in
-                bounds.iter_mut().zip_eq(&system.bounded).filter(|(_, own)| own.is_natural)
+                bounds.iter_mut().zip_eq(&system.bounded).filter(|(_, bounded)| bounded.is_natural)
             {
                 *bound = (*bound + margin).min(*system.possible_bounds(bounded).end());
             }
@@ -153,7 +153,7 @@ impl<'a> Frozen<'a> {
         let mut run = Counterexample { initial: frozen.initial.clone(), steps: Vec::new() };
         for (wanted, target) in frozen.steps.iter().zip_eq(frozen.states().skip(1)) {
             let is_wanted = |step: &Step| {
-                let freeze = |own| interpreter.instance.with_values_of(own, &self.unobserved, target);
+                let freeze = |state| interpreter.instance.with_values_of(state, &self.unobserved, target);
                 Step { target: step.target.clone().map(freeze), ..step.clone() } == *wanted
             };
             let steps =

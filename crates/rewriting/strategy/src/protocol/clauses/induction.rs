@@ -107,8 +107,8 @@ fn inference(
             set: formula(theory, &least.set),
             order: formula(theory, &least.order),
         },
-        Inference::Links(ref own) => {
-            data::Inference::Links(links(theory, &own.focus, &direct[own.certificate]).into())
+        Inference::Links(ref by_links) => {
+            data::Inference::Links(links(theory, &by_links.focus, &direct[by_links.certificate]).into())
         }
         Inference::Split(ref split) => data::Inference::Split {
             over: theory.sorts[split.sort].name.clone(),

@@ -40,8 +40,8 @@ fn counterexample(
     let (mut translation, _) = obligations.translate(budget).ok()?;
 
     // The state need not be a deadlock, so the guards of the probes are written out.
-    let own = obligations.all.iter().filter(|obligation| obligation.lemma == lemma);
-    let mut conjuncts = vec![any(own.map(|obligation| obligation.error.clone()))];
+    let of_lemma = obligations.all.iter().filter(|obligation| obligation.lemma == lemma);
+    let mut conjuncts = vec![any(of_lemma.map(|obligation| obligation.error.clone()))];
     if lemma.is_none() {
         for probe in translation.protocol.actions.iter().skip(monitor.protocol.actions.len()) {
             conjuncts.push(not(exists(&probe.parameters, probe.body.guard.clone())));

@@ -45,8 +45,9 @@ impl Prover<'_, '_> {
         let search = &*self.search;
         let has_hints =
             !search.samples.translation.hinted.is_empty() || !least::hinted_orders(search).is_empty();
-        let is_wanted =
-            self.claims.all[task.claim].property().is_some_and(|own| search.properties[own].is_wanted);
+        let is_wanted = self.claims.all[task.claim]
+            .property()
+            .is_some_and(|property| search.properties[property].is_wanted);
         let aims = match self.claims.duty(task) {
             Duty::Error(..) => &[Aim::Refute][..],
             Duty::Step(_) if has_hints && is_wanted => &[Aim::Refute],
