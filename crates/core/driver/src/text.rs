@@ -328,7 +328,7 @@ pub fn details(details: &[Detail], style: &Style) -> String {
 }
 
 /// Formats a labeled paragraph below a verdict. Long lines are wrapped, with a hanging indent.
-pub fn labeled(label: &str, text: &str, style: &Style) -> String {
+pub(crate) fn labeled(label: &str, text: &str, style: &Style) -> String {
     paragraph(&format!("{label}: {text}"), style)
 }
 

@@ -90,7 +90,7 @@ pub fn shortened(name: &str) -> String {
 }
 
 /// Returns the first `max` characters of `text`, followed by an ellipsis if there are more.
-pub fn truncated(text: &str, max: usize) -> String {
+pub(crate) fn truncated(text: &str, max: usize) -> String {
     match text.char_indices().nth(max) {
         None => text.to_owned(),
         Some((end, _)) => format!("{}…", text[..end].trim_end()),

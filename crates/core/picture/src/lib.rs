@@ -32,7 +32,7 @@ pub const MAX_COMPONENTS: usize = 100;
 /// The maximum number of steps in a sequence chart that omits none.
 pub const MAX_STEPS: usize = 300;
 /// The maximum number of lifelines in a sequence chart.
-pub const MAX_LIFELINES: usize = 60;
+pub(crate) const MAX_LIFELINES: usize = 60;
 
 /// A bound on the size of a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -187,7 +187,7 @@ impl Lts {
     }
 
     /// Returns the set of states that have an infinite path `along` some transitions.
-    pub fn endless(&self, along: impl Filter) -> Vec<bool> {
+    pub(crate) fn endless(&self, along: impl Filter) -> Vec<bool> {
         let components = self.components(along);
         let mut is_on_cycle = vec![false; self.states()];
         for (state, step) in self.edges(along) {

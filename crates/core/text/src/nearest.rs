@@ -8,7 +8,7 @@ const MIN_SIMILARITY: f64 = 0.8;
 
 /// Returns the Jaro-Winkler similarity of two words, ignoring case. It ranges from 0 to 1, where 1 means
 /// equal.
-pub fn similarity(word: &str, name: &str) -> f64 {
+fn similarity(word: &str, name: &str) -> f64 {
     strsim::jaro_winkler(&word.to_lowercase(), &name.to_lowercase())
 }
 

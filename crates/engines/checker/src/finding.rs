@@ -166,7 +166,7 @@ impl<V> Finding<V> {
 
     /// Records the verdict, unless it has an assumption, which the record would omit; see [`Status::record`].
     #[must_use]
-    pub fn recorded(self, property: &str, budget: &Budget) -> Self {
+    pub(crate) fn recorded(self, property: &str, budget: &Budget) -> Self {
         if let Ok(status) = &self.status
             && self.assumption.is_none()
         {
@@ -177,7 +177,7 @@ impl<V> Finding<V> {
 
     /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them. A runtime
     /// error also replaces the result that bounded or random runs have no counterexample.
-    pub fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
+    pub(crate) fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
         let is_bounded = self.reason() == Some(Reason::Bounded);
         let doubt = match &faults.status {
             Ok(Status::Violated(_)) if is_bounded => Unknown::runtime_error(),

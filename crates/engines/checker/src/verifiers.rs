@@ -29,7 +29,7 @@ use crate::{Finding, Proof, Status};
 pub const EXPLICIT: &str = "explicit";
 
 /// The name of the engine that minimizes components before it composes them.
-pub const COMPOSITIONAL: &str = "compositional";
+pub(crate) const COMPOSITIONAL: &str = "compositional";
 
 /// The engines for concrete systems: the built-in ones, then the other verifiers.
 pub const ENGINES: [Choice; 10] = [
@@ -153,7 +153,7 @@ impl<'a> Verifier<'a> {
     }
 
     /// Whether the engine computes with mathematical integers, so that a variable needs no bounds.
-    pub fn has_integers(&self) -> bool {
+    pub(crate) fn has_integers(&self) -> bool {
         matches!(&self.0, Kind::External(external) if external.backend.has_integers())
     }
 

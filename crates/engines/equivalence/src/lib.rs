@@ -77,7 +77,7 @@ impl<'a> Meter<'a> {
     }
 
     /// Accounts for `work` on a graph that now has this `size`.
-    pub fn spend(&mut self, work: usize, size: Size) -> Result<(), Error> {
+    pub(crate) fn spend(&mut self, work: usize, size: Size) -> Result<(), Error> {
         const WORK_PER_CHECK: u64 = 1 << 10;
         self.largest = self.largest.max(size);
         let left = self.work.checked_sub(work as u64).ok_or(Stop::Work)?;

@@ -50,7 +50,7 @@ pub struct Product {
 
 impl Product {
     /// Like [`Product::new`], and compares the result with the definition.
-    pub fn checked(
+    pub(crate) fn checked(
         components: &[&Component],
         vectors: Vec<Vector>,
         meter: &mut Meter<'_>,
@@ -105,7 +105,7 @@ impl Product {
     }
 
     /// Returns the state of each component.
-    pub fn tuple(&self, state: u32) -> Vec<u32> {
+    pub(crate) fn tuple(&self, state: u32) -> Vec<u32> {
         self.digits
             .iter()
             .map(|(weight, base)| (self.states[state as usize] / weight % base) as u32)

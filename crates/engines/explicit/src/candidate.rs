@@ -13,7 +13,7 @@ use crate::labeled::{AtomKind, Labeled, Strength};
 use crate::system::Action;
 
 /// The atoms that a step makes true; `None` if there is no such step.
-pub fn step_letter<T: Labeled>(system: &T, from: &T::State, action: Action) -> Option<Letter> {
+pub(crate) fn step_letter<T: Labeled>(system: &T, from: &T::State, action: Action) -> Option<Letter> {
     let mut letter = None;
     system.steps(from, &mut T::Scratch::default(), &mut |step| {
         if step.action == action && step.target.is_some() {

@@ -101,7 +101,7 @@ impl<'a> Job<'a> {
     ///
     /// # Errors
     /// The budget is exhausted in some process, or [`Cluster::exchange`] fails.
-    pub fn deal<S: State>(
+    pub(crate) fn deal<S: State>(
         self,
         states: impl IntoIterator<Item = S>,
         mut take: impl FnMut(S),

@@ -53,7 +53,7 @@ const MIN_INITIAL_TRIES: usize = 1 << 18;
 const MAX_INITIAL_TRIES: usize = 1 << 26;
 
 /// The fault of a command or a state.
-pub const RUNTIME_ERROR: FaultId = FaultId(0);
+const RUNTIME_ERROR: FaultId = FaultId(0);
 
 /// The reason why the initial states are not known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

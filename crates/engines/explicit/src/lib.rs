@@ -37,7 +37,7 @@ pub mod ltl;
 pub mod monitor;
 pub mod pack;
 pub mod product;
-pub mod random;
+mod random;
 pub mod result;
 pub mod safety;
 pub mod state;

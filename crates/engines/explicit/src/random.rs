@@ -14,7 +14,7 @@ const MAX_STEPS: usize = 1_000;
 
 /// A run from `state` that takes uniformly chosen steps until it repeats a state or is dead. Returns `None` if that
 /// takes too long, or if the run meets a [`Halt`](crate::system::Halt).
-pub fn random_run<T: TransitionSystem>(
+pub(crate) fn random_run<T: TransitionSystem>(
     system: &T,
     mut state: T::State,
     seed: u64,

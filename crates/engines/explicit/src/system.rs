@@ -47,7 +47,7 @@ impl Expanded {
     }
 
     /// A state without any steps, because of `halt`.
-    pub fn halted(halt: Halt) -> Self {
+    pub(crate) fn halted(halt: Halt) -> Self {
         Expanded { enabled: 0, halt: Some(halt) }
     }
 
@@ -59,7 +59,7 @@ impl Expanded {
 
     /// Whether steps of the model are missing, so that a search cannot be exhaustive.
     #[inline]
-    pub fn is_cut(self) -> bool {
+    pub(crate) fn is_cut(self) -> bool {
         !matches!(self.halt, None | Some(Halt::Fault(..)))
     }
 }

@@ -208,7 +208,7 @@ impl<'a> Evolution<'a> {
     }
 
     /// Like [`Evolution::each_successor`], but does not allocate once `scratch` is large enough.
-    pub fn visit_successors<B>(
+    fn visit_successors<B>(
         &self,
         state: &State,
         scratch: &mut Scratch,
@@ -332,7 +332,7 @@ impl<'a> Evolution<'a> {
 
     /// Lists the steps whose entry condition and guard hold, ascending.
     #[inline]
-    pub fn candidates(&self, state: &State, candidates: &mut Vec<TripleId>) {
+    pub(crate) fn candidates(&self, state: &State, candidates: &mut Vec<TripleId>) {
         candidates.clone_from(&self.free);
         for (counter, here) in self.steps.enumerate() {
             candidates.extend(here.get(state.location(counter).index()).into_iter().flatten());

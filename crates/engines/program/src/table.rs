@@ -187,7 +187,7 @@ fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
 }
 
 /// Prints the ids that a location offers: 0 if it has terminated, and `-` if it is stuck.
-pub fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
+pub(crate) fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
     let Location { offers, is_final, .. } = &structure.counters[counter].locations[location];
     match offers.as_slice() {
         [] if *is_final => "0".to_owned(),

@@ -33,7 +33,7 @@ use response::rejection;
 use tokio::sync::Semaphore;
 
 /// The maximum size of a request body, in bytes.
-pub const MAX_BODY: usize = 16 << 20;
+pub(crate) const MAX_BODY: usize = 16 << 20;
 /// The maximum number of calls that run at once; further calls wait. A browser opens up to six connections.
 const MAX_CALLS: usize = 8;
 

@@ -13,7 +13,7 @@ pub mod atoms;
 pub mod behavior;
 mod combine;
 pub mod explore;
-pub mod inner;
+pub(crate) mod inner;
 pub mod network;
 
 pub use paramcheck_reference::lts;

@@ -36,7 +36,7 @@ pub mod parser;
 pub mod print;
 pub mod show;
 pub(crate) mod vocabulary;
-pub mod workbench;
+pub(crate) mod workbench;
 
 /// The language of a process file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -21,4 +21,4 @@ pub mod judge;
 pub mod step;
 pub mod store;
 pub mod temporal;
-pub mod undefined;
+pub(crate) mod undefined;

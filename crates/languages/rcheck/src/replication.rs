@@ -38,14 +38,14 @@ use crate::syntax::roster::mentions;
 
 /// A system in which some agent types have any number of instances.
 #[derive(Debug)]
-pub struct Replicated {
+pub(crate) struct Replicated {
     layout: Layout,
     behavior: Behavior,
 }
 
 /// A rewriting system, and the properties of it that together imply one property of the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Translation {
+pub(crate) struct Translation {
     /// The text of the model.
     pub text: String,
     /// The names of the properties, safety properties first. They must hold without fairness.
@@ -70,7 +70,11 @@ impl Replicated {
     ///
     /// # Errors
     /// The system has no exact translation, or no initial state.
-    pub fn new(file: &ast::File, system: &System, types: &BTreeSet<AgentId>) -> Result<Self, Diagnostic> {
+    pub(crate) fn new(
+        file: &ast::File,
+        system: &System,
+        types: &BTreeSet<AgentId>,
+    ) -> Result<Self, Diagnostic> {
         assert!(!system.as_rcheck, "the published engine's semantics has no translation");
         let mut layout = Layout::new(file, system, types)?;
         let translator = Translator::new(&layout);
@@ -80,23 +84,23 @@ impl Replicated {
     }
 
     /// Returns the groups and the other instances, in the order of their first declarations.
-    pub fn units(&self) -> impl Iterator<Item = (UnitId, &Unit)> {
+    pub(crate) fn units(&self) -> impl Iterator<Item = (UnitId, &Unit)> {
         self.layout.units.enumerate()
     }
 
     /// Returns the replicated instances that a formula names, in the order of their first occurrences.
-    pub fn named(&self, formula: &ast::Expr) -> Vec<InstanceId> {
+    pub(crate) fn named(&self, formula: &ast::Expr) -> Vec<InstanceId> {
         let all = mentions(&self.layout.system, formula).into_iter().map(|(id, _)| id);
         all.filter(|id| self.layout.units[self.layout.unit_of[*id]].is_group).collect()
     }
 
     /// Translates the property that no runtime error is reachable. All other translations assume it.
-    pub fn faults(&self) -> Translation {
+    pub(crate) fn faults(&self) -> Translation {
         write::model(&self.layout, &self.behavior, &Monitor::of_faults(&self.behavior))
     }
 
     /// Translates the property that no deadlock is reachable.
-    pub fn deadlock(&self) -> Translation {
+    pub(crate) fn deadlock(&self) -> Translation {
         write::model(&self.layout, &self.behavior, &Monitor::of_deadlock())
     }
 
@@ -105,7 +109,12 @@ impl Replicated {
     ///
     /// # Errors
     /// The formula has no translation.
-    pub fn spec(&self, file: &ast::File, text: &str, formula: &ast::Expr) -> Result<Translation, Diagnostic> {
+    pub(crate) fn spec(
+        &self,
+        file: &ast::File,
+        text: &str,
+        formula: &ast::Expr,
+    ) -> Result<Translation, Diagnostic> {
         let translator = Translator::new(&self.layout);
         let resolver = Resolver::new(file, text, &self.layout.system);
         let negation = formula::negate(&translator, resolver, formula, &self.named(formula))?;
@@ -116,7 +125,7 @@ impl Replicated {
 
     /// Returns the variables of one agent with their values, both as a trace of the translation names them.
     /// `parties` has an entry for each instance of a system of a fixed size, and `party` is one of them.
-    pub fn encode(
+    pub(crate) fn encode(
         &self,
         parties: &[Party],
         party: &Party,
@@ -129,7 +138,7 @@ impl Replicated {
 
     /// Returns the command that sends or supplies in the action with this name, and the `GET` that it serves,
     /// if any.
-    pub fn commands_of(&self, action: &str) -> Vec<(UnitId, usize)> {
+    pub(crate) fn commands_of(&self, action: &str) -> Vec<(UnitId, usize)> {
         let actions = self.behavior.actions.iter().filter(|candidate| candidate.name == action);
         actions
             .flat_map(|action| action.event.actors())

@@ -21,7 +21,7 @@ pub type Run = paramcheck_interface::Run<State, Step>;
 
 /// A run that violates a property, or leads to a deadlock or a runtime error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
+pub(crate) struct Violation {
     /// The run.
     pub run: Run,
     /// The runtime error at its end, if the goal was to find one.
@@ -29,7 +29,7 @@ pub struct Violation {
 }
 
 /// The failure for a system whose initial states are not known, or which has none.
-pub fn no_start(reason: Option<NoStart>) -> Failure {
+pub(crate) fn no_start(reason: Option<NoStart>) -> Failure {
     let message = match reason {
         None => "there is no initial state: no values satisfy all conditions",
         Some(NoStart::TooManyInitial) => "there are too many initial states",

@@ -9,7 +9,7 @@
 
 pub mod evaluate;
 pub mod initial;
-pub mod observe;
+pub(crate) mod observe;
 pub mod property;
 pub mod step;
 

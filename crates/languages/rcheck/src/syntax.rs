@@ -30,8 +30,8 @@
 
 pub mod ast;
 pub mod codes;
-pub mod constraint;
-pub mod dialect;
+pub(crate) mod constraint;
+pub(crate) mod dialect;
 pub mod lower;
 pub mod model;
 pub mod parser;

@@ -91,7 +91,7 @@ pub struct Searched<C = Counterexample> {
 
 impl<C> Searched<C> {
     /// Whether every reachable state was visited and counted once.
-    pub fn is_exhaustive(&self) -> bool {
+    pub(crate) fn is_exhaustive(&self) -> bool {
         let went_on =
             self.found.is_empty() || self.found.iter().any(|found| matches!(found, Ok(Status::Proved(()))));
         went_on && self.incomplete.is_none() && self.families.is_empty()
@@ -233,7 +233,11 @@ fn search_within_bounds(
 }
 
 /// Whether symmetry reduction is likely to speed up [`search`].
-pub fn symmetry_pays(instance: &Instance<'_>, system: &ProtocolSystem, violations: &[&Violation]) -> bool {
+pub(crate) fn symmetry_pays(
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    violations: &[&Violation],
+) -> bool {
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
     families_of(instance, system, &errors).is_ok_and(|families| is_worth_reducing(&families))
 }

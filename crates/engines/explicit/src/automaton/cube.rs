@@ -77,12 +77,12 @@ impl Cube {
     }
 
     /// Whether `letter` satisfies the cube regardless of the values of the atoms in `open`.
-    pub fn has_without(&self, letter: &[u64], open: &[u64]) -> bool {
+    pub(crate) fn has_without(&self, letter: &[u64], open: &[u64]) -> bool {
         !self.names_any(open) && self.has(letter)
     }
 
     /// Whether every letter satisfies the cube.
-    pub fn is_all(&self) -> bool {
+    pub(crate) fn is_all(&self) -> bool {
         self.0.is_empty()
     }
 }

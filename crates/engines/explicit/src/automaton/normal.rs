@@ -195,7 +195,7 @@ impl Arena {
     }
 
     /// The negation of a formula.
-    pub fn negation(&mut self, id: NormalId) -> NormalId {
+    pub(crate) fn negation(&mut self, id: NormalId) -> NormalId {
         if let Some(negation) = self.negations.get(&id) {
             return *negation;
         }

@@ -145,7 +145,7 @@ impl<'a> Runs<'a> {
     }
 
     /// Returns the representative of a state.
-    pub fn representative(&self, mut state: Packed) -> Packed {
+    pub(crate) fn representative(&self, mut state: Packed) -> Packed {
         self.sorting.sort(&self.system.layout, state.words_mut(), &mut Vec::new());
         state
     }

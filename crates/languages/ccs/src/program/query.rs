@@ -20,7 +20,7 @@ pub fn query_of_check(check: &Check) -> Option<Query> {
 }
 
 /// Translates a goal, unless it is an LTL property.
-pub fn demand_of(goal: &Goal) -> Option<Demand> {
+fn demand_of(goal: &Goal) -> Option<Demand> {
     let not = |condition| Condition::Not(Box::new(condition));
     Some(match goal {
         Goal::Ltl(_) => return None,
@@ -31,7 +31,12 @@ pub fn demand_of(goal: &Goal) -> Option<Demand> {
 }
 
 /// Translates a goal for the `commands` that [read](Commands::of_triples) `structure`. The units of fairness are the agents.
-pub fn goal_of(goal: &Goal, structure: &Structure, commands: &Commands, schedule: Schedule) -> goal::Goal {
+pub(crate) fn goal_of(
+    goal: &Goal,
+    structure: &Structure,
+    commands: &Commands,
+    schedule: Schedule,
+) -> goal::Goal {
     let (modality, formula) = match goal {
         Goal::NoDeadlock => return goal::Goal::NoDeadlock,
         Goal::Always(formula) => (Modality::Never, formula.clone().negated()),

@@ -33,7 +33,7 @@ pub fn holds(
 }
 
 /// An LTL formula whose distinct atoms are numbered.
-pub struct Atoms<'f> {
+pub(crate) struct Atoms<'f> {
     atoms: Numbering<&'f Atom>,
     /// The kinds of the atoms.
     pub alphabet: Alphabet,
@@ -43,7 +43,7 @@ pub struct Atoms<'f> {
 
 impl<'f> Atoms<'f> {
     /// Numbers the atoms of `formula`.
-    pub fn new(formula: &'f Formula) -> Self {
+    pub(crate) fn new(formula: &'f Formula) -> Self {
         let atoms: Numbering<&Atom> = formula.atoms().into_iter().collect();
         let formula = formula.map(|atom| match atoms.get_index_of(atom) {
             Some(number) => Bit(number as u32),
@@ -59,7 +59,7 @@ impl<'f> Atoms<'f> {
     }
 
     /// Returns the letter of a state. `can` returns whether a step with one of the given labels is enabled.
-    pub fn state_letter(&self, is_terminated: bool, can: impl Fn(&[LabelId]) -> bool) -> Letter {
+    pub(crate) fn state_letter(&self, is_terminated: bool, can: impl Fn(&[LabelId]) -> bool) -> Letter {
         letter(self.atoms.iter().map(|atom| match atom {
             Atom::Can(labels) => can(labels),
             Atom::Terminated => is_terminated,
@@ -68,7 +68,7 @@ impl<'f> Atoms<'f> {
     }
 
     /// Returns the letter of a step.
-    pub fn step_letter(&self, label: LabelId) -> Letter {
+    pub(crate) fn step_letter(&self, label: LabelId) -> Letter {
         letter(self.atoms.iter().map(|atom| match atom {
             Atom::Did(labels) | Atom::Takes(labels) => labels.binary_search(&label).is_ok(),
             Atom::TakesAny => true,
@@ -77,7 +77,7 @@ impl<'f> Atoms<'f> {
     }
 
     /// Whether `run` violates the formula. For an open run, every continuation must violate it.
-    pub fn is_violated(&self, run: &Run<Letter, Letter>) -> bool {
+    pub(crate) fn is_violated(&self, run: &Run<Letter, Letter>) -> bool {
         self.alphabet.value(&self.formula, run) == Some(false)
     }
 }

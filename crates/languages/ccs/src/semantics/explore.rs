@@ -25,7 +25,7 @@ pub struct Space {
 
 impl Space {
     /// Returns the behaviors of the agents in `state`.
-    pub fn state(&self, state: u32) -> &[BehaviorId] {
+    pub(crate) fn state(&self, state: u32) -> &[BehaviorId] {
         &self.states[state as usize]
     }
 }
@@ -56,7 +56,7 @@ pub fn with_interpreter<T>(
 
 /// Like [`explore`], but uses the given interpreter, which can afterward interpret the behaviors of all
 /// explored states.
-pub fn explore_with(
+pub(crate) fn explore_with(
     interpreter: &mut Interpreter<'_>,
     system: &System,
     max_states: usize,
@@ -99,7 +99,7 @@ pub fn after(state: &[BehaviorId], step: &Step) -> Vec<BehaviorId> {
 
 /// Keeps only the steps of the first enabled agent, searching cyclically from `turn`. Returns the next turn,
 /// or `None` if no agent is enabled.
-pub fn take_turn(steps: &mut Vec<Step>, turn: u32, agents: usize) -> Option<u32> {
+pub(crate) fn take_turn(steps: &mut Vec<Step>, turn: u32, agents: usize) -> Option<u32> {
     let agents = agents.max(1) as u32;
     let wait = |agent: u32| (agent + agents - turn) % agents;
     let enabled = steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent));

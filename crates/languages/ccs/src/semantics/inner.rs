@@ -11,7 +11,7 @@ use crate::syntax::model::{RelabelingId, RestrictionId, Term, TermId};
 
 /// The top-level structure of a behavior.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Inner {
+pub(crate) enum Inner {
     /// The active part of the behavior is not a parallel composition.
     Sequential,
     /// The active part is a parallel composition, possibly followed by a continuation.

@@ -165,7 +165,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Returns the names of the agents.
-    pub fn agent_names(&self) -> Vec<String> {
+    pub(crate) fn agent_names(&self) -> Vec<String> {
         show::agents(self.system, &self.network.agents)
     }
 
@@ -185,7 +185,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Returns a state as one term, truncated after about `limit` bytes.
-    pub fn show_state(&self, state: &[BehaviorId], limit: usize) -> String {
+    pub(crate) fn show_state(&self, state: &[BehaviorId], limit: usize) -> String {
         let postfix = |inside, operator| {
             (Level::Postfix, vec![Todo::Term(inside, Level::Postfix), Todo::Text(operator)])
         };
@@ -235,7 +235,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Returns the top-level structure of an agent's behavior.
-    pub fn inner(&mut self, behavior: BehaviorId) -> Inner {
+    pub(crate) fn inner(&mut self, behavior: BehaviorId) -> Inner {
         self.behaviors.inner(behavior)
     }
 
@@ -244,7 +244,7 @@ impl<'a> Interpreter<'a> {
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn joint_steps<T: Copy + Ord>(&self, moves: &[Vec<(LabelId, T)>]) -> Result<Vec<Step<T>>, Stop> {
+    fn joint_steps<T: Copy + Ord>(&self, moves: &[Vec<(LabelId, T)>]) -> Result<Vec<Step<T>>, Stop> {
         let mut of_node: Vec<Vec<Step<T>>> = Vec::with_capacity(self.network.nodes.len());
         for node in &self.network.nodes {
             let mut take = |part: &usize| std::mem::take(&mut of_node[*part]);

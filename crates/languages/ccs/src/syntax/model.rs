@@ -250,7 +250,7 @@ pub type Formula = paramcheck_temporal::formula::Formula<Atom>;
 
 impl System {
     /// Maps each label to its complement, if the system has such a label.
-    pub fn complements(&self) -> IndexVec<LabelId, Option<LabelId>> {
+    pub(crate) fn complements(&self) -> IndexVec<LabelId, Option<LabelId>> {
         let ids: BTreeMap<&Label, LabelId> = self.labels.enumerate().map(|(id, label)| (label, id)).collect();
         let complement = |label: &Label| match label {
             Label::Action { name, is_co } => {

@@ -123,7 +123,7 @@ fn try_write<T, E>(
 ///
 /// # Errors
 /// The budget is exhausted.
-pub fn whole_term(
+pub(crate) fn whole_term(
     system: &System,
     id: TermId,
     limit: usize,
@@ -139,7 +139,7 @@ pub fn term(system: &System, id: TermId, limit: usize) -> String {
 }
 
 /// Returns the level and the pieces of a term, for [`write`](fn@write). `wrap` converts its operands.
-pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
+pub(crate) fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
     let text = |text: &str| Todo::Text(text.to_owned());
     let part = |part: &TermId, level| Todo::Term(wrap(*part), level);
     match &system.terms[id] {

@@ -33,7 +33,7 @@ impl Language {
     /// Guesses the notation of a CCS text from its tokens. Comments are no evidence, since both notations have both
     /// kinds. Returns any other language unchanged.
     #[must_use]
-    pub fn dialect_of(self, text: &str) -> Language {
+    pub(crate) fn dialect_of(self, text: &str) -> Language {
         if self != Language::Ccs {
             return self;
         }
@@ -73,7 +73,7 @@ fn valid_model(text: &str, language: Language) -> Option<Model> {
 }
 
 /// Returns an error for the first process in `text` that the two notations read differently. Its hint has both readings.
-pub fn ambiguity(text: &str) -> Option<Diagnostic> {
+pub(crate) fn ambiguity(text: &str) -> Option<Diagnostic> {
     // A comment must not hide an ambiguity by making the text invalid in our notation.
     let mut code = String::new();
     for Comment { span, .. } in lex(Language::Workbench, text).comments {
@@ -165,7 +165,7 @@ fn affects(operators: &[Postfix], action: &Action) -> bool {
 }
 
 /// A definition that may serve as the system.
-pub struct Candidate<'a> {
+pub(crate) struct Candidate<'a> {
     /// The definition.
     pub definition: &'a Definition,
     /// Whether another definition uses it.
@@ -174,7 +174,7 @@ pub struct Candidate<'a> {
 
 /// Returns the definitions that may serve as the system, the most likely first. Unused ones come before the others, then
 /// compositions before sequential specifications, and then later ones before earlier ones.
-pub fn candidates(model: &Model) -> Vec<Candidate<'_>> {
+pub(crate) fn candidates(model: &Model) -> Vec<Candidate<'_>> {
     let definitions = model.items.iter().rev().filter_map(|item| match item {
         Item::Definition(definition) => Some(definition),
         _ => None,

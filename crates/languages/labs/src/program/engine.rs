@@ -76,7 +76,7 @@ impl<'a> Engine<'a> {
     }
 
     /// The triples of each kind of agent.
-    pub fn triples(&self) -> &IndexVec<KindId, Structure> {
+    pub(crate) fn triples(&self) -> &IndexVec<KindId, Structure> {
         &self.triples
     }
 
@@ -129,12 +129,16 @@ impl<'a> Engine<'a> {
     ///
     /// # Errors
     /// There is no initial state.
-    pub fn deadlock(&self, reductions: Reductions, limits: &Limits<'_>) -> Result<Outcome, Unsupported> {
+    pub(crate) fn deadlock(
+        &self,
+        reductions: Reductions,
+        limits: &Limits<'_>,
+    ) -> Result<Outcome, Unsupported> {
         self.reduced(None, reductions, limits)
     }
 
     /// Whether the value analysis finds no bound for some variable, and integers do not wrap around.
-    pub fn may_grow(&self) -> bool {
+    pub(crate) fn may_grow(&self) -> bool {
         self.has_growth && !self.machine.width().wraps()
     }
 
@@ -226,7 +230,7 @@ impl<'a> Engine<'a> {
 }
 
 /// Whether a property is meaningless for runs that are cut off after a bounded number of steps.
-pub fn needs_all_runs(property: &Property) -> bool {
+pub(crate) fn needs_all_runs(property: &Property) -> bool {
     match &property.modality {
         Modality::Fairly | Modality::FairlyInfinite => true,
         Modality::Ltl(temporal) => !is_safety(&temporal.formula),
@@ -235,7 +239,7 @@ pub fn needs_all_runs(property: &Property) -> bool {
 }
 
 /// Whether the search for a property in runs of at most `max_steps` steps is about reachability only.
-pub fn is_reachability(property: &Property, max_steps: Option<usize>) -> bool {
+pub(crate) fn is_reachability(property: &Property, max_steps: Option<usize>) -> bool {
     match &property.modality {
         // A bounded run cannot stay in a scope forever.
         Modality::Scope { is_open: true, within: Within::ThereIs, .. } => max_steps.is_some(),

@@ -204,7 +204,7 @@ impl Simulator<'_, '_> {
     ///
     /// # Errors
     /// As for [`Simulator::judge`].
-    pub fn judge_again(&self, number: u64) -> Result<Judged, Unsupported> {
+    pub(crate) fn judge_again(&self, number: u64) -> Result<Judged, Unsupported> {
         self.judge_within(number, self.budget_for_evidence())
     }
 

@@ -42,7 +42,7 @@ define_index! {
 }
 
 /// The maximum total number of triples of all kinds, and the maximum number of locations.
-pub const MAX_TRIPLES: usize = 1 << 18;
+pub(crate) const MAX_TRIPLES: usize = 1 << 18;
 
 /// The maximum work for one kind: processes visited, and entries of guards and exits. Triples alone do not bound it,
 /// since `Nil` has none.

@@ -3,7 +3,7 @@
 use super::word::{GREATEST, LEAST};
 
 /// The maximum number of intervals in a set.
-pub const MAX_INTERVALS: usize = 8;
+pub(crate) const MAX_INTERVALS: usize = 8;
 
 /// A set of values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -16,23 +16,23 @@ pub struct Values {
 
 impl Values {
     /// The empty set.
-    pub fn none() -> Self {
+    pub(crate) fn none() -> Self {
         Values::default()
     }
 
     /// The set that contains only undefined.
-    pub fn undefined() -> Self {
+    pub(crate) fn undefined() -> Self {
         Values { intervals: Vec::new(), is_undefined: true }
     }
 
     /// The numbers from `low` to `high`, inclusive. Empty if `low > high`.
-    pub fn between(low: i64, high: i64) -> Self {
+    pub(crate) fn between(low: i64, high: i64) -> Self {
         let intervals = if low <= high { vec![(low, high)] } else { Vec::new() };
         Values { intervals, is_undefined: false }
     }
 
     /// One number.
-    pub fn one(number: i64) -> Self {
+    pub(crate) fn one(number: i64) -> Self {
         Values::between(number, number)
     }
 
@@ -56,7 +56,7 @@ impl Values {
 
     /// Adds undefined if `is_undefined` is true.
     #[must_use]
-    pub fn or_undefined(self, is_undefined: bool) -> Self {
+    pub(crate) fn or_undefined(self, is_undefined: bool) -> Self {
         Values { is_undefined: self.is_undefined || is_undefined, ..self }
     }
 
@@ -66,12 +66,12 @@ impl Values {
     }
 
     /// Whether there is no number.
-    pub fn has_no_number(&self) -> bool {
+    pub(crate) fn has_no_number(&self) -> bool {
         self.intervals.is_empty()
     }
 
     /// The least and the greatest number.
-    pub fn bounds(&self) -> Option<(i64, i64)> {
+    pub(crate) fn bounds(&self) -> Option<(i64, i64)> {
         Some((self.intervals.first()?.0, self.intervals.last()?.1))
     }
 
@@ -123,7 +123,7 @@ impl Values {
 
     /// Returns the numbers that are in both sets.
     #[must_use]
-    pub fn meet(&self, other: &Values) -> Values {
+    pub(crate) fn meet(&self, other: &Values) -> Values {
         let mut both = Values::none();
         for (low, high) in &other.intervals {
             for (from, to) in &self.within(*low, *high).intervals {
@@ -135,7 +135,7 @@ impl Values {
 
     /// Removes one number.
     #[must_use]
-    pub fn without(&self, number: i64) -> Values {
+    pub(crate) fn without(&self, number: i64) -> Values {
         let mut rest = Values { intervals: Vec::new(), is_undefined: self.is_undefined };
         for (low, high) in &self.intervals {
             if (*low..=*high).contains(&number) {
@@ -150,7 +150,7 @@ impl Values {
 
     /// Removes undefined.
     #[must_use]
-    pub fn defined(&self) -> Values {
+    pub(crate) fn defined(&self) -> Values {
         Values { intervals: self.intervals.clone(), is_undefined: false }
     }
 

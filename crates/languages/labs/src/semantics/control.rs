@@ -33,7 +33,7 @@ enum Term {
 
 /// A first step of a term.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Edge {
+pub(crate) struct Edge {
     /// The guards, outermost first, each with whether it must hold or must not hold.
     pub guards: Vec<(GuardId, bool)>,
     /// The action, or `None` for the silent step that skips the body of `=>`.
@@ -48,11 +48,11 @@ const MAX_WORK: u64 = 1 << 20;
 const WORK_PER_CHECK: u64 = 32;
 /// The maximum nesting depth of the operators around a step, with calls replaced by their definitions. It
 /// bounds the recursion depth.
-pub const MAX_DEPTH: usize = 12_000;
+pub(crate) const MAX_DEPTH: usize = 12_000;
 
 /// The reason why a list of steps is incomplete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cut {
+pub(crate) enum Cut {
     /// There are too many steps, or they are nested too deeply.
     TooMany,
     /// The budget is exhausted.
@@ -61,7 +61,7 @@ pub enum Cut {
 
 /// The terms encountered so far, with their cached steps.
 #[derive(Debug)]
-pub struct Control<'a> {
+pub(crate) struct Control<'a> {
     system: &'a System,
     terms: IndexSet<Term, FxBuildHasher>,
     edges: FxHashMap<TermId, Vec<Edge>>,
@@ -73,7 +73,7 @@ pub struct Control<'a> {
 
 impl<'a> Control<'a> {
     /// Creates an empty set of terms. Steps are listed within `budget`.
-    pub fn new(system: &'a System, budget: &Budget) -> Self {
+    pub(crate) fn new(system: &'a System, budget: &Budget) -> Self {
         let (terms, edges) = Default::default();
         Control { system, terms, edges, budget: budget.clone(), work: 0, max_work: 0 }
     }
@@ -84,7 +84,7 @@ impl<'a> Control<'a> {
     }
 
     /// Returns the initial term of the agents of type `kind`.
-    pub fn initial(&mut self, kind: KindId) -> TermId {
+    pub(crate) fn initial(&mut self, kind: KindId) -> TermId {
         let body = self.system.definitions[self.system.kinds[kind].behavior].body;
         self.process(body)
     }
@@ -102,7 +102,7 @@ impl<'a> Control<'a> {
     }
 
     /// Whether `term` has terminated.
-    pub fn is_done(&self, term: TermId) -> bool {
+    pub(crate) fn is_done(&self, term: TermId) -> bool {
         self.terms[term.index()] == Term::Done
     }
 
@@ -110,7 +110,7 @@ impl<'a> Control<'a> {
     ///
     /// # Errors
     /// There are too many steps, or the budget is exhausted.
-    pub fn edges(&mut self, term: TermId) -> Result<Vec<Edge>, Cut> {
+    pub(crate) fn edges(&mut self, term: TermId) -> Result<Vec<Edge>, Cut> {
         self.max_work = self.work + MAX_WORK;
         self.cached(term, 0)
     }

@@ -38,7 +38,7 @@ impl From<Fault> for Halt {
 
 /// A variable whose value is undefined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum UndefinedVariable {
+pub(crate) enum UndefinedVariable {
     /// A cell that has no value yet.
     Cell(usize),
     /// A variable that the type of this agent does not have.
@@ -77,7 +77,7 @@ impl Choices {
     }
 
     /// Chooses one of `of` alternatives and returns its index. `of` must be at least 1.
-    pub fn choose(&mut self, of: u64) -> u64 {
+    pub(crate) fn choose(&mut self, of: u64) -> u64 {
         self.at += 1;
         match self.made.get(self.at - 1) {
             Some((chosen, _)) => *chosen,
@@ -89,7 +89,7 @@ impl Choices {
     }
 
     /// Advances to the next combination. Returns `false` if there is none.
-    pub fn advance(&mut self) -> bool {
+    pub(crate) fn advance(&mut self) -> bool {
         if let Some(open) = &mut self.open {
             open.known.clear();
             open.assigned.clear();
@@ -144,7 +144,7 @@ impl Choices {
 }
 
 /// The context in which expressions are evaluated.
-pub struct Evaluator<'a> {
+pub(crate) struct Evaluator<'a> {
     /// The system.
     pub system: &'a System,
     /// The values of all cells.
@@ -163,7 +163,7 @@ pub struct Evaluator<'a> {
 
 impl<'a> Evaluator<'a> {
     /// Creates an evaluator without an acting agent or locals.
-    pub fn new(system: &'a System, cells: &'a [Value], width: Width) -> Self {
+    pub(crate) fn new(system: &'a System, cells: &'a [Value], width: Width) -> Self {
         Evaluator { system, cells, first: None, second: None, locals: &[], width, bound: Vec::new() }
     }
 
@@ -171,7 +171,7 @@ impl<'a> Evaluator<'a> {
     ///
     /// # Errors
     /// Evaluation halts; see [`Halt`].
-    pub fn is_true(&mut self, condition: &Expr, choices: &mut Choices) -> Result<bool, Halt> {
+    pub(crate) fn is_true(&mut self, condition: &Expr, choices: &mut Choices) -> Result<bool, Halt> {
         Ok(self.value(condition, choices)?.is_some_and(|value| value != 0))
     }
 
@@ -179,7 +179,7 @@ impl<'a> Evaluator<'a> {
     ///
     /// # Errors
     /// Evaluation halts; see [`Halt`].
-    pub fn value(&mut self, expr: &Expr, choices: &mut Choices) -> Result<Value, Halt> {
+    pub(crate) fn value(&mut self, expr: &Expr, choices: &mut Choices) -> Result<Value, Halt> {
         Ok(match expr {
             Expr::Number(number) => Some(self.width.fit(*number)?),
             Expr::Id(agent_ref) => {
@@ -327,7 +327,7 @@ impl<'a> Evaluator<'a> {
     ///
     /// # Errors
     /// An index is out of range, or its evaluation halts.
-    pub fn flat(
+    pub(crate) fn flat(
         &mut self,
         extents: &[usize],
         indices: &[impl std::borrow::Borrow<Expr>],

@@ -25,7 +25,7 @@ use crate::syntax::model::{AgentId, AgentRef, Expr, KindId, Statement, System, T
 use crate::syntax::number::Fault;
 
 /// The maximum number of value combinations on which actions, link predicates and formulas are evaluated.
-pub const MAX_CASES: u64 = 1 << 18;
+const MAX_CASES: u64 = 1 << 18;
 
 /// The maximum number of expression nodes to evaluate, with quantifiers expanded.
 const MAX_PARTS: u64 = 1 << 24;
@@ -82,7 +82,7 @@ pub fn implies(
 ///
 /// # Errors
 /// The reason why the check failed.
-pub fn only_overflows(
+pub(crate) fn only_overflows(
     system: &System,
     rules: Rules,
     sets: Vec<Domain>,

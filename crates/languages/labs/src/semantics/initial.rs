@@ -131,7 +131,7 @@ fn count_prefix(evaluator: &mut Evaluator<'_>, formula: &Expr) -> Option<usize> 
 
 /// The contribution of one agent to a count.
 #[derive(Clone, Copy, Debug)]
-pub struct Summand {
+pub(crate) struct Summand {
     /// The number of leading cells that determine it.
     pub prefix: usize,
     /// Whether the agent satisfies the condition.
@@ -139,7 +139,10 @@ pub struct Summand {
 }
 
 /// Returns the least number of leading cells that leave no allowed value for a count, if there is one.
-pub fn deciding_prefix(mut summands: Vec<Summand>, mut is_allowed: impl FnMut(i64) -> bool) -> Option<usize> {
+pub(crate) fn deciding_prefix(
+    mut summands: Vec<Summand>,
+    mut is_allowed: impl FnMut(i64) -> bool,
+) -> Option<usize> {
     summands.sort_by_key(|summand| summand.prefix);
     let allowed: Vec<_> = (0..=summands.len()).filter(|count| is_allowed(*count as i64)).collect();
     let mut least = 0;

@@ -17,7 +17,7 @@ use super::store::Store;
 use crate::syntax::model::{Expr, Modality, Property, Within};
 
 /// The maximum number of states to search from the end of a run.
-pub const MAX_CLOSURE_STATES: usize = 100_000;
+const MAX_CLOSURE_STATES: usize = 100_000;
 /// The maximum total number of values, pending messages and ranks in these states.
 const MAX_CLOSURE_SIZE: usize = 1 << 26;
 
@@ -120,7 +120,7 @@ pub fn judge(
 ///
 /// # Errors
 /// The steps of a state on its cycle cannot all be listed.
-pub fn is_fair(stepper: &mut Stepper<'_>, run: &Run<&State, &Label>) -> Result<bool, Stop> {
+pub(crate) fn is_fair(stepper: &mut Stepper<'_>, run: &Run<&State, &Label>) -> Result<bool, Stop> {
     let fairness = stepper.rules().fairness;
     let (End::Loop(from), Fairness::Weak | Fairness::Strong) = (run.end, fairness) else { return Ok(true) };
 

@@ -78,7 +78,7 @@ pub enum Label {
 
 impl Label {
     /// Returns the agent that acts or sends.
-    pub fn agent(&self) -> AgentId {
+    pub(crate) fn agent(&self) -> AgentId {
         match self {
             Label::Act(agent) | Label::Propagate(agent, _) | Label::Confirm(agent, _) => *agent,
         }
@@ -133,7 +133,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Like [`Stepper::new`], but tries at most `max_outcomes` outcomes for one agent in one state.
-    pub fn limited(system: &'a System, rules: Rules, max_outcomes: usize) -> Self {
+    pub(crate) fn limited(system: &'a System, rules: Rules, max_outcomes: usize) -> Self {
         Stepper {
             system,
             rules,
@@ -157,7 +157,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Replaces the budget, and forgets that the previous one was exhausted.
-    pub fn set_budget(&mut self, budget: &Budget) {
+    pub(crate) fn set_budget(&mut self, budget: &Budget) {
         self.control.budget = budget.clone();
         self.was_cut |= self.stop.take().is_some();
     }
@@ -178,7 +178,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Whether outcomes were omitted from the latest listing. If so, an empty list does not imply a deadlock.
-    pub fn is_last_cut(&self) -> bool {
+    pub(crate) fn is_last_cut(&self) -> bool {
         self.is_cut || self.stop().is_some()
     }
 
@@ -205,14 +205,14 @@ impl<'a> Stepper<'a> {
     ///
     /// # Errors
     /// The limit is exceeded.
-    pub fn check_work(&self) -> Result<(), Stop> {
+    pub(crate) fn check_work(&self) -> Result<(), Stop> {
         let outcomes = self.tried.saturating_mul(self.cost() as u64);
         let terms = self.control.work().saturating_mul(TERM_COST);
         if outcomes.saturating_add(terms) > MAX_REPLAYED { Err(Stop::Work) } else { Ok(()) }
     }
 
     /// Returns the process terms and their steps.
-    pub fn control(&mut self) -> &mut Control<'a> {
+    pub(crate) fn control(&mut self) -> &mut Control<'a> {
         &mut self.control
     }
 
@@ -394,7 +394,7 @@ impl<'a> Stepper<'a> {
 
     /// Returns the source span of the step from `before` to `after`, which may be a runtime error. This is
     /// the span of the action, or of the guard whose body is skipped. Messages have no span.
-    pub fn step_span(&mut self, before: &State, label: &Label, after: &Outcome) -> Option<Span> {
+    pub(crate) fn step_span(&mut self, before: &State, label: &Label, after: &Outcome) -> Option<Span> {
         let Label::Act(agent) = *label else { return None };
         let mut left = self.max_outcomes;
         for edge in self.control.edges(before.terms[agent.index()]).ok()? {

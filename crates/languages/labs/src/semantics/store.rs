@@ -50,23 +50,29 @@ impl Store {
     }
 
     /// Whether `agent` has to confirm its copy of `tuple`.
-    pub fn confirms(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
+    pub(crate) fn confirms(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
         self.confirm[self.at(system, agent, tuple)]
     }
 
     /// Whether `agent` has to propagate its copy of `tuple`.
-    pub fn propagates(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
+    pub(crate) fn propagates(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
         self.propagate[self.at(system, agent, tuple)]
     }
 
     /// Sets whether `agent` has to confirm its copy of `tuple`.
-    pub fn set_confirms(&mut self, system: &System, agent: AgentId, tuple: TupleId, is_pending: bool) {
+    pub(crate) fn set_confirms(&mut self, system: &System, agent: AgentId, tuple: TupleId, is_pending: bool) {
         let at = self.at(system, agent, tuple);
         self.confirm[at] = is_pending;
     }
 
     /// Sets whether `agent` has to propagate its copy of `tuple`.
-    pub fn set_propagates(&mut self, system: &System, agent: AgentId, tuple: TupleId, is_pending: bool) {
+    pub(crate) fn set_propagates(
+        &mut self,
+        system: &System,
+        agent: AgentId,
+        tuple: TupleId,
+        is_pending: bool,
+    ) {
         let at = self.at(system, agent, tuple);
         self.propagate[at] = is_pending;
     }
@@ -80,19 +86,19 @@ impl Store {
     }
 
     /// Returns the rank of the agent's copy of `tuple`. Newer copies have higher ranks.
-    pub fn rank(&self, system: &System, agent: AgentId, tuple: TupleId) -> u32 {
+    pub(crate) fn rank(&self, system: &System, agent: AgentId, tuple: TupleId) -> u32 {
         self.ranks[self.at(system, agent, tuple)]
     }
 
     /// Sets the rank of the agent's copy of `tuple`. The caller must leave no gaps between the ranks of a
     /// tuple.
-    pub fn set_rank(&mut self, system: &System, agent: AgentId, tuple: TupleId, rank: u32) {
+    pub(crate) fn set_rank(&mut self, system: &System, agent: AgentId, tuple: TupleId, rank: u32) {
         let at = self.at(system, agent, tuple);
         self.ranks[at] = rank;
     }
 
     /// Makes the agent's copy of `tuple` strictly newer than all others.
-    pub fn renew(&mut self, system: &System, agent: AgentId, tuple: TupleId) {
+    pub(crate) fn renew(&mut self, system: &System, agent: AgentId, tuple: TupleId) {
         let newest = system
             .holders(tuple)
             .map(|holder| self.rank(system, holder, tuple))

@@ -13,7 +13,7 @@ use crate::syntax::model::{AgentId, Expr, Modality, Property, System, Within};
 impl Property {
     /// Returns the condition of each atom, and the agents that are bound to its variables. A scope has the conditions
     /// that open and close it, the property's formula, and the left operand of `precedes`.
-    pub fn atoms(&self) -> Vec<(&Expr, &[AgentId])> {
+    pub(crate) fn atoms(&self) -> Vec<(&Expr, &[AgentId])> {
         match &self.modality {
             Modality::Ltl(temporal) => temporal.atoms().collect(),
             Modality::Scope { opens, closes, within, .. } => {
@@ -39,12 +39,12 @@ impl Property {
     }
 
     /// Returns the alphabet, in which every atom is a state predicate.
-    pub fn alphabet(&self) -> Alphabet {
+    pub(crate) fn alphabet(&self) -> Alphabet {
         Alphabet::new(&vec![Kind::State; self.atoms().len()])
     }
 
     /// Returns the equivalent formula of LTL over the atoms. `fairly` and `fairly_inf` have none.
-    pub fn to_ltl(&self) -> Option<Formula<Atom>> {
+    pub(crate) fn to_ltl(&self) -> Option<Formula<Atom>> {
         match &self.modality {
             Modality::Always => Some(Formula::Atom(Atom(0)).globally()),
             Modality::Eventually { .. } => Some(Formula::Atom(Atom(0)).finally()),

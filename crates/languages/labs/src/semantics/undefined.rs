@@ -26,7 +26,7 @@ const MAX_INITIAL: usize = 32;
 
 /// A condition of a property that is undefined in a state of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct UndefinedCondition {
+pub(crate) struct UndefinedCondition {
     /// The number of steps that lead to the state.
     pub steps: usize,
     /// An undefined variable that the condition reads.
@@ -36,7 +36,7 @@ pub struct UndefinedCondition {
 }
 
 /// Returns the last point of the counterexample `stores` at which a condition of `property` is undefined.
-pub fn undefined_condition(
+pub(crate) fn undefined_condition(
     system: &System,
     rules: Rules,
     property: &Property,
@@ -66,7 +66,7 @@ pub fn undefined_condition(
 
 /// A guard or an action that an undefined value has disabled whenever a search reached it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BlockedStep {
+pub(crate) struct BlockedStep {
     /// The position of the guard or action.
     pub span: Span,
     /// An undefined variable that it reads.
@@ -76,7 +76,7 @@ pub struct BlockedStep {
 }
 
 /// Searches a bounded number of states, and returns the first blocked step in the model's text.
-pub fn blocked_step(system: &System, rules: Rules, budget: &Budget) -> Option<BlockedStep> {
+pub(crate) fn blocked_step(system: &System, rules: Rules, budget: &Budget) -> Option<BlockedStep> {
     if system.kinds.len() == 1 && !system.initial.contains(&Initial::Undefined) {
         return None;
     }

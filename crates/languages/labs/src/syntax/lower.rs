@@ -39,9 +39,9 @@ pub struct Lowered {
 }
 
 /// The maximum number of agents in a system.
-pub const MAX_AGENTS: usize = 10_000;
+pub(crate) const MAX_AGENTS: usize = 10_000;
 /// The maximum number of cells in a system.
-pub const MAX_CELLS: usize = 1_000_000;
+pub(crate) const MAX_CELLS: usize = 1_000_000;
 
 /// The maximum work of one phase of lowering, counted in bytes of text read plus words of memory used.
 const MAX_WORK: usize = 1 << 22;
@@ -77,7 +77,7 @@ impl Work {
 }
 
 /// Resolves and checks `file` for the given parameter values.
-pub fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
+pub(crate) fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
     let mut diagnostics = Vec::new();
     let system = lower_system(file, parameters, &mut diagnostics);
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);

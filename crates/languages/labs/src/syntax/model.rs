@@ -82,23 +82,27 @@ pub struct System {
 
 impl System {
     /// Returns the display name of an agent, which consists of its type and ID: `Phil 0`.
-    pub fn agent_name(&self, agent: AgentId) -> String {
+    pub(crate) fn agent_name(&self, agent: AgentId) -> String {
         format!("{} {}", self.kinds[self.agents[agent]].name, agent.index())
     }
 
     /// Returns the agents of a type.
-    pub fn agents_of(&self, kind: KindId) -> impl Iterator<Item = AgentId> + use<> {
+    pub(crate) fn agents_of(&self, kind: KindId) -> impl Iterator<Item = AgentId> + use<> {
         self.kinds[kind].agents.clone().map(AgentId::new)
     }
 
     /// Returns the tuples that contain the variables `names` of the agent type `kind`.
-    pub fn tuples_of(&self, kind: KindId, names: impl IntoIterator<Item = NameId>) -> BTreeSet<TupleId> {
+    pub(crate) fn tuples_of(
+        &self,
+        kind: KindId,
+        names: impl IntoIterator<Item = NameId>,
+    ) -> BTreeSet<TupleId> {
         let places = names.into_iter().filter_map(|name| self.names[name].places[kind].as_ref());
         places.filter_map(|place| place.tuple).collect()
     }
 
     /// Returns the names of a tuple's variables, separated by commas.
-    pub fn tuple_names(&self, tuple: TupleId) -> String {
+    pub(crate) fn tuple_names(&self, tuple: TupleId) -> String {
         itertools::join(self.tuples[tuple].variables.iter().map(|name| &self.names[*name].text), ", ")
     }
 
@@ -108,7 +112,7 @@ impl System {
     /// # Errors
     /// The first cell with an initial value that is out of range, and that value, if `width` does not wrap
     /// around.
-    pub fn fitted(&self, width: Width) -> Result<Cow<'_, System>, (usize, i64)> {
+    pub(crate) fn fitted(&self, width: Width) -> Result<Cow<'_, System>, (usize, i64)> {
         let mut fitted = Cow::Borrowed(self);
         for (cell, initial) in self.initial.iter().enumerate() {
             let outside = initial.ends().into_iter().find(|value| width.bounds_exclude(*value));
@@ -130,7 +134,7 @@ impl System {
     }
 
     /// Returns the agents that have a copy of `tuple`.
-    pub fn holders(&self, tuple: TupleId) -> impl Iterator<Item = AgentId> + '_ {
+    pub(crate) fn holders(&self, tuple: TupleId) -> impl Iterator<Item = AgentId> + '_ {
         let stigmergy = self.tuples[tuple].stigmergy;
         self.agents
             .indices()
@@ -138,7 +142,7 @@ impl System {
     }
 
     /// Returns the cells of an agent's copy of `tuple`. The result is empty if the agent has no copy.
-    pub fn cells_of(&self, tuple: TupleId, agent: AgentId) -> impl Iterator<Item = usize> + '_ {
+    pub(crate) fn cells_of(&self, tuple: TupleId, agent: AgentId) -> impl Iterator<Item = usize> + '_ {
         let kind = self.agents[agent];
         let places = self.tuples[tuple]
             .variables
@@ -151,7 +155,7 @@ impl System {
     }
 
     /// Whether `element`, such as `x` or `a[1]`, names a stigmergic variable or an element of one.
-    pub fn is_stigmergic(&self, element: &str) -> bool {
+    pub(crate) fn is_stigmergic(&self, element: &str) -> bool {
         let name = element.split('[').next().unwrap_or_default();
         let mut names = self.tuples.iter().flat_map(|tuple| &tuple.variables);
         names.any(|id| self.names[*id].text == name)
@@ -159,7 +163,7 @@ impl System {
 
     /// Returns the agent that owns `cell` (`None` for the environment) and the cell's source name, such as
     /// `fork[1]`.
-    pub fn cell_name(&self, cell: usize) -> (Option<AgentId>, String) {
+    pub(crate) fn cell_name(&self, cell: usize) -> (Option<AgentId>, String) {
         if let Some(variable) = self.environment.iter().find(|variable| variable.has(cell)) {
             return (None, variable.element(cell - variable.offset));
         }
@@ -478,7 +482,7 @@ pub enum Expr {
 
 impl Expr {
     /// Returns the direct subexpressions.
-    pub fn parts(&self) -> Vec<&Expr> {
+    pub(crate) fn parts(&self) -> Vec<&Expr> {
         match self {
             Expr::Number(_) | Expr::Local(_) => Vec::new(),
             Expr::Id(agent_ref) => agent_ref.number().into_iter().collect(),

@@ -70,7 +70,7 @@ impl Width {
     }
 
     /// Returns the smallest and the largest integer.
-    pub fn bounds(self) -> (i64, i64) {
+    pub(crate) fn bounds(self) -> (i64, i64) {
         let half = 1i64 << (self.bits - 1);
         (-half, half - 1)
     }
@@ -85,7 +85,7 @@ impl Width {
     ///
     /// # Errors
     /// [`Fault::Overflow`] if `number` is out of range and integers do not wrap around.
-    pub fn fit(self, number: i64) -> Result<i64, Fault> {
+    pub(crate) fn fit(self, number: i64) -> Result<i64, Fault> {
         if !self.bounds_exclude(number) {
             return Ok(number);
         }

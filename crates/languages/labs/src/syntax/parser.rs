@@ -51,6 +51,6 @@ pub fn parse(text: &str) -> Parsed {
 
 /// Parses a property given outside a file: `NAME = always …`, with an optional trailing `;`. Returns the
 /// property whenever the parser could recover, even if there are diagnostics.
-pub fn parse_property(text: &str) -> (Option<Property>, Vec<Diagnostic>) {
+pub(crate) fn parse_property(text: &str) -> (Option<Property>, Vec<Diagnostic>) {
     reading::single(Labs, text, property::single)
 }

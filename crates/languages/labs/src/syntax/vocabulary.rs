@@ -13,7 +13,7 @@ use crate::syntax::codes::syntax as codes;
 pub struct Labs;
 
 /// The kind of a LAbS token.
-pub type TokenKind = reading::TokenKind<Labs>;
+pub(crate) type TokenKind = reading::TokenKind<Labs>;
 
 impl Vocabulary for Labs {
     type Keyword = Keyword;

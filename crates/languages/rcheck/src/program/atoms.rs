@@ -42,7 +42,7 @@ impl Program<'_> {
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn claim(
+    pub(crate) fn claim(
         &self,
         source: &Formula,
         observations: &[Observation],
@@ -65,7 +65,7 @@ impl Program<'_> {
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn parts(
+    pub(crate) fn parts(
         &self,
         formula: &Formula,
         observations: &[Observation],
@@ -83,7 +83,7 @@ impl Program<'_> {
     }
 
     /// Returns the assumption that every instance gets this fairness.
-    pub fn assumptions(&self, fairness: Fairness) -> Assumptions {
+    pub(crate) fn assumptions(&self, fairness: Fairness) -> Assumptions {
         if fairness == Fairness::None {
             return Assumptions::default();
         }

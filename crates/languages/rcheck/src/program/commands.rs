@@ -75,7 +75,7 @@ pub(super) struct Role {
 }
 
 /// A system as guarded commands, with the mapping back.
-pub struct Program<'a> {
+pub(crate) struct Program<'a> {
     /// The commands.
     pub commands: Arc<Commands>,
     /// Whether every fault is an overflow of 64 bits.
@@ -98,7 +98,7 @@ impl<'a> Program<'a> {
     ///
     /// # Errors
     /// The system is too large or needs other integers, or the budget is exhausted.
-    pub fn new(
+    pub(crate) fn new(
         system: &'a System,
         initial: &InitialStates,
         integers: Integers,
@@ -164,7 +164,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the interchangeable instances, except those that are `named`.
-    pub fn symmetry(&self, named: &[InstanceId]) -> Symmetry {
+    pub(crate) fn symmetry(&self, named: &[InstanceId]) -> Symmetry {
         let mut symmetry = Symmetry::new();
         for class in &self.classes.members {
             let others = class.iter().filter(|id| !named.contains(id));
@@ -174,7 +174,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the state of the reference semantics in which the slots have these values.
-    pub fn state(&self, slots: &[i64]) -> State {
+    pub(crate) fn state(&self, slots: &[i64]) -> State {
         let value = self.evaluator(slots.to_vec());
         let mut state = State { locations: Vec::new(), locals: Vec::new() };
         for (id, unit) in self.machine.units.enumerate() {
@@ -186,7 +186,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the commands of the model that a step executes, beginning with the producer's.
-    pub fn executed(&self, slots: &[i64], step: &Firing) -> Vec<Executed> {
+    pub(crate) fn executed(&self, slots: &[i64], step: &Firing) -> Vec<Executed> {
         let value = self.evaluator([slots, &step.choices].concat());
         let taken = self.steps[step.command].roles.iter().filter(|role| value(&role.is_taken) != 0);
         taken.map(|role| self.machine.locate(role.command)).collect_vec()

@@ -53,9 +53,9 @@ pub enum NotWritten {
 }
 
 /// The greatest absolute value of a bound or constant.
-pub const MAX_NUMBER: i64 = 1_000_000;
+pub(crate) const MAX_NUMBER: i64 = 1_000_000;
 /// The maximum number of combinations of property variable values that an observation may range over.
-pub const MAX_CASES: u64 = 4_096;
+pub(crate) const MAX_CASES: u64 = 4_096;
 
 /// A command of an instance, by its position.
 type Executed = (InstanceId, usize);
@@ -97,7 +97,7 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
 }
 
 /// Returns the name of the property at position `spec` in the output.
-pub fn name_of(spec: usize) -> String {
+pub(crate) fn name_of(spec: usize) -> String {
     Names::spec(spec)
 }
 

@@ -66,7 +66,7 @@ pub struct Party {
 
 impl Party {
     /// Returns the text that denotes one of the agent's variables.
-    pub fn place(&self, variable: &str) -> String {
+    pub(crate) fn place(&self, variable: &str) -> String {
         self.member.as_ref().map_or_else(|| variable.to_owned(), |member| format!("{member}.{variable}"))
     }
 

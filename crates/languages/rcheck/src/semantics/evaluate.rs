@@ -35,7 +35,7 @@ impl NoValue {
 ///
 /// # Errors
 /// An atom has no value, or an operation overflows or divides by zero.
-pub fn evaluate<A: Copy>(
+pub(crate) fn evaluate<A: Copy>(
     term: &Term<A>,
     atom: &mut dyn FnMut(A) -> Result<i64, NoValue>,
 ) -> Result<i64, NoValue> {

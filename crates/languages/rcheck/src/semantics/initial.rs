@@ -11,10 +11,10 @@ use super::step::State;
 use crate::syntax::model::{Atom, Expr, InstanceId, System, Term};
 
 /// The maximum number of values to try for the locals of one instance.
-pub const MAX_INITIAL: usize = 1_000_000;
+const MAX_INITIAL: usize = 1_000_000;
 
 /// The maximum number of initial states of a system.
-pub const MAX_INITIAL_STATES: usize = 1 << 22;
+const MAX_INITIAL_STATES: usize = 1 << 22;
 
 /// The number of values tried between two budget checks.
 const TRIES_PER_CHECK: usize = 1 << 10;
@@ -32,7 +32,7 @@ pub enum NoStart {
 
 /// The limits of a search for initial values.
 #[derive(Clone, Copy, Debug)]
-pub struct Quota {
+pub(crate) struct Quota {
     /// The number of solutions after which the search stops.
     pub wanted: usize,
     /// The maximum number of values to try.
@@ -41,14 +41,18 @@ pub struct Quota {
 
 impl Quota {
     /// The quota that finds all initial values, if [`MAX_INITIAL`] tries suffice.
-    pub const ALL: Quota = Quota { wanted: usize::MAX, tries: MAX_INITIAL };
+    pub(crate) const ALL: Quota = Quota { wanted: usize::MAX, tries: MAX_INITIAL };
 }
 
 /// Returns the initial valuations of the locals of an instance.
 ///
 /// # Errors
 /// The search exceeds `quota.tries`, or a condition cannot be evaluated.
-pub fn initial_values(system: &System, id: InstanceId, quota: Quota) -> Result<Vec<Vec<i64>>, NoStart> {
+pub(crate) fn initial_values(
+    system: &System,
+    id: InstanceId,
+    quota: Quota,
+) -> Result<Vec<Vec<i64>>, NoStart> {
     search(system, id, &system.instances[id].bounds, quota, &Budget::unlimited())
 }
 

@@ -8,11 +8,11 @@ use super::step::{Message, State, property};
 use crate::syntax::model::{Action, Atom, Expr, MessageAtom, Observation, PropertyId, System, Term};
 
 /// The maximum number of valuations of the property variables that a quantifier enumerates.
-pub const MAX_ASSIGNMENTS: u64 = 1_000_000;
+pub(crate) const MAX_ASSIGNMENTS: u64 = 1_000_000;
 
 /// The context in which an observation is evaluated.
 #[derive(Clone, Copy)]
-pub struct Environment<'a> {
+pub(crate) struct Environment<'a> {
     /// The system.
     pub system: &'a System,
     /// The state in which the message is sent.
@@ -26,7 +26,7 @@ impl<'a> Environment<'a> {
     ///
     /// # Errors
     /// A runtime error occurs, or the property variables have too many valuations.
-    pub fn satisfies(self, observation: &Observation) -> Result<bool, NoValue> {
+    pub(crate) fn satisfies(self, observation: &Observation) -> Result<bool, NoValue> {
         self.holds(observation, None)
     }
 

@@ -77,7 +77,7 @@ impl<'a> Property<'a> {
 
     /// Returns the alphabet in which `PROGRESS` has the kind `progress`. Both states and steps give it a
     /// value.
-    pub fn alphabet(&self, progress: Kind) -> Alphabet {
+    pub(crate) fn alphabet(&self, progress: Kind) -> Alphabet {
         let kind = |meaning: &Meaning<'_>| match meaning {
             Meaning::Condition(_) | Meaning::Label(_, Moment::Enabled) => Kind::State,
             Meaning::Observed(_) | Meaning::Label(_, Moment::Before) => Kind::Step,
@@ -91,7 +91,7 @@ impl<'a> Property<'a> {
     ///
     /// # Errors
     /// An atom cannot be evaluated.
-    pub fn state_letter(&self, state: &State, has_step: bool) -> Result<Letter, NoValue> {
+    pub(crate) fn state_letter(&self, state: &State, has_step: bool) -> Result<Letter, NoValue> {
         self.letter(|meaning| match meaning {
             Meaning::Condition(term) => {
                 Ok(evaluate(term, &mut |atom| state.value(atom).ok_or(NoValue::Missing))? != 0)
@@ -108,7 +108,7 @@ impl<'a> Property<'a> {
     ///
     /// # Errors
     /// An atom cannot be evaluated.
-    pub fn step_letter(&self, state: &State, message: &Message) -> Result<Letter, NoValue> {
+    pub(crate) fn step_letter(&self, state: &State, message: &Message) -> Result<Letter, NoValue> {
         self.letter(|meaning| match meaning {
             Meaning::Condition(_) => Ok(false),
             Meaning::Label(command, _) => Ok(message.executes(command)),

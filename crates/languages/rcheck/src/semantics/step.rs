@@ -67,7 +67,7 @@ impl Message {
     }
 
     /// Whether the step executes this command.
-    pub fn executes(&self, executed: Executed) -> bool {
+    pub(crate) fn executes(&self, executed: Executed) -> bool {
         self.producer == executed || self.receivers.contains(&executed)
     }
 }
@@ -120,7 +120,7 @@ impl From<Fault> for Halt {
 
 /// The maximum number of steps for one message. Each receiver with several ready commands multiplies their
 /// number.
-pub const MAX_STEPS: usize = 100_000;
+pub(crate) const MAX_STEPS: usize = 100_000;
 /// The maximum number of values in all steps from one state: 256 MiB.
 const MAX_VALUES: usize = 1 << 25;
 /// Like `MAX_VALUES`, but for a check that may be skipped: 32 MiB.
@@ -130,7 +130,7 @@ const INSTANCE_VALUES: usize = 8;
 
 /// The reaction of an instance to a message on a channel.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Role {
+pub(crate) enum Role {
     /// The instance does not take part.
     Stays(Reason),
     /// The instance must receive, with any one of these commands.
@@ -166,7 +166,7 @@ pub enum NotReady {
 
 /// A message that an instance is ready to send, although others may block it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Offer {
+pub(crate) struct Offer {
     /// The send command.
     pub sender: Executed,
     /// The channel.
@@ -179,7 +179,7 @@ pub struct Offer {
 
 impl Offer {
     /// Whether no instance blocks the message.
-    pub fn is_possible(&self) -> bool {
+    pub(crate) fn is_possible(&self) -> bool {
         !self.roles.iter().any(|(_, role)| matches!(role, Role::Blocks(_)))
     }
 }
@@ -444,7 +444,7 @@ fn lacks(command: &Command, data: &[Option<i64>]) -> Option<MessageId> {
 ///
 /// # Errors
 /// A runtime error occurs.
-pub fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
+pub(crate) fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
     let now = Now { system, state };
     let mut offers = Vec::new();
     for id in system.instances.indices() {
@@ -455,7 +455,7 @@ pub fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
 
 /// Whether a send is enabled: its instance offers the message and no other instance blocks it. A send whose
 /// conditions or data cause a runtime error is not enabled.
-pub fn is_enabled(system: &System, state: &State, sender: Executed) -> bool {
+pub(crate) fn is_enabled(system: &System, state: &State, sender: Executed) -> bool {
     let now = Now { system, state };
     let command = now.commands(sender.0).find(|(position, _)| *position == sender.1);
     let offer = command.and_then(|(_, command)| now.offer(sender, command).ok()?);

@@ -80,7 +80,7 @@ pub enum TypeName {
 impl TypeName {
     /// Returns the type that `boolean` or `integer` denotes in the article's syntax. An enum with that name
     /// takes precedence.
-    pub fn alias(name: &str) -> Option<TypeName> {
+    pub(crate) fn alias(name: &str) -> Option<TypeName> {
         match name {
             "boolean" => Some(TypeName::Bool),
             "integer" => Some(TypeName::Int),
@@ -352,7 +352,7 @@ define_spellings! {
 
 impl Operator {
     /// Whether the operator is `U`, `R` or `W`.
-    pub fn is_temporal(self) -> bool {
+    pub(crate) fn is_temporal(self) -> bool {
         matches!(self, Operator::Until | Operator::Release | Operator::WeakUntil)
     }
 
@@ -404,7 +404,7 @@ impl Level {
 
 impl Expr {
     /// Calls `visit` on each operand.
-    pub fn children<'a>(&'a self, visit: &mut impl FnMut(&'a Expr)) {
+    pub(crate) fn children<'a>(&'a self, visit: &mut impl FnMut(&'a Expr)) {
         match &self.kind {
             ExprKind::Truth(_)
             | ExprKind::Number(_)
@@ -434,7 +434,7 @@ impl Expr {
     }
 
     /// Returns the expression without its enclosing parentheses.
-    pub fn bare(&self) -> &Expr {
+    pub(crate) fn bare(&self) -> &Expr {
         let mut expr = self;
         while let ExprKind::Parenthesized(inner) = &expr.kind {
             expr = inner;
@@ -445,7 +445,7 @@ impl Expr {
 
 impl Process {
     /// Returns the process without its enclosing parentheses.
-    pub fn bare(&self) -> &Process {
+    pub(crate) fn bare(&self) -> &Process {
         let mut process = self;
         while let ProcessKind::Parenthesized(inner) = &process.kind {
             process = inner;

@@ -16,7 +16,7 @@ use crate::syntax::vocabulary::Syntax;
 
 /// A constraint on a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Constraint {
+pub(crate) enum Constraint {
     /// A condition on the state after the step. A label of any kind is true if the step executes its command.
     State(Term<StateAtom>),
     /// An observation of the step's message.
@@ -29,7 +29,7 @@ impl Constraint {
     ///
     /// # Errors
     /// A message that explains why the constraint is invalid.
-    pub fn read(
+    pub(crate) fn read(
         system: &System,
         file: &str,
         options: Options,
@@ -70,7 +70,7 @@ impl Constraint {
 
     /// Whether the constraint holds for `state` and the `step` that led to it. `step` is the previous state
     /// and the message, or `None` in an initial state. A constraint that cannot be evaluated does not hold.
-    pub fn holds(&self, system: &System, step: Option<(&State, &Message)>, state: &State) -> bool {
+    pub(crate) fn holds(&self, system: &System, step: Option<(&State, &Message)>, state: &State) -> bool {
         let mut value = |atom| match atom {
             StateAtom::Label(id, command, _) => {
                 Ok(i64::from(step.is_some_and(|(_, sent)| sent.executes((id, command)))))

@@ -21,7 +21,7 @@ use crate::syntax::model::{
 
 /// A property as the published engine interprets it.
 #[derive(Clone, Debug)]
-pub struct Translation {
+pub(crate) struct Translation {
     /// The property, rewritten to have the engine's meaning.
     pub spec: Spec,
     /// One phrase for each difference that affects the property. If there is none, `spec` is unchanged.
@@ -31,7 +31,7 @@ pub struct Translation {
 impl Translation {
     /// Builds the warning that the engine's verdict differs from ours or, unless `is_certain`, that it may
     /// differ.
-    pub fn warning(&self, is_certain: bool) -> Diagnostic {
+    pub(crate) fn warning(&self, is_certain: bool) -> Diagnostic {
         let has = if is_certain { "has" } else { "may have" };
         let message = format!("{} {has} a different verdict in the published engine", self.spec.name());
         let differences: Vec<&str> = self.differences.iter().map(String::as_str).collect();
@@ -41,7 +41,7 @@ impl Translation {
 }
 
 /// Returns a warning if the published engine does not treat `fault` as a runtime error.
-pub fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
+pub(crate) fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
     let message = "the published engine disables this command when a value is out of range";
     let warning = Diagnostic::new(&OTHER_SEMANTICS, message, fault.span, fault.message.clone());
     fault
@@ -56,7 +56,7 @@ pub(crate) fn published(system: System) -> System {
 }
 
 /// Translates a property of a system that has the default semantics.
-pub fn translate(system: &System, spec: &Spec) -> Translation {
+pub(crate) fn translate(system: &System, spec: &Spec) -> Translation {
     let mut translator = Translator { system, differences: BTreeSet::new() };
     let mut spec = spec.clone();
     spec.formula = spec.formula.map(|atom| {

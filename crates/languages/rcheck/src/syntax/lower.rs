@@ -51,7 +51,7 @@ pub struct Lowered {
 
 /// Resolves and type-checks `file`. `text` is the source, from which properties take their display text.
 /// `as_rcheck` selects the published engine's semantics.
-pub fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
+pub(crate) fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
     let mut context = Context { diagnostics: Vec::new(), guards: Vec::new(), nodes: 0, text };
     let system = lower_system(&mut context, file);
     let system = system.map(|system| if as_rcheck { dialect::published(system) } else { system });

@@ -31,7 +31,7 @@ define_index! {
 }
 
 /// The broadcast channel `*`.
-pub const BROADCAST: i64 = 0;
+pub(crate) const BROADCAST: i64 = 0;
 
 /// A system of agent instances, with its properties.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,12 +94,12 @@ pub enum Type {
 
 impl Type {
     /// Whether values of the two types can be compared with and assigned to each other, ignoring ranges.
-    pub fn fits(self, other: Type) -> bool {
+    pub(crate) fn fits(self, other: Type) -> bool {
         self == other || self.is_number() && other.is_number()
     }
 
     /// Whether the type is `int` or a range.
-    pub fn is_number(self) -> bool {
+    pub(crate) fn is_number(self) -> bool {
         matches!(self, Type::Int | Type::Range(..))
     }
 }
@@ -138,7 +138,7 @@ impl Agent {
     }
 
     /// Returns the display name of a command: its label, or else its one-based number, as in `#3`.
-    pub fn command_name(&self, command: usize) -> String {
+    pub(crate) fn command_name(&self, command: usize) -> String {
         self.commands
             .get(command)
             .and_then(|command| command.label.clone())
@@ -195,13 +195,13 @@ pub enum Action {
 
 impl Action {
     /// Whether the action is a `GET`.
-    pub fn gets(&self) -> bool {
+    pub(crate) fn gets(&self) -> bool {
         matches!(self, Action::GetFrom(_) | Action::GetBy(_))
     }
 
     /// Whether the action sends or supplies. By default, the label of such a command is true before its step,
     /// and the label of any other command after its step.
-    pub fn produces(&self) -> bool {
+    pub(crate) fn produces(&self) -> bool {
         matches!(self, Action::Send { .. } | Action::Supply { .. })
     }
 }
@@ -394,7 +394,7 @@ pub enum MessageAtom {
 
 impl<A> Term<A> {
     /// Returns the direct subterms.
-    pub fn operands_mut(&mut self) -> Vec<&mut Term<A>> {
+    pub(crate) fn operands_mut(&mut self) -> Vec<&mut Term<A>> {
         match self {
             Term::Constant(_) | Term::Atom(_) => Vec::new(),
             Term::Not(inner) | Term::Negative(inner) => vec![inner],
@@ -416,7 +416,7 @@ impl<A: Copy> Term<A> {
     }
 
     /// Calls `visit` on every atom.
-    pub fn atoms(&self, visit: &mut impl FnMut(A)) {
+    pub(crate) fn atoms(&self, visit: &mut impl FnMut(A)) {
         match self {
             Term::Constant(_) => {}
             Term::Atom(atom) => visit(*atom),
@@ -455,7 +455,7 @@ impl Command {
 
 impl Observation {
     /// Calls `visit` on every atom.
-    pub fn atoms(&self, visit: &mut impl FnMut(MessageAtom)) {
+    pub(crate) fn atoms(&self, visit: &mut impl FnMut(MessageAtom)) {
         match self {
             Observation::Truth(_) => {}
             Observation::Not(inner) | Observation::Addressed { body: inner, .. } => inner.atoms(visit),
@@ -500,7 +500,7 @@ impl System {
     }
 
     /// Returns the smallest and the largest value of a type, or `None` for `int`.
-    pub fn bounds(&self, ty: Type) -> Option<(i64, i64)> {
+    pub(crate) fn bounds(&self, ty: Type) -> Option<(i64, i64)> {
         let below = |count: usize| count as i64 - 1;
         Some(match ty {
             Type::Bool => (0, 1),
@@ -513,14 +513,14 @@ impl System {
     }
 
     /// Returns the agent type of an instance.
-    pub fn agent_of(&self, instance: InstanceId) -> &Agent {
+    pub(crate) fn agent_of(&self, instance: InstanceId) -> &Agent {
         &self.agents[self.instances[instance].agent]
     }
 }
 
 impl InstanceId {
     /// Returns the instance as a value of type `location`.
-    pub fn number(self) -> u32 {
+    pub(crate) fn number(self) -> u32 {
         self.index() as u32
     }
 }

@@ -15,7 +15,7 @@ use crate::syntax::parser::{Options, parse};
 
 /// The instances that replace those of a file. The default keeps them all.
 #[derive(Clone, Debug, Default)]
-pub struct Roster {
+pub(crate) struct Roster {
     /// The names of the copies of each declared instance, starting with its own.
     copies: BTreeMap<String, Vec<String>>,
     /// The SPECs that name a removed instance, by number, each with the position of that name.
@@ -28,7 +28,7 @@ impl Roster {
     ///
     /// # Errors
     /// A name is unknown or ambiguous, or a count is out of range.
-    pub fn new(
+    pub(crate) fn new(
         text: &str,
         options: Options,
         system: &System,
@@ -55,12 +55,12 @@ impl Roster {
     }
 
     /// Returns the names of the instances that replace a declared one.
-    pub fn copies(&self, name: &str) -> Vec<String> {
+    pub(crate) fn copies(&self, name: &str) -> Vec<String> {
         self.copies.get(name).cloned().unwrap_or_else(|| vec![name.to_owned()])
     }
 
     /// Replaces the instances of `file`, and removes the SPECs that name a removed instance.
-    pub fn apply(&self, file: &mut File) {
+    pub(crate) fn apply(&self, file: &mut File) {
         let mut number = 0;
         file.items.retain_mut(|item| match &mut item.kind {
             ItemKind::System(instances) => {
@@ -82,7 +82,7 @@ impl Roster {
 
     /// Like [`crate::syntax::load`], with these instances. `text` may have more SPECs at its end. All SPECs keep
     /// their numbers.
-    pub fn load(&self, text: &str, options: Options) -> Lowered {
+    pub(crate) fn load(&self, text: &str, options: Options) -> Lowered {
         let mut parsed = parse(text, options);
         if parsed.diagnostics.iter().any(Diagnostic::is_error) {
             return Lowered { system: None, diagnostics: parsed.diagnostics };
@@ -107,7 +107,7 @@ impl Roster {
 }
 
 /// Returns a word of `formula` that may become the name of a copy of `instance`, which `text` declares.
-pub fn name_of_copy<'a>(formula: &'a str, text: &str, instance: &str) -> Option<&'a str> {
+pub(crate) fn name_of_copy<'a>(formula: &'a str, text: &str, instance: &str) -> Option<&'a str> {
     let is_numbered = |word: &&str| {
         word.strip_prefix(stem(instance)).is_some_and(|suffix| matches!(suffix.parse::<usize>(), Ok(2..)))
     };
@@ -173,7 +173,7 @@ fn instances_named(system: &System, name: &str) -> Result<Vec<InstanceId>, Diagn
 ///
 /// # Errors
 /// No instance has such a type.
-pub fn agent_named(system: &System, name: &str) -> Result<AgentId, Diagnostic> {
+pub(crate) fn agent_named(system: &System, name: &str) -> Result<AgentId, Diagnostic> {
     let used = system.instances.iter().map(|instance| instance.agent).unique();
     used.clone().find(|agent| system.agents[*agent].name == name).ok_or_else(|| {
         let known = used.map(|agent| &system.agents[agent].name).join(", ");
@@ -185,7 +185,7 @@ pub fn agent_named(system: &System, name: &str) -> Result<AgentId, Diagnostic> {
 }
 
 /// Returns the instance with this name.
-pub fn instance_named(system: &System, name: &str) -> Option<InstanceId> {
+pub(crate) fn instance_named(system: &System, name: &str) -> Option<InstanceId> {
     system.instances.iter().position(|instance| instance.name == name).map(InstanceId::new)
 }
 
@@ -214,7 +214,7 @@ pub fn groups(system: &System, agent: AgentId) -> Vec<Vec<InstanceId>> {
 
 /// Returns the instances that an expression names, each with its first occurrence, in source order. No other
 /// name can hide that of an instance. Each use of `sender` counts as naming an instance of that name.
-pub fn mentions(system: &System, expr: &Expr) -> Vec<(InstanceId, Span)> {
+pub(crate) fn mentions(system: &System, expr: &Expr) -> Vec<(InstanceId, Span)> {
     let mut names = Vec::new();
     let mut open = vec![expr];
     while let Some(expr) = open.pop() {

@@ -29,7 +29,7 @@ pub struct Rcheck {
 }
 
 /// The kind of an R-CHECK token.
-pub type TokenKind = reading::TokenKind<Rcheck>;
+pub(crate) type TokenKind = reading::TokenKind<Rcheck>;
 
 impl Vocabulary for Rcheck {
     type Keyword = Keyword;

@@ -53,7 +53,7 @@ fn values_of(instance: &Instance<'_>, ty: &Type) -> Values {
 }
 
 /// Returns the variable of a slot.
-pub fn slot_variable(slot: SlotId) -> VariableId {
+pub(crate) fn slot_variable(slot: SlotId) -> VariableId {
     VariableId::new(slot.index())
 }
 

@@ -91,7 +91,7 @@ impl Roles {
     }
 
     /// The choices in which `allows` accepts every member's move. `None` represents not taking part.
-    pub fn such_that(&self, allows: impl Fn(ComponentId, Option<&Move>) -> bool) -> Choices {
+    fn such_that(&self, allows: impl Fn(ComponentId, Option<&Move>) -> bool) -> Choices {
         let mut choices = Choices::default();
         choices.select(self, allows);
         choices
@@ -124,7 +124,7 @@ impl Roles {
     }
 
     /// The choice with this `number`, which must be less than `choices.count()`.
-    pub fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
+    pub(crate) fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
         assert!(number < choices.count(), "the choice exists");
         let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, taken)| taken).collect();
         NetTransition { node: self.node, rule: self.rule, interaction: Some(self.interaction), moves }

@@ -327,7 +327,7 @@ impl Net {
     }
 
     /// A table with `value` for every place.
-    pub fn per_place<T: Clone>(&self, value: T) -> IndexVec<NetPlaceId, T> {
+    pub(crate) fn per_place<T: Clone>(&self, value: T) -> IndexVec<NetPlaceId, T> {
         std::iter::repeat_n(value, self.place_count).collect()
     }
 

@@ -69,7 +69,7 @@ impl Signature {
     }
 
     /// The signature of the errors that `system` defines.
-    pub fn of_system(system: &System) -> Signature {
+    pub(crate) fn of_system(system: &System) -> Signature {
         Signature::of(system.errors.iter().map(|error| &error.formula))
     }
 

@@ -31,7 +31,7 @@ define_index! {
 }
 
 /// The maximum number of slots of an instance.
-pub const MAX_SLOTS: usize = 1 << 17;
+const MAX_SLOTS: usize = 1 << 17;
 
 /// The maximum number of participants in all interactions of an instance together.
 const MAX_PARTICIPANTS: usize = 1 << 22;

@@ -99,7 +99,7 @@ impl Numbers {
     }
 
     /// Returns the sums of the action with this name.
-    pub fn sums_of(&self, action: &str) -> &[Sum] {
+    pub(crate) fn sums_of(&self, action: &str) -> &[Sum] {
         self.sums.get(action).map_or(&[], Vec::as_slice)
     }
 }

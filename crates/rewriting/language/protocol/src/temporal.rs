@@ -203,7 +203,7 @@ impl Assumption {
 
 impl Instance<'_> {
     /// Returns the component with this type and number, if the instance has it.
-    pub fn numbered(&self, component: Component) -> Option<ComponentId> {
+    pub(crate) fn numbered(&self, component: Component) -> Option<ComponentId> {
         let mut of_type =
             self.net.components().indices().filter(|id| self.type_of(*id) == component.component_type);
         of_type.nth(usize::try_from(component.number.checked_sub(1)?).ok()?)
@@ -231,7 +231,7 @@ impl Instance<'_> {
     }
 
     /// Returns the condition that `component`, or else some component, is in one of these states.
-    pub fn is_in(&self, component: Option<ComponentId>, places: &Places) -> Expr {
+    pub(crate) fn is_in(&self, component: Option<ComponentId>, places: &Places) -> Expr {
         let components =
             self.net.components().indices().filter(|id| component.is_none_or(|wanted| wanted == *id));
         let mut tests = Vec::new();

@@ -69,7 +69,7 @@ impl Default for Effort {
 ///
 /// Measured (docs/internals/performance.md): on trees, where products take longest, and on words with wider
 /// automata than Table 1 has.
-pub fn pays(store: &Store, root: FormulaId, successors: u8) -> bool {
+pub(crate) fn pays(store: &Store, root: FormulaId, successors: u8) -> bool {
     let is_wide = |part| match *store.get(part) {
         Formula::ExistsSet(_, body) | Formula::ForallSet(_, body) => store.free_variables(body).len() > WIDE,
         _ => false,

@@ -122,7 +122,7 @@ impl<'a> Encoded<'a> {
     }
 
     /// Whether the assumptions exclude the instance, so that it has no initial state by design.
-    pub fn is_excluded(&self) -> bool {
+    pub(crate) fn is_excluded(&self) -> bool {
         self.commands().is_some_and(|commands| commands.instance.parameter_values().is_empty())
     }
 
@@ -144,7 +144,7 @@ impl<'a> Encoded<'a> {
 
     /// Like [`Encoded::search`], with the user's reduction. By default, a large instance is reduced by symmetry if
     /// that pays.
-    pub fn search_reduced(
+    pub(crate) fn search_reduced(
         &self,
         wanted: &[Wanted<'_>],
         options: &Options<'_>,

@@ -49,7 +49,7 @@ pub fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>
 }
 
 /// Returns the totals that are searched in order. The assumptions exclude all smaller instances.
-pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
+pub(crate) fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
     let system = &protocol.architecture;
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
     if let Some(largest) = largest_size(system) {
@@ -61,7 +61,7 @@ pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
 }
 
 /// Returns the smallest instance with the default bounds, if the model has a large constant that raises them.
-pub fn beyond_constants(protocol: &Protocol) -> Option<RewritingTree> {
+pub(crate) fn beyond_constants(protocol: &Protocol) -> Option<RewritingTree> {
     let system = &protocol.architecture;
     if protocol.passive.numerals.is_empty() || smallest_size(system) >= MAX_SIZE as u64 {
         return None;
@@ -127,7 +127,7 @@ fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
 
 /// Returns the instances that come closest to these sizes: the least that the assumptions allow, `usual` components of
 /// each type, one more of one type, and one more of each.
-pub fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<RewritingTree> {
+pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<RewritingTree> {
     let system = &protocol.architecture;
     let is_small = smallest_size(system) < MAX_SIZE as u64 && system.types.len() < MAX_RULES;
     let Some(smallest) = is_small.then(|| smallest_tree(system)).flatten() else { return Vec::new() };

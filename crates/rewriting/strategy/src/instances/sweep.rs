@@ -43,7 +43,7 @@ const TRANSITIONS_PER_STATE: usize = 8;
 const MAX_TEMPORAL_STATES: usize = 5_000_000;
 
 /// The result for all sizes of a property that refers to particular components.
-pub fn only_on_instances() -> Unknown {
+pub(crate) fn only_on_instances() -> Unknown {
     Unknown::new(Reason::Unsupported, "this property can be checked only on instances; add --size")
 }
 

@@ -16,7 +16,7 @@ use super::{Reduction, Searched, Violation, search};
 use crate::Status;
 
 /// The result for an instance whose only counterexamples end in doubtful states.
-pub fn doubtful_deadlock() -> Unknown {
+pub(crate) fn doubtful_deadlock() -> Unknown {
     Unknown::new(
         Reason::Inconclusive,
         "a reachable state has no step within the bounds, but a further value may enable one",

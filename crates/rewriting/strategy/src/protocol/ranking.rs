@@ -155,7 +155,7 @@ impl<'a> RankingProver<'a> {
     }
 
     /// Returns the gap of the argument that came closest to a proof, if any has been tried.
-    pub fn closest(&self) -> Option<&Gap> {
+    pub(crate) fn closest(&self) -> Option<&Gap> {
         // If only the last obligation of some argument is open, that says the most.
         let gaps = self.interrupted.iter().chain(self.failed.iter().rev().map(|(_, gap)| gap));
         gaps.min_by_key(|gap| matches!(gap, Gap::Lemma(..)))

@@ -180,12 +180,12 @@ impl Theory {
     }
 
     /// Whether the assumptions imply that there are at least `count` components of this type.
-    pub fn has_at_least(&self, sort: SortId, count: usize) -> bool {
+    pub(crate) fn has_at_least(&self, sort: SortId, count: usize) -> bool {
         self.excludes_size(sort, -1, count as i128 - 1)
     }
 
     /// Whether the assumptions imply that there are at most `count` components of this type.
-    pub fn has_at_most(&self, sort: SortId, count: usize) -> bool {
+    pub(crate) fn has_at_most(&self, sort: SortId, count: usize) -> bool {
         self.excludes_size(sort, 1, -(count as i128 + 1))
     }
 

@@ -8,7 +8,7 @@ use super::{Arena, Node, NormalId};
 
 /// The classes to which a formula belongs syntactically. Semantically it may belong to more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Classes {
+pub(crate) struct Classes {
     /// No `U`: every violating run has a bad prefix.
     pub is_safety: bool,
     /// No `R`: every satisfying run has a good prefix.
@@ -35,7 +35,7 @@ impl Classes {
 
 impl Arena {
     /// The classes of a formula.
-    pub fn classes(&self, id: NormalId) -> Classes {
+    pub(crate) fn classes(&self, id: NormalId) -> Classes {
         self.classes[id]
     }
 

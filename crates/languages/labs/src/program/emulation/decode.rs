@@ -105,7 +105,7 @@ impl AgentProgram {
     }
 
     /// Returns the conditions that the query lists, which for [`Goal::Atoms`](super::Goal::Atoms) are the atoms.
-    pub fn atoms(&self) -> Vec<&Expression> {
+    pub(crate) fn atoms(&self) -> Vec<&Expression> {
         let Condition::And(parts) = self.query.demand.condition() else { return Vec::new() };
         parts
             .iter()

@@ -213,7 +213,7 @@ impl Texts<'_> {
     }
 
     /// The guards of a triple, outermost first.
-    pub fn guard(&self, triple: &Triple) -> String {
+    pub(crate) fn guard(&self, triple: &Triple) -> String {
         let one = |&(guard, is_positive): &(GuardId, bool)| {
             let text = self.written(self.system.guards[guard].span);
             match (is_positive, triple.guards.len()) {

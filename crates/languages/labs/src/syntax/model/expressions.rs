@@ -8,7 +8,7 @@ use super::{Action, Expr, Modality, Property, Statement, System, Target, Within}
 impl System {
     /// Returns the name of an external C function that the system calls, with the span of the calling guard,
     /// action or property. Link predicates and assumptions have no span.
-    pub fn foreign(&self) -> Option<(&str, Option<Span>)> {
+    pub(crate) fn foreign(&self) -> Option<(&str, Option<Span>)> {
         let guards = self.guards.iter().map(|guard| (guard.span, in_expr(&guard.condition)));
         let actions = self.actions.iter().map(|action| (action.span, in_action(action)));
         let properties = self.properties.iter().map(|property| (property.span, property.foreign()));
@@ -23,7 +23,7 @@ impl System {
 
 impl Property {
     /// Returns the name of an external C function that the property calls, if any.
-    pub fn foreign(&self) -> Option<&str> {
+    pub(crate) fn foreign(&self) -> Option<&str> {
         match &self.modality {
             // Search the conditions, not the atoms: a condition under a quantifier over no agents yields no
             // atom.
@@ -33,7 +33,7 @@ impl Property {
     }
 
     /// Returns the formula, followed by the conditions of the modality.
-    pub fn formulas(&self) -> impl Iterator<Item = &Expr> {
+    pub(crate) fn formulas(&self) -> impl Iterator<Item = &Expr> {
         let conditions = match &self.modality {
             Modality::Scope { opens, closes, within, .. } => {
                 [opens, closes].into_iter().chain(within.first()).collect()
@@ -54,7 +54,7 @@ impl Within {
 
 impl Statement {
     /// Returns the statement's indices, values and conditions, in evaluation order.
-    pub fn expressions(&self) -> Vec<&Expr> {
+    pub(crate) fn expressions(&self) -> Vec<&Expr> {
         match self {
             Statement::Assign(all) => {
                 all.iter().flat_map(|(to, value)| to.indices().iter().chain([value])).collect()

@@ -27,12 +27,12 @@ pub(crate) struct BoundCondition {
 
 impl Temporal {
     /// Returns the condition of each atom and the agents bound to its variables.
-    pub fn atoms(&self) -> impl Iterator<Item = (&Expr, &[AgentId])> {
+    pub(crate) fn atoms(&self) -> impl Iterator<Item = (&Expr, &[AgentId])> {
         self.atoms.iter().map(|atom| (&self.conditions[atom.condition], atom.bound.as_slice()))
     }
 
     /// Whether the formula contains `X`. A formula without `X` is invariant under stuttering (Lamport 1983).
-    pub fn counts_steps(&self) -> bool {
+    pub(crate) fn counts_steps(&self) -> bool {
         fn has_next(formula: &Formula<Atom>) -> bool {
             matches!(formula, Formula::Unary(Unary::Next, _)) || formula.parts().any(has_next)
         }

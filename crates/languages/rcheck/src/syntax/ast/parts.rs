@@ -8,7 +8,7 @@ use super::{
 
 impl File {
     /// Returns the agent definitions.
-    pub fn agents(&self) -> impl Iterator<Item = &Agent> {
+    pub(crate) fn agents(&self) -> impl Iterator<Item = &Agent> {
         self.items.iter().filter_map(|item| match &item.kind {
             ItemKind::Agent(agent) => Some(agent),
             _ => None,
@@ -17,7 +17,7 @@ impl File {
 
     /// Returns the outermost expressions, excluding properties. Within an agent, the expressions of commands
     /// come last.
-    pub fn model_expressions(&self) -> Vec<&Expr> {
+    pub(crate) fn model_expressions(&self) -> Vec<&Expr> {
         let mut found = Vec::new();
         for item in &self.items {
             match &item.kind {
@@ -31,7 +31,7 @@ impl File {
     }
 
     /// Returns the formulas of the SPECs.
-    pub fn specs(&self) -> impl Iterator<Item = &Expr> {
+    pub(crate) fn specs(&self) -> impl Iterator<Item = &Expr> {
         self.items.iter().filter_map(|item| match &item.kind {
             ItemKind::Spec(formula) => Some(formula),
             _ => None,
@@ -49,7 +49,7 @@ impl File {
 
 impl Agent {
     /// Returns the local variables.
-    pub fn locals(&self) -> impl Iterator<Item = &Declaration> {
+    pub(crate) fn locals(&self) -> impl Iterator<Item = &Declaration> {
         self.parts.iter().flat_map(|part| match &part.kind {
             PartKind::Local(all) => all.as_slice(),
             _ => &[],

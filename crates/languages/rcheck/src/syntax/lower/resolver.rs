@@ -28,7 +28,7 @@ impl<'f> Resolver<'f> {
     }
 
     /// Whether a quantifier over `kinds` includes the instances of `agent`.
-    pub fn ranges_over(&self, kinds: &[Ident], agent: AgentId) -> bool {
+    pub(crate) fn ranges_over(&self, kinds: &[Ident], agent: AgentId) -> bool {
         kinds.iter().any(|kind| {
             self.names
                 .global(&kind.text)
@@ -42,7 +42,7 @@ impl<'f> Resolver<'f> {
     }
 
     /// Removes the innermost bound variable.
-    pub fn unbind(&mut self) {
+    pub(crate) fn unbind(&mut self) {
         self.bound.pop();
     }
 
@@ -50,7 +50,7 @@ impl<'f> Resolver<'f> {
     ///
     /// # Errors
     /// The condition is invalid, or too much has been lowered.
-    pub fn condition(&mut self, expr: &Expr) -> Result<Term<StateAtom>, Diagnostic> {
+    pub(crate) fn condition(&mut self, expr: &Expr) -> Result<Term<StateAtom>, Diagnostic> {
         spec::condition(&mut self.context, &self.names, self.system, &self.bound, expr)
             .ok_or_else(|| self.error())
     }
@@ -59,7 +59,7 @@ impl<'f> Resolver<'f> {
     ///
     /// # Errors
     /// The observation is invalid, or too much has been lowered.
-    pub fn observation(&mut self, expr: &Expr) -> Result<Observation, Diagnostic> {
+    pub(crate) fn observation(&mut self, expr: &Expr) -> Result<Observation, Diagnostic> {
         observation::lower(&mut self.context, &self.names, self.system, &self.bound, expr)
             .ok_or_else(|| self.error())
     }

@@ -21,7 +21,7 @@ const MAX_WORK: u64 = 5_000_000;
 /// The maximum number of subformula evaluations for grounding without a marking.
 const MAX_GROUND_WORK: u64 = 50_000_000;
 /// The maximum number of conditions on components in a ground formula.
-pub const MAX_CONDITIONS: usize = 100_000;
+const MAX_CONDITIONS: usize = 100_000;
 
 /// A formula without variables. No proper part of it is a constant.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

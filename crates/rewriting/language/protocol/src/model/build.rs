@@ -27,7 +27,7 @@ impl Expr {
     }
 
     /// Creates a use of a local name.
-    pub fn local(name: &Local, span: Span) -> Expr {
+    pub(crate) fn local(name: &Local, span: Span) -> Expr {
         Expr { kind: ExprKind::Local(name.id), ty: name.ty.clone(), span }
     }
 

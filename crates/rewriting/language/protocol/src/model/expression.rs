@@ -105,7 +105,7 @@ pub enum Evaluation<'a> {
 
 impl ExprKind {
     /// Returns the fault that the form adds to those of its operands.
-    pub fn own_fault(&self) -> OwnFault<'_> {
+    pub(crate) fn own_fault(&self) -> OwnFault<'_> {
         match self {
             ExprKind::Read(place) => OwnFault::Access(place),
             ExprKind::Constant(_)
@@ -180,7 +180,7 @@ impl ExprKind {
     }
 
     /// Returns the operands that the form evaluates.
-    pub fn evaluation(&self) -> Evaluation<'_> {
+    pub(crate) fn evaluation(&self) -> Evaluation<'_> {
         match self {
             ExprKind::And(operands) => Evaluation::Until(false, operands),
             ExprKind::Or(operands) => Evaluation::Until(true, operands),

@@ -14,7 +14,7 @@ impl Protocol {
     ///
     /// # Errors
     /// `bounded` rejects a part of the result as too large.
-    pub fn is_defined<E>(
+    pub(crate) fn is_defined<E>(
         &self,
         expression: &Expr,
         bounded: &mut impl FnMut(Expr) -> Result<Expr, E>,

@@ -12,7 +12,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
-pub const NAT: &str = "nat";
+pub(crate) const NAT: &str = "nat";
 
 /// The name of each of the [lemmas](Passive::lemmas). No property can have it.
 pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";

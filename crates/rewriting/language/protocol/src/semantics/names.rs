@@ -34,7 +34,7 @@ impl Instance<'_> {
     }
 
     /// Returns the name of a component. That of a natural number is its numeral.
-    pub fn component_name(&self, component: ComponentId) -> String {
+    fn component_name(&self, component: ComponentId) -> String {
         if self.is_number(component) {
             self.ordinal(component).to_string()
         } else {

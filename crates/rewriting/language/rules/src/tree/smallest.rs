@@ -11,7 +11,7 @@ use crate::system::System;
 
 /// The maximum number of nodes or components in the smallest tree of a system. The limit is needed because
 /// this tree is built for every result.
-pub const MAX_SMALLEST_TREE: u64 = 1_000_000;
+pub(crate) const MAX_SMALLEST_TREE: u64 = 1_000_000;
 
 /// The size and root rule of a predicate's smallest subtree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -87,7 +87,7 @@ pub enum Operator {
 
 impl Operator {
     /// Returns the canonical spelling.
-    pub fn spelling(&self) -> String {
+    pub(crate) fn spelling(&self) -> String {
         match self {
             Operator::Implies => "=>".to_owned(),
             Operator::Iff => "<=>".to_owned(),
@@ -360,7 +360,7 @@ pub enum StatementKind {
 
 impl StatementKind {
     /// Whether the statement ends with `;`, rather than with a block.
-    pub fn is_simple(&self) -> bool {
+    pub(crate) fn is_simple(&self) -> bool {
         !matches!(self, StatementKind::If(..) | StatementKind::For(..))
     }
 }

@@ -34,9 +34,9 @@ use crate::error::structure::Order;
 use crate::rule::{PredicateId, RuleId};
 
 /// The maximum number of choices that a quantifier keeps in one term.
-pub const MAX_CHOICES: usize = 1000;
+const MAX_CHOICES: usize = 1000;
 /// The maximum number of terms, summed over all subformulas.
-pub const MAX_SUBTERMS: usize = 1_000_000;
+const MAX_SUBTERMS: usize = 1_000_000;
 /// The maximum number of cached results per operation. A full cache is cleared.
 const MAX_CACHED: usize = 1 << 22;
 
@@ -49,7 +49,7 @@ impl TermId {
     /// False in every context.
     pub const FALSE: TermId = TermId(0);
     /// True in every context.
-    pub const TRUE: TermId = TermId(1);
+    const TRUE: TermId = TermId(1);
 
     fn of(value: bool) -> TermId {
         TermId(value.into())
