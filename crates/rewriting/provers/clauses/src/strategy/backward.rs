@@ -338,7 +338,10 @@ impl Backward {
     /// Puts further walks and a restart on the agenda if a long attempt has failed, perhaps because of wrong guesses.
     fn restart(&mut self, stage: Stage, search: &Search<'_>) {
         let Stage::Long { factor, restarts: restarts @ 1.. } = stage else { return };
-        if self.obstacles.is_empty() || search.wrong_guesses == 0 || search.work_left() == 0 {
+
+        // Further walks cannot prevent a guess that only a ghost refutes.
+        let has_missed_states = search.lacks_samples() || search.wrong_guesses > search.forced.len();
+        if self.obstacles.is_empty() || !has_missed_states || search.work_left() == 0 {
             return;
         }
 
