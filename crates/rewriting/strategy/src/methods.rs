@@ -31,7 +31,7 @@ pub(crate) const TABLE: [Row; 8] = [
     Row { name: "clauses",   share: Some(15), role: Prover,    properties: Safety,   start: Joint(clauses::start) },
     Row { name: "sets",      share: Some(8),  role: SetProver, properties: Safety,   start: Each(sets::start) },
     Row { name: "limits",    share: Some(6),  role: Prover,    properties: Liveness, start: Each(limits::start) },
-    Row { name: "ranking",   share: Some(10), role: Prover,    properties: Liveness, start: Each(ranking::start) },
+    Row { name: "ranking",   share: Some(15), role: Prover,    properties: Liveness, start: Each(ranking::start) },
     Row { name: "equations", share: None,     role: Prover,    properties: All,      start: Joint(equations::start) },
     Row { name: "probe",     share: Some(5),  role: Search,    properties: All,      start: Each(probe::start) },
 ];

@@ -9,7 +9,7 @@ use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::all;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_ranking::tuning::restarts::LONG_WORK;
+use paramcheck_rewriting_ranking::tuning::restarts::{LONG_WORK, RESTART_WORK};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use self_cell::self_cell;
 
@@ -57,6 +57,8 @@ pub(super) struct Discharge {
     depth: Depth,
     /// The work so far, without that of the restarts.
     spent: u64,
+    /// The value of `spent` at which a restart is due.
+    next_restart: u64,
 }
 
 impl Sources {
@@ -96,25 +98,30 @@ impl Discharge {
             let Input { translation, skeleton, claims } = translated.borrow_dependent();
             ClauseProver::new(translation, skeleton, claims, Options { depth, ..Options::default() })
         });
-        Ok(Discharge { running, depth, spent: 0 })
+        Ok(Discharge { running, depth, spent: 0, next_restart: LONG_WORK })
     }
 
     pub(super) fn obligations(&self) -> &Obligations {
         &self.running.borrow_owner().borrow_owner().obligations
     }
 
-    /// Goes on until the search or the budget is exhausted. A long search is interrupted for the `restarts`.
+    /// Goes on until the search or the budget is exhausted. A long search alternates with the `restarts`,
+    /// and gets as much work as they do.
     pub(super) fn resume(&mut self, restarts: &mut Restarts, budget: &Budget) -> Result<Searched, Bug> {
-        let searched = self.advance_to(LONG_WORK, budget)?;
-        let Input { translation, claims, .. } = self.running.borrow_owner().borrow_dependent();
-        if self.spent < LONG_WORK || is_decided(claims, &searched) {
-            return Ok(searched);
-        }
+        while !restarts.are_exhausted() {
+            let searched = self.advance_to(self.next_restart, budget)?;
+            let Input { translation, claims, .. } = self.running.borrow_owner().borrow_dependent();
+            if self.spent < self.next_restart || is_decided(claims, &searched) || budget.check().is_err() {
+                return Ok(searched);
+            }
 
-        match restarts.run(translation, claims, self.depth, budget)? {
-            Some(decided) => Ok(decided),
-            None => self.advance_to(SEARCH_WORK, budget),
+            let restarted = restarts.run(translation, claims, self.depth, budget)?;
+            if is_decided(claims, &restarted) {
+                return Ok(restarted);
+            }
+            self.next_restart += RESTART_WORK;
         }
+        self.advance_to(SEARCH_WORK, budget)
     }
 
     /// Goes on until the search has had this much work in all.

@@ -28,24 +28,20 @@ pub(super) fn is_decided(claims: &[Claim<'_>], searched: &Searched) -> bool {
 }
 
 impl Restarts {
-    /// Makes the remaining restarts, until one decides the claims. One that `budget` cuts short is repeated by the next call.
+    pub(super) fn are_exhausted(&self) -> bool {
+        self.count == MAX_RESTARTS
+    }
+
+    /// Makes the next restart. One that `budget` cuts short is repeated by the next call.
     pub(super) fn run(
         &mut self,
         translation: &Translation<'_>,
         claims: &[Claim<'_>],
         depth: Depth,
         budget: &Budget,
-    ) -> Result<Option<Searched>, Bug> {
-        while self.count < MAX_RESTARTS && budget.check().is_ok() {
-            let options = Options { depth, seed: self.count + 1, ..Options::default() };
-            self.count += u64::from(budget.work.left() >= RESTART_WORK);
-
-            let searched =
-                budget.bounded(RESTART_WORK, |budget| search_with(translation, claims, options, budget))?;
-            if is_decided(claims, &searched) {
-                return Ok(Some(searched));
-            }
-        }
-        Ok(None)
+    ) -> Result<Searched, Bug> {
+        let options = Options { depth, seed: self.count + 1, ..Options::default() };
+        self.count += u64::from(budget.work.left() >= RESTART_WORK);
+        budget.bounded(RESTART_WORK, |budget| search_with(translation, claims, options, budget))
     }
 }
