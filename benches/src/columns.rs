@@ -106,6 +106,8 @@ impl Column {
             return Err(format!("the exit code is {code}"));
         }
 
+        // Another tool is compared only on the properties that paramcheck has checked.
+        known.retain(|property, _| found.is_empty() || found.contains_key(property));
         for (property, verdict) in found.into_iter().filter(|(_, verdict)| verdict != "unknown") {
             let before = known.insert(property.clone(), verdict.clone());
             if before.is_some_and(|before| before != "unknown" && before != verdict) {
