@@ -139,7 +139,9 @@ impl<'a> Searches<'a> {
                 Risk::Overflow => {
                     self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
                 }
-                Risk::Growth if self.limits.max_states >= MAX_GROWTH_STATES => {
+                Risk::Growth
+                    if self.limits.depth.is_none() && self.limits.max_states >= MAX_GROWTH_STATES =>
+                {
                     self.search_beyond(MAX_GROWTH_STATES, Assumption::NoLaterError)?
                 }
                 Risk::None | Risk::Growth | Risk::Any => self.search_for_faults(self.limits.max_states)?,
@@ -189,7 +191,8 @@ impl<'a> Searches<'a> {
         }
 
         // In a wide state space, the limit can be reached within a few steps, before anything has grown.
-        if assumption == Assumption::NoLaterError && self.limits.depth.is_none() {
+        if assumption == Assumption::NoLaterError {
+            assert!(self.limits.depth.is_none(), "bounded runs are searched completely");
             self.limits.depth = Some(EARLY_STEPS);
             let early = self.search_for_faults(self.limits.max_states);
             self.limits.depth = None;
