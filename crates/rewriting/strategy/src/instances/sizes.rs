@@ -60,13 +60,16 @@ pub(crate) fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
     first..=(first + SEARCHED_SIZES).min(MAX_SIZE)
 }
 
-/// Returns the smallest instance with the default bounds, if the model has a large constant that raises them.
+/// Returns the smallest allowed instance with the default bounds, if a large constant of the model raises them.
 pub(crate) fn beyond_constants(protocol: &Protocol) -> Option<RewritingTree> {
-    let system = &protocol.architecture;
-    if protocol.passive.numerals.is_empty() || smallest_size(system) >= MAX_SIZE as u64 {
+    if protocol.passive.numerals.is_empty() {
         return None;
     }
-    Some(system.with_bounds(smallest_tree(&system.without_bounds())?, &system.default_bounds()))
+
+    let system = &protocol.architecture;
+    let smallest = telling_instances(protocol, 1).into_iter().next()?;
+    let components = system.strip_bounds(&smallest).into_owned();
+    Some(system.with_bounds(components, &system.default_bounds()))
 }
 
 /// Returns the size of the largest instance, if no rule is recursive and that size is at most [`MAX_SIZE`].
