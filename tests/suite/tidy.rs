@@ -119,7 +119,7 @@ fn dependencies(section: &str) -> BTreeMap<String, Vec<String>> {
     let folder_of = |name: &str| known.get(name)?.get("path")?.as_str().filter(|path| *path != "mona");
     let shorten = |folder: &str| folder.trim_start_matches("crates/").to_owned();
     let mut all = BTreeMap::new();
-    for folder in known.iter().filter_map(|(name, _)| folder_of(name)) {
+    for folder in known.iter().filter_map(|(name, _)| folder_of(name)).chain(["."]) {
         let manifest = manifest(folder);
         let names = manifest.get(section).into_iter().flat_map(|it| it.as_table().unwrap());
         all.insert(shorten(folder), names.filter_map(|(name, _)| folder_of(name)).map(shorten).collect());
