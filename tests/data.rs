@@ -9,23 +9,6 @@
 mod common;
 mod toy;
 
-// `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
-#[cfg(test)]
-mod data {
-    pub(crate) mod certificates;
-    pub(crate) mod codes;
-    pub(crate) mod commands;
-    pub(crate) mod corpus;
-    pub(crate) mod diagnostics;
-    pub(crate) mod harness;
-    pub(crate) mod outputs;
-    pub(crate) mod programs;
-    #[cfg(unix)]
-    pub(crate) mod transcripts;
-    pub(crate) mod variants;
-    pub(crate) mod verdicts;
-}
-
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -45,4 +28,21 @@ fn main() -> ExitCode {
         ("verdicts", data::verdicts::tests()),
         ("corpus", data::corpus::tests()),
     ])
+}
+
+// `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
+#[cfg(test)]
+mod data {
+    pub(crate) mod certificates;
+    pub(crate) mod codes;
+    pub(crate) mod commands;
+    pub(crate) mod corpus;
+    pub(crate) mod diagnostics;
+    pub(crate) mod harness;
+    pub(crate) mod outputs;
+    pub(crate) mod programs;
+    #[cfg(unix)]
+    pub(crate) mod transcripts;
+    pub(crate) mod variants;
+    pub(crate) mod verdicts;
 }
