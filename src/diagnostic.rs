@@ -2,7 +2,6 @@
 
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::source::{SourceFile, Span};
-use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Returns the name of a severity, as used in text and JSON.
@@ -11,7 +10,8 @@ pub(crate) fn severity_name(severity: Severity) -> &'static str {
 }
 
 /// An error or a warning.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DiagnosticReport {
     /// The diagnostic code. `paramcheck explain CODE` describes it.
     pub code: &'static str,
@@ -51,8 +51,8 @@ impl DiagnosticReport {
 }
 
 /// A position with a label.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct LabelReport {
     /// The position.
     #[serde(flatten)]
@@ -62,8 +62,8 @@ pub struct LabelReport {
 }
 
 /// A range in a source text. Lines and columns start at 1, and columns count characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Position {
     /// The first line.
     pub line: usize,

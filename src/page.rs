@@ -21,7 +21,6 @@ pub use gallery::{Example, Gallery, SaveRequest, Saved};
 use paramcheck_interface::{Failure, Language};
 pub use report::{Report, ReportFile, Reported, ReportedResult};
 pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
-use schemars::JsonSchema;
 use serde::Serialize;
 pub use subject::{
     DrawRequest, Drawing, InstanceChoice, ModelRequest, ModelText, OfferedOption, Overview, draw, model,
@@ -32,7 +31,8 @@ pub type Languages<'a> = &'a [&'a dyn Language];
 
 /// The reason why a call failed. It is sent with an HTTP status of 400 or more, or as the last event of a
 /// stream.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum Rejection {
     /// The only variant.

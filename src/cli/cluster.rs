@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use clap::{Args, ValueHint};
 use paramcheck_base::cluster::Cluster;
-use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::error::Error;
@@ -109,8 +108,8 @@ fn parse_workers(text: &str) -> Result<usize, String> {
 }
 
 /// Statistics of a distributed search, as seen by one process.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct ClusterReport {
     /// The index of this process, from 0.
     pub process: usize,

@@ -8,7 +8,6 @@ use std::io::{self, BufWriter, Write};
 
 use paramcheck_interface::{CheckResult, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
 use paramcheck_text::printable;
-use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
 pub use super::cluster::ClusterReport;
@@ -23,7 +22,8 @@ pub const SCHEMA_VERSION: u32 = 4;
 const MAX_LATE_BYTES: usize = 300;
 
 /// The output of a command. Empty lists are omitted, except for `files` and `results`.
-#[derive(Debug, Default, Serialize, JsonSchema)]
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Document {
     /// The version of this format.
     pub schema_version: u32,
@@ -169,8 +169,8 @@ fn or_overrun<S: Serializer>(stopped: &Option<Unknown>, serializer: S) -> Result
 }
 
 /// The program that wrote a document.
-#[derive(Debug, Default, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Tool {
     /// Always `paramcheck`.
     pub name: &'static str,
@@ -179,8 +179,8 @@ pub struct Tool {
 }
 
 /// One model named on the command line.
-#[derive(Debug, Default, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct FileReport {
     /// The file name as given on the command line; `<stdin>` for `-`.
     pub file: String,
@@ -201,8 +201,8 @@ pub struct FileReport {
 }
 
 /// An entry about one model.
-#[derive(Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct InFile<T> {
     /// The model's file.
     pub file: String,
@@ -212,8 +212,8 @@ pub struct InFile<T> {
 }
 
 /// The result for one property.
-#[derive(Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Checked {
     /// The result.
     #[serde(flatten)]
@@ -224,8 +224,8 @@ pub struct Checked {
 }
 
 /// The outcome of checking a certificate or a trace against a model.
-#[derive(Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Judgment {
     /// The name of the certificate or trace file.
     pub evidence: String,
@@ -238,8 +238,8 @@ pub struct Judgment {
 }
 
 /// A result that differs from its entry in `expected.toml`.
-#[derive(Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Difference {
     /// The property's name.
     pub property: String,
@@ -252,9 +252,9 @@ pub struct Difference {
 }
 
 /// The outcome of checking evidence.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum Acceptance {
     /// The evidence is valid.
     Accepted,

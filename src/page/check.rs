@@ -20,7 +20,6 @@ use paramcheck_interface::{
     CheckResult, CheckedBy, Detail, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId,
     Selection, Settings, Status, Trace, Verdict,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::subject::{InstanceChoice, LoadResult, Subject};
@@ -35,7 +34,8 @@ const EVIDENCE_THREADS: usize = 2;
 const MAX_STEPS: usize = 10_000;
 
 /// The request of the call `check`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CheckRequest {
     /// The model.
@@ -73,7 +73,8 @@ impl CheckRequest {
 }
 
 /// One line of the response to `check`.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum StreamEvent {
     /// The first event.
@@ -117,7 +118,8 @@ pub enum StreamEvent {
 }
 
 /// A result, with its textual descriptions.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Outcome {
     /// The result, as in `--json`.
     pub result: Box<CheckResult>,
@@ -134,8 +136,8 @@ pub struct Outcome {
 }
 
 /// A step of a counterexample.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct LocatedStep {
     /// The description.
     pub label: String,
@@ -144,8 +146,8 @@ pub struct LocatedStep {
 }
 
 /// A suggestion for what to try next.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Suggestion {
     /// The suggestion.
     pub text: String,
@@ -179,7 +181,8 @@ impl Outcome {
 }
 
 /// The evidence for a verdict.
-#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Evidence {
     /// The counterexample.
     pub run: Option<Box<Run>>,

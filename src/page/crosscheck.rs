@@ -7,7 +7,6 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, ReplayError};
 use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::subject::Subject;
@@ -17,7 +16,8 @@ use super::{Languages, ModelText, at_most};
 const DEFAULT_MAX_SIZE: usize = 8;
 
 /// The request of the call `crosscheck`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CrosscheckRequest {
     /// The model.

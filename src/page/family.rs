@@ -5,14 +5,14 @@ use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Options, Picture};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::source::SourceFile;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
 /// The request of the calls `explain` and `formula`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExplainRequest {
     /// The model.
@@ -47,8 +47,8 @@ pub fn explain(
 }
 
 /// The encoding of a safety property in WSkS.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Encoding {
     /// The path automata, and their runs in an instance.
     pub pictures: Vec<Picture>,
@@ -90,7 +90,8 @@ pub fn formula(
 }
 
 /// The request of the call `certify`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CertifyRequest {
     /// The model.
@@ -100,8 +101,8 @@ pub struct CertifyRequest {
 }
 
 /// The result of checking a certificate.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Certification {
     /// Whether the certificate is valid.
     pub accepted: bool,

@@ -10,7 +10,6 @@ use itertools::Itertools;
 use paramcheck_driver::{matches_extension, parse_parameter};
 use paramcheck_interface::Template;
 use paramcheck_text::line;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Languages, ModelText};
@@ -21,7 +20,8 @@ static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
 const MAX_DESCRIPTION: usize = 200;
 
 /// A model in a gallery.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Example {
     /// The path relative to the folder, with `/` as separator.
     pub path: String,
@@ -36,7 +36,8 @@ pub struct Example {
 }
 
 /// The models that are served: the built-in examples, a folder, or one file.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Gallery {
     /// The title.
     pub title: String,
@@ -53,7 +54,8 @@ pub struct Gallery {
 }
 
 /// The request of the call `save`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SaveRequest {
     /// The path of a model in the gallery.
@@ -65,8 +67,8 @@ pub struct SaveRequest {
 }
 
 /// The response to the call `save`.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Saved {
     /// The text of the file, which keeps its line endings.
     pub text: String,

@@ -8,7 +8,6 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Crosscheck, Explanation, Failure, Selection};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
-use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::check::CheckJob;
@@ -23,7 +22,8 @@ const MIN_LARGER: usize = 2;
 
 /// The data of an HTML report. It is stored in `<script id="data">`, compressed with gzip and encoded in
 /// Base64.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Report {
     /// The title.
     pub title: String,
@@ -34,15 +34,16 @@ pub struct Report {
 }
 
 /// The response to the call `report`.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct ReportFile {
     /// The report as an HTML document.
     pub html: String,
 }
 
 /// A model with its results.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Reported {
     /// The model.
     pub example: Example,
@@ -58,8 +59,8 @@ pub struct Reported {
 }
 
 /// A result with its evidence.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct ReportedResult {
     /// The result.
     pub outcome: Outcome,

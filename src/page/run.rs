@@ -13,7 +13,6 @@ use paramcheck_interface::{
     Trace,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::subject::Subject;
@@ -34,7 +33,8 @@ const ANIMATED_PICTURES: usize = 2;
 
 /// The request of the call `step`. The simulator replays `trace`, then takes `choices`, then takes `random`
 /// steps.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct StepRequest {
     /// The model.
@@ -53,9 +53,9 @@ pub struct StepRequest {
 }
 
 /// A request for random steps.
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(deny_unknown_fields)]
-#[schemars(inline)]
 pub struct RandomSteps {
     /// The maximum number of steps.
     pub steps: usize,
@@ -64,7 +64,8 @@ pub struct RandomSteps {
 }
 
 /// A run and its possible continuations.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StepResponse {
     /// The run; absent while an initial value remains to be chosen.
     pub run: Option<Run>,
@@ -81,8 +82,8 @@ pub struct StepResponse {
 }
 
 /// An enabled step. If many steps are enabled, their changes are omitted.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Move {
     /// The step.
     #[serde(flatten)]
@@ -94,7 +95,8 @@ pub struct Move {
 }
 
 /// A trace with animated pictures.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Run {
     /// The trace, as `--trace` writes it.
     pub trace: Trace,
@@ -107,8 +109,8 @@ pub struct Run {
 }
 
 /// The part of a picture that shows a variable: the box of an agent for its control state, or else a row in that box.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct PaintedBox {
     /// The index into the trace's variables.
     pub variable: usize,
@@ -121,8 +123,8 @@ pub struct PaintedBox {
 }
 
 /// The highlights of one state of a run.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Frame {
     /// The picture keys of the step that led to this state.
     pub keys: Vec<String>,

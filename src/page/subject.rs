@@ -12,7 +12,6 @@ use paramcheck_interface::{
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::SourceFile;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Languages, at_most};
@@ -25,7 +24,8 @@ const MAX_DIAGNOSTICS: usize = 200;
 const MAX_SIZE: usize = 1_000;
 
 /// The source text of a model, with its settings.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ModelText {
     /// The file name. The server does not open this file.
@@ -47,7 +47,8 @@ impl ModelText {
 }
 
 /// An instance of a parameterized model. The default is a small instance that shows the model's structure.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct InstanceChoice {
     /// The number of components. A balanced instance of this size is used.
@@ -85,7 +86,8 @@ pub(super) fn per_type(counts: &BTreeMap<String, usize>) -> Result<Selection, Fa
 }
 
 /// A request that consists of a model.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ModelRequest {
     /// The model.
@@ -93,7 +95,8 @@ pub struct ModelRequest {
 }
 
 /// An overview of a model.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Overview {
     /// The name of the model's language.
     pub language: &'static str,
@@ -122,8 +125,8 @@ pub struct Overview {
 }
 
 /// An option of a language.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct OfferedOption {
     /// The name.
     pub name: &'static str,
@@ -134,7 +137,8 @@ pub struct OfferedOption {
 }
 
 /// The request of the call `draw`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DrawRequest {
     /// The model.
@@ -145,8 +149,8 @@ pub struct DrawRequest {
 }
 
 /// The pictures of a model in its initial state.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Drawing {
     /// The number of components, if an instance is drawn.
     pub size: Option<usize>,

@@ -9,4 +9,5 @@ mod hostile;
 mod proofs;
 #[cfg(feature = "thorough")]
 mod runs;
+#[cfg(feature = "schema")]
 mod schema;

@@ -1,6 +1,6 @@
 //! Generates `docs/json.schema.json` from the Rust types, and `web/src/api.ts` from the schema.
 //!
-//! `PARAMCHECK_UPDATE=1 cargo test page::schema` rewrites both files.
+//! `PARAMCHECK_UPDATE=1 cargo test -F schema page::schema` rewrites both files.
 
 use std::path::Path;
 use std::{env, fs};
@@ -129,7 +129,7 @@ fn the_generated_files_are_current() {
     for (name, text) in [("docs/json.schema.json", format!("{schema:#}\n")), ("web/src/api.ts", types)] {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
         if fs::read_to_string(&path).unwrap() != text {
-            let advice = "run `PARAMCHECK_UPDATE=1 cargo test page::schema`";
+            let advice = "run `PARAMCHECK_UPDATE=1 cargo test -F schema page::schema`";
             assert!(env::var_os("PARAMCHECK_UPDATE").is_some(), "{name} is stale: {advice}");
             fs::write(path, text).unwrap();
         }

@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::{CheckResult, Detail, Extent, Failure, Model, Options, Picture, Unknown, Verdict};
@@ -103,7 +102,8 @@ pub enum Bounds {
 }
 
 /// The result of [`Family::instances`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Instances {
     /// The number of instances of each size, in ascending order of size.
     pub counts: Vec<SizeCount>,
@@ -114,8 +114,8 @@ pub struct Instances {
 }
 
 /// Statistics for the instances of one size.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct SizeCount {
     /// The number of components.
     pub size: usize,
@@ -126,8 +126,8 @@ pub struct SizeCount {
 }
 
 /// An instance of a parameterized model.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct ListedInstance {
     /// The rewriting tree, as accepted by `--tree`.
     pub instance: String,
@@ -147,7 +147,8 @@ pub enum Certified {
 }
 
 /// The explanation of a result in terms of the model.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Explanation {
     /// The instance used to illustrate the invariants.
     pub instance: Option<String>,
@@ -162,8 +163,8 @@ pub struct Explanation {
 }
 
 /// A family of invariants.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Invariant {
     /// The kind of invariant, such as `trap`.
     pub kind: String,
@@ -176,8 +177,8 @@ pub struct Invariant {
 }
 
 /// One invariant of an instance.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct InvariantMember {
     /// The local states that the invariant counts, such as `Node#1 busy`.
     pub places: Vec<String>,
@@ -189,7 +190,8 @@ pub struct InvariantMember {
 }
 
 /// A comparison of verdicts for all sizes with the exhaustive exploration of small instances.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Crosscheck {
     /// The sizes that were explored completely, in ascending order.
     pub sizes: Vec<SizeCount>,
@@ -206,8 +208,8 @@ pub struct Crosscheck {
 }
 
 /// A comparison of translations that proofs trust with their source, state by state.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Validation {
     /// Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck.
     pub agrees: Option<bool>,
@@ -216,8 +218,8 @@ pub struct Validation {
 }
 
 /// A comparison of one verdict for all sizes with exhaustive exploration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Comparison {
     /// The property's name.
     pub property: String,
@@ -237,8 +239,8 @@ pub struct Comparison {
 }
 
 /// The verdict of one engine for all sizes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct ProverVerdict {
     /// The engine's name.
     pub engine: String,
@@ -249,8 +251,8 @@ pub struct ProverVerdict {
 }
 
 /// The verdicts of one engine on the sequential emulation of the explored instances, for one property.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Emulated {
     /// The engine's name, or `emulation` for the default choice of built-in engines.
     pub engine: String,

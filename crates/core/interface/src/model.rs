@@ -5,7 +5,6 @@ use std::time::Duration;
 use paramcheck_base::limits::Budget;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::{SourceFile, Span};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::result::milliseconds;
@@ -138,7 +137,8 @@ pub struct Summary {
 }
 
 /// A property of a model.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Property {
     /// The name, unique within the model.
     #[serde(rename = "property")]
@@ -171,9 +171,9 @@ impl Property {
 }
 
 /// The kind of a property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum Kind {
     /// An error condition, such as deadlock. The property holds if no reachable state satisfies it.
     Error,
@@ -202,7 +202,8 @@ pub enum Inclusion {
 }
 
 /// The size of the reachable state space of one system.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StateSpace {
     /// The system that was explored.
     pub scope: Scope,
@@ -220,7 +221,7 @@ pub struct StateSpace {
     pub details: Vec<Detail>,
     /// The elapsed time.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
-    #[schemars(with = "f64")]
+    #[cfg_attr(feature = "schema", schemars(with = "f64"))]
     pub elapsed: Duration,
 }
 
@@ -254,7 +255,8 @@ pub struct About<'a> {
 }
 
 /// A picture for the web page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Picture {
     /// The name of the picture's kind, as in `architecture`.
     pub kind: String,

@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use paramcheck_base::limits::Stop;
 use paramcheck_text::diagnostic::Diagnostic;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::{Property, Settings, Trace};
 
 /// The result for one property.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CheckResult {
     /// The property.
     #[serde(flatten)]
@@ -34,7 +34,7 @@ pub struct CheckResult {
     pub details: Vec<Detail>,
     /// The elapsed time. The driver fills in this field if the engine leaves it at zero.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
-    #[schemars(with = "f64")]
+    #[cfg_attr(feature = "schema", schemars(with = "f64"))]
     pub elapsed: Duration,
     /// Warnings about the model that were found while checking it.
     #[serde(skip)]
@@ -93,7 +93,8 @@ impl CheckResult {
 }
 
 /// A verdict with its evidence.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "verdict", rename_all = "kebab-case")]
 pub enum Status {
     /// The property holds.
@@ -132,7 +133,8 @@ impl From<Unknown> for Status {
 }
 
 /// A verdict without its evidence.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
     /// The property holds.
@@ -155,7 +157,8 @@ impl Verdict {
 }
 
 /// The systems and runs that a result covers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Scope {
     /// The systems that are covered.
     #[serde(flatten)]
@@ -178,8 +181,8 @@ pub struct Scope {
 }
 
 /// The values of an infinite type that a result covers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Bound {
     /// The name of the type.
     pub name: String,
@@ -202,9 +205,9 @@ impl fmt::Display for Bound {
 }
 
 /// The values that a result covers, of those symbolic parameters that the settings do not fix.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum Symbolic {
     /// All values that satisfy the assumptions.
     All {
@@ -221,9 +224,9 @@ pub enum Symbolic {
 }
 
 /// An assumption about the runs of a model that has been neither proved nor refuted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum Assumption {
     /// No unbounded integer overflows 64 bits.
     NoOverflow,
@@ -248,7 +251,8 @@ impl Scope {
 }
 
 /// The systems that a result covers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum Extent {
     /// All instances of a parameterized model.
@@ -276,8 +280,8 @@ pub enum Extent {
 }
 
 /// The evidence that a property holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Proof {
     /// The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`.
     pub method: String,
@@ -295,9 +299,9 @@ impl Proof {
 }
 
 /// The independent check of a proof.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum CheckedBy {
     /// The certificate checker has accepted the proof's certificate.
     Certificate,
@@ -314,7 +318,8 @@ pub enum CheckedBy {
 }
 
 /// The reason for an unknown verdict.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Unknown {
     /// The machine-readable reason.
     pub reason: Reason,
@@ -353,9 +358,9 @@ impl From<Stop> for Unknown {
 }
 
 /// The machine-readable reason for an unknown verdict.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum Reason {
     /// The time limit was reached.
     TimeLimit,
@@ -389,8 +394,8 @@ impl Reason {
 }
 
 /// The outcome of one engine.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct EngineRun {
     /// The engine's name.
     pub engine: String,
@@ -400,12 +405,13 @@ pub struct EngineRun {
     pub unknown: Option<Unknown>,
     /// The elapsed time.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
-    #[schemars(with = "f64")]
+    #[cfg_attr(feature = "schema", schemars(with = "f64"))]
     pub elapsed: Duration,
 }
 
 /// A suggestion for what to try next.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Advice {
     /// The suggestion.
     pub text: String,
@@ -416,7 +422,8 @@ pub struct Advice {
 
 /// An engine-specific or language-specific result. All details are printed in the same way, and no code
 /// branches on them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Detail {
     /// A short label in kebab case, as in `dropped-interactions`.
     pub key: &'static str,

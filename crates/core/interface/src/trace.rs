@@ -4,14 +4,14 @@ use std::fmt;
 use std::sync::Arc;
 
 use paramcheck_text::source::Span;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Property, Settings};
 
 /// A recorded run: a sequence of events, each with its changes to named variables. A trace contains
 /// everything that is needed to replay it on the model.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Trace {
     /// The model's language.
     pub language: String,
@@ -64,8 +64,8 @@ impl Trace {
 }
 
 /// A named part of a state.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Variable {
     /// The agent or component that owns the variable, such as `Phil#1`; empty for a global variable.
     pub agent: String,
@@ -104,7 +104,8 @@ impl fmt::Display for Variable {
 }
 
 /// The value of a variable.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum Value {
     /// A Boolean.
@@ -126,7 +127,8 @@ impl fmt::Display for Value {
 }
 
 /// A step of a trace.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Step {
     /// The action and its participants.
     #[serde(flatten)]
@@ -148,8 +150,8 @@ impl Step {
 }
 
 /// The new value of a variable.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Change {
     /// The index into the trace's variables.
     pub variable: usize,
@@ -158,7 +160,8 @@ pub struct Change {
 }
 
 /// The observable part of a step.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Event {
     /// A one-line description of the step and its participants, such as `out(Node#1) in(Node#2)` or
     /// `sensor: warn *() -> ann`.
@@ -187,8 +190,8 @@ impl PartialEq for Event {
 }
 
 /// An agent that takes part in a step.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(inline)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Participant {
     /// The agent, as in [`Variable::agent`].
     pub agent: String,
@@ -213,9 +216,9 @@ pub enum Form {
 }
 
 /// The behavior of a run after its last step.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-#[schemars(inline)]
 pub enum End {
     /// The trace is a finite prefix, and the rest of the run is unspecified.
     Open,
