@@ -115,28 +115,6 @@ impl Tracks {
         String::new()
     }
 
-    /// The sets that describe `tree` and `marking`, which must fit `system`.
-    pub fn encode(&self, system: &System, tree: &RewritingTree, marking: &TreeMarking) -> Witness {
-        let mut paths: Vec<NodePath> = vec![NodePath::new(); tree.nodes.len()];
-        let mut witness = Witness::new();
-        for (number, node) in tree.nodes.iter().enumerate() {
-            let path = paths[number].clone();
-            for (position, &child) in (1..).zip(&node.children) {
-                paths[child] = [&path[..], &[position]].concat();
-            }
-            let mut sets: Vec<SetVariable> = self.label(node.rule).into_iter().collect();
-            sets.extend(marking[number].iter().enumerate().map(|(j, state)| self.marking[j][state.index()]));
-            let atoms = system.rules[node.rule].instance_atoms();
-            for (j, (atom, state)) in atoms.zip(&node.initial).enumerate() {
-                if atom.initial.len() > 1 {
-                    sets.extend(self.choices[j][state.index()]);
-                }
-            }
-            witness.insert(path, sets);
-        }
-        witness
-    }
-
     /// Decodes the tree and marking that the sets describe. The sets are not trusted, but checking that the
     /// rules fit together is left to `check_tree` of the crate `unfolding`.
     ///

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_rules::component::StateId;
@@ -19,7 +19,7 @@ use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::evaluate::{Domain, Valuation, evaluate};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
-use paramcheck_rewriting_wsks::tracks::{NodePath, Places};
+use paramcheck_rewriting_wsks::tracks::{NodePath, Places, Witness};
 use paramcheck_test_support::random::Random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
@@ -94,10 +94,24 @@ impl<'a> Subject<'a> {
     /// The valuation of the variables that encode the tree and the marking.
     fn valuation(&self, marking: &Marking) -> Valuation {
         // Group by node. The components of a node are in the order of its atoms.
-        let mut by_node = vec![Vec::new(); self.tree.nodes.len()];
+        let mut by_node: Vec<Vec<StateId>> = vec![Vec::new(); self.tree.nodes.len()];
         let components = self.net.components().iter().zip(marking);
         components.for_each(|(component, &state)| by_node[component.node].push(state));
-        Valuation::from(&self.encoder.tracks.encode(self.system, &self.tree, &by_node))
+
+        let tracks = &self.encoder.tracks;
+        let mut witness = Witness::new();
+        for (node, path, states) in izip!(&self.tree.nodes, &self.paths, by_node) {
+            let mut sets = Vec::from_iter(tracks.label(node.rule));
+            sets.extend(states.iter().enumerate().map(|(j, state)| tracks.marking[j][state.index()]));
+            let atoms = self.system.rules[node.rule].instance_atoms();
+            for (j, (atom, state)) in atoms.zip(&node.initial).enumerate() {
+                if atom.initial.len() > 1 {
+                    sets.extend(tracks.choices[j][state.index()]);
+                }
+            }
+            witness.insert(path.clone(), sets);
+        }
+        Valuation::from(&witness)
     }
 
     fn random_marking(&self, rng: &mut Random) -> Marking {
