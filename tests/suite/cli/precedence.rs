@@ -6,8 +6,7 @@ use std::path::Path;
 use itertools::Itertools;
 use paramcheck_base::random::Random;
 use paramcheck_ccs::syntax::Language::Ccs;
-use paramcheck_ccs::syntax::parser::parse;
-use paramcheck_ccs::syntax::print::print;
+use paramcheck_ccs::syntax::load;
 use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::{Session, output, program};
 
@@ -208,9 +207,9 @@ fn random_formula(random: &mut Random, depth: usize, binary: &[&str]) -> String 
 /// Removes parentheses for as long as our parser accepts the text and reads the same formula.
 fn minimized(formula: &str) -> String {
     let read = |tokens: &[&str]| {
-        let parsed =
-            parse(&format!("check p = ltl {};", Lasso::fixed().spelled(&tokens.join(" "), "ccs")), Ccs);
-        parsed.diagnostics.is_empty().then(|| print(&parsed.model))
+        let formula = Lasso::fixed().spelled(&tokens.join(" "), "ccs");
+        let system = load(&format!("system a.b.c.0; check p = ltl {formula};"), Ccs).system?;
+        system.checks.iter().find(|check| check.name == "p").map(|check| check.goal.clone())
     };
     let mut tokens = formula.split(' ').collect_vec();
     let meaning = Some(read(&tokens).expect(formula));

@@ -1,8 +1,8 @@
 //! Two process languages: CCS with the parallel operator of CSP (`.ccs`), and choreographies (`.chor`).
 //!
 //! [`parser::parse`] builds a syntax tree from source text, and [`lower::lower`] turns the tree into a
-//! resolved [`System`](model::System) or diagnostics. [`load`] does both. [`print`](mod@print)
-//! turns a tree back into text. Both languages are lowered to the same terms: a
+//! resolved [`System`](model::System) or diagnostics. [`load`] does both.
+//! Both languages are lowered to the same terms: a
 //! choreography becomes the parallel composition of its peers, each obtained by natural projection.
 //! [`semantics`](crate::semantics) is the reference semantics: it builds labeled transition systems, and
 //! evaluates the atoms of properties.
@@ -33,7 +33,7 @@ pub mod codes;
 pub mod lower;
 pub mod model;
 pub mod parser;
-pub mod print;
+pub(crate) mod print;
 pub mod show;
 pub(crate) mod vocabulary;
 pub(crate) mod workbench;

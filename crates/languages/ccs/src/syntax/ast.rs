@@ -43,8 +43,6 @@ impl Item {
 /// `NAME = P;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
-    /// Whether the word `agent` precedes the name.
-    pub(crate) has_keyword: bool,
     /// The name of the constant.
     pub name: Ident,
     /// The process that the constant denotes.

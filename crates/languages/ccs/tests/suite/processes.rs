@@ -82,18 +82,6 @@ fn the_corpus_has_the_right_sizes() {
     }
 }
 
-/// The debug text of a syntax tree, without its spans.
-fn without_spans(model: &paramcheck_ccs::syntax::ast::Model) -> String {
-    // A span prints as `Span { … }` with two numbers inside.
-    let text = format!("{model:?}");
-    let mut parts = text.split("Span { ");
-    let mut result = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        result.push_str(part.split_once(" }").map_or("", |(_, rest)| rest));
-    }
-    result
-}
-
 /// The verdict on a property, as spelled in `expected.toml`, and the length of a finite counterexample.
 fn verdict(name: &str, text: &str, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
     let result = reference(&*scheduled(text, language_of(Path::new(name)), schedule), &check.name);

@@ -78,10 +78,7 @@ fn declaration(keyword: Input<'_>) -> ParseResult<'_, Item> {
     }
     if keyword.at_word("agent") {
         let (rest, definition) = definition(name)?;
-        return Ok((
-            rest,
-            Item::Definition(Definition { has_keyword: true, span: start.to(definition.span), ..definition }),
-        ));
+        return Ok((rest, Item::Definition(Definition { span: start.to(definition.span), ..definition })));
     }
     let (rest, members) = action_names(equal.advance())?;
     let span = rest.span_from(start);
@@ -109,7 +106,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     let (input, body) = process(input.advance().advance())?;
     let span = input.span_from(name.span);
     let (input, ()) = semicolon(input)?;
-    Ok((input, Definition { has_keyword: false, name, body, span }))
+    Ok((input, Definition { name, body, span }))
 }
 
 /// Parses `check NAME = …;` or `check deadlock;`.

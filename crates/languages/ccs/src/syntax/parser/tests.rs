@@ -1,11 +1,49 @@
 //! Tests of the parser: accepted syntax, operator precedence and error recovery.
 
+use paramcheck_test_support::models::ccs::Generator;
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 use pretty_assertions::assert_eq;
 
 use super::{MAX_DEPTH, parse};
 use crate::syntax::Language::{self, Ccs, Chor};
-use crate::syntax::print::print;
+use crate::syntax::ast::{CheckItem, Goal, Item, Model};
+use crate::syntax::load;
+use crate::syntax::print::process;
+
+/// Returns the canonical text of a tree, with one item per line.
+fn print(model: &Model) -> String {
+    let line = |item: &Item| match item {
+        Item::Definition(definition) => {
+            format!("{} = {};\n", definition.name.text, process(&definition.body))
+        }
+        Item::System(system) => format!("system {};\n", process(&system.body)),
+        Item::Check(CheckItem { name: None, .. }) => "check deadlock;\n".to_owned(),
+        Item::Check(CheckItem { name: Some(name), goal, .. }) => {
+            let goal = match goal {
+                Goal::Deadlock => "deadlock".to_owned(),
+                Goal::Always(formula) => format!("always {formula}"),
+                Goal::Eventually(formula) => format!("eventually {formula}"),
+                Goal::Ltl(formula) => format!("ltl {formula}"),
+                _ => panic!("no test prints {goal:?}"),
+            };
+            format!("check {} = {goal};\n", name.text)
+        }
+        Item::Set(set) => panic!("no test prints {set:?}"),
+    };
+    model.items.iter().map(line).collect()
+}
+
+/// The debug text of a syntax tree, without its spans.
+fn without_spans(model: &Model) -> String {
+    // A span prints as `Span { … }` with two numbers inside.
+    let text = format!("{model:?}");
+    let mut parts = text.split("Span { ");
+    let mut result = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        result.push_str(part.split_once(" }").map_or("", |(_, rest)| rest));
+    }
+    result
+}
 
 /// Returns the codes of the diagnostics for `text`.
 fn codes(text: &str, language: Language) -> Vec<&'static str> {
@@ -25,6 +63,28 @@ fn read(text: &str, language: Language) -> String {
 fn assert_parses_as(text: &str, explicit: &str, language: Language) {
     let read = |text: &str| read(&format!("system {text};"), language);
     assert_eq!(read(text), read(explicit), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
+fn printing_and_reading_are_inverse() {
+    for seed in 0..500 {
+        let (text, language) = match seed % 3 {
+            2 => (format!("system {};", Generator::new(seed).choreography(5)), Chor),
+            _ => (Generator::new(seed).file(), Ccs),
+        };
+        let parsed = parse(&text, language);
+        assert_eq!(parsed.diagnostics, [], "{text}");
+        let printed = print(&parsed.model);
+        let again = parse(&printed, language);
+        assert_eq!(again.diagnostics, [], "{printed}");
+        assert_eq!(without_spans(&again.model), without_spans(&parsed.model), "{text}\n{printed}");
+        assert_eq!(print(&again.model), printed);
+        // The parentheses removed were redundant.
+        let one = load(&text, language);
+        let other = load(&printed, language);
+        assert_eq!(one.system.map(|system| system.terms), other.system.map(|system| system.terms));
+    }
 }
 
 #[test]

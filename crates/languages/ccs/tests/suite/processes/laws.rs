@@ -1,4 +1,4 @@
-//! Tests on random processes: algebraic laws up to strong bisimilarity, printing and parsing, and comparison
+//! Tests on random processes: algebraic laws up to strong bisimilarity, and comparison
 //! with a naive partition refinement.
 
 use std::collections::BTreeMap;
@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use paramcheck_base::limits::Budget;
 use paramcheck_ccs::semantics::explore::explore;
 use paramcheck_ccs::syntax::Language::{Ccs, Chor};
-use paramcheck_ccs::syntax::print::print;
-use paramcheck_ccs::syntax::{Language, load, parser};
+use paramcheck_ccs::syntax::{Language, load};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_reference::lts::Lts;
 use paramcheck_test_support::models::ccs::Generator;
@@ -130,30 +129,5 @@ fn refinement_agrees_with_a_naive_one() {
             minimize_with_termination(&quotient, &Budget::unlimited()).unwrap().lts.states(),
             quotient.states()
         );
-    }
-}
-
-#[test]
-fn printing_and_reading_are_inverse() {
-    for seed in 0..500 {
-        let (text, language) = match seed % 3 {
-            2 => (format!("system {};", Generator::new(seed).choreography(5)), Chor),
-            _ => (Generator::new(seed).file(), Ccs),
-        };
-        let parsed = parser::parse(&text, language);
-        assert_eq!(parsed.diagnostics, [], "{text}");
-        let printed = print(&parsed.model);
-        let again = parser::parse(&printed, language);
-        assert_eq!(again.diagnostics, [], "{printed}");
-        assert_eq!(
-            super::without_spans(&again.model),
-            super::without_spans(&parsed.model),
-            "{text}\n{printed}"
-        );
-        assert_eq!(print(&again.model), printed);
-        // The parentheses removed were redundant.
-        let one = load(&text, language);
-        let other = load(&printed, language);
-        assert_eq!(one.system.map(|system| system.terms), other.system.map(|system| system.terms));
     }
 }
