@@ -5,7 +5,6 @@ use std::hash::Hash;
 use std::ops::ControlFlow;
 
 use indexmap::IndexSet;
-use paramcheck_temporal::system::{End, Run};
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 /// Values, numbered in the order of their insertion.
@@ -155,28 +154,5 @@ impl<S, L> Graph<S, L> {
             .zip(&self.transitions)
             .flat_map(|(source, outgoing)| outgoing.iter().map(move |(_, to)| (source, *to as u32)));
         paramcheck_base::graph::reaching(is_goal.to_vec(), edges)
-    }
-
-    /// Returns the states and labels of a run given by state numbers and transition indices, or `None` if it
-    /// is not a run of this graph.
-    pub fn follow(&self, run: &Run<usize, usize>) -> Option<Run<&S, &L>> {
-        let after_last = match run.end {
-            End::Loop(from) => Some(run.positions.get(from)?.0),
-            End::Stops | End::Open => None,
-        };
-        let targets = run.positions.iter().skip(1).map(|(state, _)| Some(*state)).chain([after_last]);
-        let mut positions = Vec::new();
-        for ((state, step), target) in run.positions.iter().zip(targets) {
-            let transitions = self.transitions.get(*state)?;
-            let label = match (step, target) {
-                (Some(step), Some(target)) => {
-                    Some(&transitions.get(*step).filter(|transition| transition.1 == target)?.0)
-                }
-                (None, None) if run.end == End::Open || transitions.is_empty() => None,
-                _ => return None,
-            };
-            positions.push((&self.states[*state], label));
-        }
-        (run.positions.first()?.0 < self.initial).then_some(Run { positions, end: run.end })
     }
 }

@@ -14,6 +14,29 @@ use crate::kripke::{Extent, Kripke, Step};
 const KINDS: [Kind; 4] = [Kind::State, Kind::State, Kind::Step, Kind::Last];
 const MAX_LENGTH: usize = 5;
 
+/// Returns the states and labels of a run given by state numbers and transition indices, or `None` if it
+/// is not a run of `graph`.
+fn follow<'a, S, L>(graph: &'a Graph<S, L>, run: &Run<usize, usize>) -> Option<Run<&'a S, &'a L>> {
+    let after_last = match run.end {
+        End::Loop(from) => Some(run.positions.get(from)?.0),
+        End::Stops | End::Open => None,
+    };
+    let targets = run.positions.iter().skip(1).map(|(state, _)| Some(*state)).chain([after_last]);
+    let mut positions = Vec::new();
+    for ((state, step), target) in run.positions.iter().zip(targets) {
+        let transitions = graph.transitions.get(*state)?;
+        let label = match (step, target) {
+            (Some(step), Some(target)) => {
+                Some(&transitions.get(*step).filter(|transition| transition.1 == target)?.0)
+            }
+            (None, None) if run.end == End::Open || transitions.is_empty() => None,
+            _ => return None,
+        };
+        positions.push((&graph.states[*state], label));
+    }
+    (run.positions.first()?.0 < graph.initial).then_some(Run { positions, end: run.end })
+}
+
 fn atom(number: u32) -> Formula<Atom> {
     Formula::Atom(Atom(number))
 }
@@ -102,7 +125,7 @@ impl Sample {
                 }
             }
         }
-        runs.retain(|run| self.graph.follow(run).is_some());
+        runs.retain(|run| follow(&self.graph, run).is_some());
         runs
     }
 
@@ -122,7 +145,7 @@ impl Sample {
     }
 
     fn is_counterexample(&self, formula: &Formula<Atom>, run: &Run<usize, usize>) -> bool {
-        let positions = self.graph.follow(run).unwrap().positions.into_iter();
+        let positions = follow(&self.graph, run).unwrap().positions.into_iter();
         let positions =
             positions.map(|(state, label)| (vec![state.1], label.map(|label| vec![label.0]))).collect();
         self.is_fair(run) && self.alphabet.value(formula, &Run { positions, end: run.end }) == Some(false)

@@ -113,7 +113,11 @@ fn lasso(random: &mut Random, space: &Space) -> Run<usize, usize> {
 }
 
 fn satisfies(system: &System, space: &Space, spec: &Spec, run: &Run<usize, usize>) -> Option<bool> {
-    value(system, spec, &space.follow(run).expect("a run")).unwrap()
+    let positions = run
+        .positions
+        .iter()
+        .map(|&(state, step)| (&space.states[state], step.map(|step| &space.transitions[state][step].0)));
+    value(system, spec, &Run { positions: positions.collect(), end: run.end }).unwrap()
 }
 
 #[test]
