@@ -19,8 +19,10 @@ const MAX_INCIDENTAL_STATES: usize = 20_000;
 const MAX_INCIDENTAL_WORK: u64 = 1 << 14;
 /// The maximum number of states that are searched for a runtime error if a variable grows. A counter of 16 bits overflows in fewer.
 const MAX_GROWTH_STATES: usize = 40_000;
-/// The length of the runs that must have no runtime error even then.
+/// The length of the runs that are searched even then.
 const EARLY_STEPS: usize = 12;
+/// The maximum number of states of these runs that are searched. A swarm can have this many initial states.
+const MAX_EARLY_STATES: usize = 1_000_000;
 
 /// The searches of one call.
 struct Searches<'a> {
@@ -194,11 +196,16 @@ impl<'a> Searches<'a> {
         if assumption == Assumption::NoLaterError {
             assert!(self.limits.depth.is_none(), "bounded runs are searched completely");
             self.limits.depth = Some(EARLY_STEPS);
-            let early = self.search_for_faults(self.limits.max_states);
+            let early = self.search_for_faults(self.limits.max_states.min(MAX_EARLY_STATES));
             self.limits.depth = None;
 
             let early = early?;
-            if early.reason() != Some(Reason::Bounded) {
+            let is_finished = match early.reason() {
+                Some(Reason::Bounded) => true,
+                Some(Reason::StateLimit) => self.limits.max_states >= MAX_EARLY_STATES,
+                _ => false,
+            };
+            if !is_finished {
                 return Ok(early);
             }
         }
