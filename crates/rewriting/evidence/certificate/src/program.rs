@@ -33,12 +33,12 @@ Checks that a certificate proves a property of a model
 
 Usage: paramcheck-certify MODEL CERTIFICATE [NAME=VALUE]... [-p PROPERTY] [--fairness WHICH] [--show-system]
 
-  MODEL          the model that the certificate is about
+  MODEL          the rewriting system; for other languages, use `paramcheck certify`
   CERTIFICATE    a file written by `paramcheck --certificate`
   NAME=VALUE     the value of a constant or a parameter
   -p             the property that it must prove: a name, or a definition such as 'two = #busy >= 2'
   --fairness     the fairness assumption for liveness: as-written (the default), none, weak or strong
-  --show-system  print the lowered component types and rules, before the verdict
+  --show-system  print the lowered component types and rules; it omits variables and the steps that use them
   --help         print this help
   --version      print the version
 
@@ -94,6 +94,9 @@ fn arguments(words: Vec<OsString>) -> Result<Arguments, String> {
             Some("--show-system") => arguments.shows_system = true,
             Some("-p" | "--property") if arguments.property.is_none() => arguments.property = Some(value()?),
             Some("--fairness") => arguments.fairness = strength(&value()?)?,
+            Some(option) if option.starts_with('-') => {
+                return Err(format!("error: unexpected option `{}`\n\n{HELP}", escape(option)));
+            }
             text => match text.and_then(assignment) {
                 Some((name, value)) => {
                     arguments.values.insert(name.to_owned(), value);

@@ -35,7 +35,7 @@ pub enum Rejection {
     },
     /// Neither the model nor the user has defined the property with this name.
     #[error(
-        "the certificate is about `{0}`, which the model does not define; a property from the command line needs `-p '{0} = ...'` again"
+        "the certificate is about `{0}`, which the model does not define; a property from the command line needs its whole definition again, after `-p`"
     )]
     UndefinedProperty(String),
     /// The kind of proof does not apply to the model or the property, for this reason.

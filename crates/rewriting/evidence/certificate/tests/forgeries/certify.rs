@@ -177,6 +177,9 @@ fn help_and_version() {
     assert!(code == 0 && help.contains("Usage: paramcheck-certify MODEL CERTIFICATE"), "{help}");
     assert_eq!(with(&["--version"]).1, format!("paramcheck-certify {}\n", env!("CARGO_PKG_VERSION")));
     assert_eq!(with(&[]), (2, String::new(), help));
+
+    let (code, _, error) = with(&["--error", "deadlock"]);
+    assert!(code == 2 && error.starts_with("error: unexpected option `--error`"), "{error}");
 }
 
 /// The argument must not be ignored, or a certificate for any property would be accepted.
