@@ -84,7 +84,10 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
     if let Some(shortest) = notes["shortest"].as_u64() {
         let steps = found.steps.unwrap() as u64;
         let may_be_longer = result.remarks.iter().any(|remark| remark.contains("shorter counterexample"));
-        assert!(steps == shortest || steps > shortest && may_be_longer, "{name}: {steps} steps");
+        assert!(
+            steps == shortest || steps > shortest && may_be_longer,
+            "{name}: expected {shortest} steps, found {steps}"
+        );
     }
     let is_liveness = !notes["truth-up-to"].is_null();
     if is_liveness && outcome.or.is_none() {
@@ -100,14 +103,15 @@ fn conforms(entry: &Entry) {
     let case = &entry.case;
     let Findings { diagnostics, results, facts } = run(entry);
     for (key, expected) in &case.configuration.facts {
-        assert_eq!(facts.get(key), Some(expected), "{name}: {key}");
+        assert_eq!(facts.get(key), Some(expected), "{name}: the found and the expected {key} differ");
     }
     assert_eq!(diagnostics.iter().any(Diagnostic::is_error), entry.is_rejected(), "{name}: {diagnostics:?}");
     compare_diagnostics(entry, &diagnostics);
     let listed = case.results.iter().sorted_by_key(|result| &result.property).collect_vec();
     let found = results.iter().sorted_by_key(|result| &result.property.name).collect_vec();
     let names = found.iter().map(|result| &result.property.name).collect_vec();
-    assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
+    let listed_names = listed.iter().map(|result| &result.property).collect_vec();
+    assert_eq!(names, listed_names, "{name}: list each property of the model, or mark the case as partial");
     for (result, expectation) in found.into_iter().zip(listed) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));

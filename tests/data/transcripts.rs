@@ -37,7 +37,7 @@ pub(crate) fn tests() -> Vec<Test> {
     let mut commands = 0;
     for page in project_files().into_iter().filter(|path| path.ends_with(".md")) {
         let lines = lines_of(&page);
-        let calls = calls(&lines);
+        let calls = calls(&page, &lines);
         commands += calls.len();
 
         if calls.iter().any(|call| call.needs == Needs::OtherPrograms) {
@@ -68,13 +68,19 @@ struct Call {
     output: Range<usize>,
 }
 
-fn calls(lines: &[String]) -> Vec<Call> {
+fn calls(page: &str, lines: &[String]) -> Vec<Call> {
     let mut calls = Vec::<Call>::new();
     let mut is_console = false;
     let mut is_open = false;
     let mut needs = Needs::Shell;
     for (number, line) in lines.iter().enumerate() {
         let next = number + 1;
+        if line.trim() == "```console" {
+            assert_eq!(line, "```console", "{page}:{next}: the fence must have no spaces around it");
+            let has_command = lines.get(next).is_some_and(|first| first.starts_with("$ "));
+            assert!(has_command, "{page}:{next}: a console block must start with `$ COMMAND`");
+        }
+
         match (line.strip_prefix("$ "), calls.last_mut()) {
             _ if line.starts_with("```") => {
                 is_console = line == "```console";
@@ -195,7 +201,7 @@ fn differences(page: &str, needs: Needs) -> Vec<(Call, Vec<String>)> {
     let lines = lines_of(page);
     let mut found = Vec::new();
     let mut next_line = 0;
-    for call in calls(&lines) {
+    for call in calls(page, &lines) {
         apply_edits(&lines[next_line..call.output.start], &place);
         next_line = call.output.end;
         if call.needs == needs {

@@ -103,6 +103,13 @@ impl Section {
 pub(super) fn read(text: &str, comment: &str) -> Vec<Variant> {
     let mut sections = vec![Section::default()];
     for (number, line) in (1..).zip(text.lines()) {
+        for mark in ['~', '@'] {
+            assert!(
+                !line.contains(&format!("{comment} {mark}")),
+                "line {number}: remove the space before `{mark}`"
+            );
+        }
+
         let section = sections.last_mut().unwrap();
         if let Some(directive) = line.trim().strip_prefix(&format!("{comment}@")) {
             match directive.trim() {

@@ -7,6 +7,7 @@ use itertools::Itertools;
 use paramcheck_expected as expected;
 use paramcheck_expected::{Case, DIAGNOSTICS, Expectations};
 use paramcheck_interface::Language;
+use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
 use crate::root;
@@ -58,7 +59,9 @@ pub fn folders(top: &str) -> Vec<String> {
 /// The contents of the `expected.toml` in a folder such as `examples/rings`.
 pub fn expectations(folder: &str) -> Expectations {
     let source = read(&format!("{folder}/{}", expected::FILE_NAME));
-    expected::read(&source).unwrap_or_else(|problems| panic!("{}: {problems:#?}", source.name))
+    expected::read(&source).unwrap_or_else(|problems| {
+        panic!("{}", problems.iter().map(|problem| render(&source, problem)).join("\n"))
+    })
 }
 
 /// The entries of a folder, without its subfolders.
