@@ -265,7 +265,7 @@ scenario("a counterexample to induction is shown before the verdict", async (pag
   });
   await page.goto(server.address);
   await upload(page, "Open a file", "store.rws", read("tests/cases/rewriting/relational/sharded-store.rws"));
-  const header = page.locator(".property h2 button", { hasText: "is not preserved" }).first();
+  const header = page.locator(".property h2 button", { hasText: "a step violates" }).first();
   if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
   await see(page, ".induction mark", "→");
   await shoot(page, "protocol-early-induction");

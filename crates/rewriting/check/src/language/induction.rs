@@ -223,7 +223,7 @@ pub(super) fn detail(
     let problem = match step {
         None => "the invariants allow a deadlock".to_owned(),
         Some(Step { target: Err(_), .. }) => "the invariants allow a runtime error".to_owned(),
-        Some(_) => format!("`{}` is not preserved", claim.name),
+        Some(_) => format!("a step violates `{}`", claim.name),
     };
     Some(shown(&instance, claim.name, &problem, &rows, facts, Reachability::Unknown))
 }

@@ -257,7 +257,7 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
         Role::Adds(set) => format!("{} grows", set_name(monitor, set)),
         Role::Removes(set) => format!("{} shrinks", set_name(monitor, set)),
         Role::Violates(claim) => format!("a step violates the lemma that {}", statement(monitor, claim)),
-        Role::NotPreserved(name) => format!("the proof relies on `{name}`, which is not preserved"),
+        Role::NotPreserved(name) => format!("the proof relies on `{name}`, which a step violates"),
         Role::Blocks(_) => "no helpful action is known to be enabled".to_owned(),
     }
 }
