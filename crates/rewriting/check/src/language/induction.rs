@@ -67,13 +67,16 @@ impl Row {
     }
 
     fn json(&self) -> Value {
-        let cells = self
-            .cells
-            .iter()
-            .map(|Cell { before, after }| {
-let is_omitted = before.is_unchanged_element() && after.is_none();
-json!({ "name": before.name, "value": before.value, "after": after, "is_initial_element": is_omitted })});
-        json!({ "component": self.owner, "variables": cells.collect_vec() })
+        let mut cells = Vec::new();
+        for Cell { before, after } in &self.cells {
+            cells.push(json!({
+                "name": before.name,
+                "value": before.value,
+                "after": after,
+                "is_initial_element": before.is_unchanged_element() && after.is_none(),
+            }));
+        }
+        json!({ "component": self.owner, "variables": cells })
     }
 }
 

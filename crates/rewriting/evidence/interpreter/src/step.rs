@@ -222,7 +222,10 @@ impl<'a, 's> Steps<'a, 's> {
 
             let (beyond, within): (Vec<_>, Vec<_>) =
                 writes.into_iter().partition(|write| interpreter.exceeds_bounds(write));
-            let changes_nothing = |Write { place, effect }: &Write<'a>| matches!(effect, Effect::OneOf(values) if values.iter().all(|value| value == interpreter.read(place, self.state)));
+            let changes_nothing = |Write { place, effect }: &Write<'a>| {
+                let Effect::OneOf(values) = effect else { return false };
+                values.iter().all(|value| value == interpreter.read(place, self.state))
+            };
             if is_cut && !has_large_argument && beyond.iter().all(changes_nothing) {
                 step.optional_targets = interpreter.apply(&within, self.state, &label.arguments)?;
             }

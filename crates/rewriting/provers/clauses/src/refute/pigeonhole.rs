@@ -139,7 +139,10 @@ impl Refuter<'_> {
         let theory = self.theory();
         let sorts = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
         for (needed, sort) in needed.iter().cartesian_product(sorts) {
-            let weighs = |bound: &&Bound| matches!(&bound.subject, Subject::Threshold(atom, _) if theory.threshold(atom.field).weighs(sort));
+            let weighs = |bound: &&Bound| {
+                let Subject::Threshold(atom, _) = &bound.subject else { return false };
+                theory.threshold(atom.field).weighs(sort)
+            };
             let mut bounds = needed.iter().filter(weighs).cloned().collect_vec();
             if bounds.is_empty() {
                 continue;
