@@ -91,5 +91,5 @@ fn commands_define_the_property_if_the_model_does_not() {
 fn slow_a_large_instance_is_explored_further() {
     let options =
         ["--error", "stuck = deadlock & #Cell.empty >= 15", "--invariants", "trap", "--max-states", "5000"];
-    assert_eq!(follow("large-instance", FOLDED, &options), ["omit `--invariants`:", "check whether"]);
+    assert_eq!(follow("large-instance", FOLDED, &options), ["omit `--invariants`:", "check the"]);
 }
