@@ -12,7 +12,7 @@ const RING: &str = "examples/ring.rs";
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
 fn comparisons(run: &Run) -> Vec<Value> {
-    assert_eq!(run.code, 0, "{}", run.errors);
+    assert_eq!(run.code, 0, "{run:?}");
     let all = document_of("crosscheck", run, 0)["crosschecks"][0]["comparisons"].as_array().unwrap().clone();
     assert!(!all.is_empty());
     all
