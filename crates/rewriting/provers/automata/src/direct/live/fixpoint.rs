@@ -19,7 +19,7 @@ use super::conditions::Translator;
 use super::decide::{Chooser, Decision, Partial};
 use super::junction::{Junctions, leaf, position};
 use super::local::{Bits, Demand, Slot};
-use super::outline::{Group, Outline, Outlines, SlotIds};
+use super::outline::{Group, Outline, Outlines, Signature, SlotIds};
 use super::query::{LOOKUPS_PER_JOIN, Query, Setting};
 use crate::direct::Direct;
 use crate::direct::fixpoint::Origin;
@@ -29,6 +29,9 @@ use crate::intern::Numbered;
 use crate::outcome::Halt;
 use crate::summary::Site;
 use crate::tuning::batches::LIMIT_BATCH;
+
+/// The number of comparisons of signatures that cost about as much as one of configurations.
+const SIGNATURES_PER_LOOKUP: usize = 8;
 
 /// The abstraction of a partial limit, with its origin.
 #[derive(Clone)]
@@ -46,6 +49,12 @@ pub(super) struct Configuration {
     pub(super) size: u32,
 }
 
+/// A configuration in an antichain.
+struct Member {
+    configuration: usize,
+    signature: Signature,
+}
+
 /// The type and, if it is guessed, the state in the witness of each slot that two parts share.
 type Guesses = SmallVec<[(TypeId, Option<usize>); 2]>;
 
@@ -56,7 +65,7 @@ pub(super) struct Found {
     pub(super) elements: Numbered<Vec<u64>>,
     joined_elements: FxHashMap<(ProductionId, [u32; 2]), u32>,
     /// For each symbol and kin, the configurations that have not been dropped.
-    antichains: FxHashMap<(SymbolId, SmallVec<[u32; 4]>), Vec<usize>>,
+    antichains: FxHashMap<(SymbolId, SmallVec<[u32; 4]>), Vec<Member>>,
     /// The left and the right parts that have been joined with each other.
     met: FxHashMap<(ProductionId, Guesses), [Vec<usize>; 2]>,
     /// Configurations by their size.
@@ -350,24 +359,44 @@ impl<'q> Fixpoint<'q> {
             failing.push(configurations.len());
             configurations.push(new.clone());
         }
+
         let antichain = antichains.entry((new.symbol, self.outlines.kin(&new.outline))).or_default();
+        let signature = self.outlines.signature(&new.outline);
+        let mut lookups = 0;
         let mut covers = |one: &Configuration, other: &Configuration| {
+            lookups += 1;
             let mut words = elements.get(one.elements).iter().zip(elements.get(other.elements));
             self.outlines.covers(&one.outline, &other.outline) && words.all(|(one, other)| one & !other == 0)
         };
-        if let Some(position) = antichain.iter().position(|known| covers(&configurations[*known], &new)) {
+
+        let covering = antichain.iter().position(|known| {
+            known.signature.may_cover(&signature) && covers(&configurations[known.configuration], &new)
+        });
+        if let Some(position) = covering {
             // A configuration that covers one is likely to cover the next.
             antichain.swap(position, position / 2);
-            return self.query.spend(position / LOOKUPS_PER_JOIN);
+            return self.query.spend(comparison_cost(position, lookups - 1));
         }
-        self.query.spend(1 + 2 * antichain.len() / LOOKUPS_PER_JOIN)?;
-        antichain.retain(|&known| {
-            configurations[known].is_dropped = covers(&new, &configurations[known]);
-            !configurations[known].is_dropped
+
+        let pairs = 2 * antichain.len();
+        antichain.retain(|known| {
+            if !signature.may_cover(&known.signature) {
+                return true;
+            }
+            let known = &mut configurations[known.configuration];
+            known.is_dropped = covers(&new, known);
+            !known.is_dropped
         });
-        antichain.push(configurations.len());
+        self.query.spend(1 + comparison_cost(pairs, lookups))?;
+
+        antichain.push(Member { configuration: configurations.len(), signature });
         queue.push(Reverse((new.size, configurations.len())));
         configurations.push(new);
         Ok(())
     }
+}
+
+/// Returns the cost in joins of comparing a number of `pairs`, of which the signatures leave `lookups` open.
+fn comparison_cost(pairs: usize, lookups: usize) -> usize {
+    (lookups + (pairs - lookups) / SIGNATURES_PER_LOOKUP) / LOOKUPS_PER_JOIN
 }

@@ -89,6 +89,25 @@ impl Outline {
     }
 }
 
+/// The counts and requirements of an outline, hashed to bits. Comparing two signatures follows no pointer, and rules out
+/// most pairs of a large antichain.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Signature {
+    /// The assets that a group lacks, and the other features that it has.
+    obstacles: Bits,
+    requirements: u64,
+    offers: u64,
+}
+
+impl Signature {
+    /// A necessary condition for [`Outlines::covers`].
+    pub(super) fn may_cover(&self, other: &Signature) -> bool {
+        self.obstacles & !other.obstacles == 0
+            && self.requirements & !other.requirements == 0
+            && other.offers & !self.offers == 0
+    }
+}
+
 /// The interned parts of the outlines of one attempt.
 #[derive(Default)]
 pub(super) struct Outlines {
@@ -113,6 +132,22 @@ impl Outlines {
     /// Returns the part on which two outlines must agree to be compared.
     pub(super) fn kin(&self, outline: &Outline) -> SmallVec<[u32; 4]> {
         outline.slots.iter().map(|slot| self.slots.kin_of[*slot]).collect()
+    }
+
+    pub(super) fn signature(&self, outline: &Outline) -> Signature {
+        let mut signature = Signature::default();
+
+        let features = self.slots.features.values().len();
+        for (position, group) in outline.groups.iter().enumerate() {
+            let obstacles = group.counts.once ^ self.slots.assets;
+            signature.obstacles |= obstacles.rotate_left((position * features) as u32);
+        }
+
+        for &id in &outline.requirements {
+            let bits = if self.is_offer(id) { &mut signature.offers } else { &mut signature.requirements };
+            *bits |= 1 << (id % u64::BITS);
+        }
+        signature
     }
 
     /// For two outlines of the same kin, whether every context that completes `other` to a limit also completes `one`.
