@@ -55,11 +55,16 @@ impl Checked {
         }
     }
 
-    /// Returns the number of verdicts of `other` that this run lacks.
+    /// Returns the number of verdicts of `other` that this run lacks. Panics if the runs contradict each other.
     fn lost(&self, other: &Checked) -> usize {
-        let is_kept =
-            |wanted: &Value| self.results.iter().any(|result| result["property"] == wanted["property"]);
-        other.results.iter().filter(|result| !is_kept(result)).count()
+        let mut lost = 0;
+        for wanted in &other.results {
+            match self.results.iter().find(|result| result["property"] == wanted["property"]) {
+                Some(result) => assert_eq!(result["verdict"], wanted["verdict"], "{result}"),
+                None => lost += 1,
+            }
+        }
+        lost
     }
 
     /// Whether this run takes more than three times as long as `other`, plus 0.2 s.
