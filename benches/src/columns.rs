@@ -128,6 +128,7 @@ impl Figure {
     fn cell(&self, row: &Row, runs: &[Run]) -> String {
         let run = runs.last().expect("the first column has a command");
         match self {
+            Figure::Recorded(key) if row.notes[key] == serde_json::json!({}) => "not measured".to_owned(),
             Figure::Recorded(key) => recorded(&row.notes, key).map_or("no verdict".to_owned(), time),
             _ if run.code.is_none() => "ended".to_owned(),
             Figure::Cpu if verdicts(run).values().any(|verdict| verdict == "unknown") => {
