@@ -1,11 +1,11 @@
 //! Writers of sequential programs in the input languages of verifiers, and their shared code.
 //!
-//! The input is a [`Program`] (a structure, a property and a scheduler). The Spin and NuSMV writers also
+//! The input is a `Program` (a structure, a property and a scheduler). The Spin and NuSMV writers also
 //! accept an instance with all its error conditions and a [`Legend`]. The output is linear in the size of the
 //! structure, and has the semantics of [`evolution`](paramcheck_program::evolution): between steps, it is in a state of
 //! the structure with no enabled start or join triple.
 //!
-//! All writers share the printer of expressions ([`notation`]), guards and connectives (`condition`), the
+//! All writers share the printer of expressions (`notation`), guards and connectives (`condition`), the
 //! locations of offers (`offers`, [`Ranges`]), the state that a property reads ([`Needs`]), and descriptions
 //! for comments. Spin and NuSMV also share the order of evaluation (`plan`) and their names (`terms`).
 
