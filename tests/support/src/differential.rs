@@ -188,6 +188,12 @@ impl Comparison<'_> {
         self.fault.is_some_and(|id| self.known.get(&id) == Some(&Verdict::Violated))
     }
 
+    /// Whether every search can visit all states. Otherwise, it may miss the nearest closed set.
+    fn is_small(&self) -> bool {
+        let options = Options { max_states: Some(MAX_REFERENCE_STATES), ..Options::default() };
+        counts(self.model, &options).is_some()
+    }
+
     /// Runs an engine. `fault` is decided alone, because it includes the errors in the formulas of the other properties.
     fn results(&self, engine: &str, options: &Options<'_>) -> Vec<(PropertyId, CheckResult)> {
         let plan = Plan { engines: &[engine], ..Plan::default() };
@@ -223,7 +229,7 @@ impl Comparison<'_> {
     fn agree_exactly(&mut self, engine: &str, id: PropertyId, result: &CheckResult) {
         self.agree(engine, id, result);
         let is_closed = result.details.iter().any(|detail| detail.key == "closed-set");
-        if (self.is_about_states(id) || is_closed && !self.has_fault())
+        if (self.is_about_states(id) || is_closed && !self.has_fault() && self.is_small())
             && let Some((found, shortest)) = steps(result).zip(self.shortest.get(&id))
         {
             assert_eq!(found, *shortest, "{engine}, {}, {}", result.property.name, self.context);
