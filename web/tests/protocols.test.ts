@@ -155,14 +155,15 @@ scenario("infinite types get a bound each", async (page) => {
     "Open a file",
     "terms.rws",
     "type Term: nat; component Node { var now: Term = 0; var log: seq of Term = []; } system many Node;" +
-      " action go(n: Node) when n.now < 2 { n.log += n.now; n.now += 1; } final when true; live ends = terminates;",
+      " action go(n: Node) when n.now < 2 { n.log += n.now; n.now += 1; } final when true;" +
+      " invariant few = forall n in Node: n.now == 0 | #Node * #Node < 10000;",
   );
-  await open(page, "ends", "unknown");
+  await open(page, "few", "unknown");
   await page.locator(".fixed-size .row select").first().selectOption("2");
   await page.getByLabel("Term up to").selectOption("4");
   await page.getByLabel("nat up to").selectOption("2");
   await press(page, "Check a fixed size");
-  await see(page, ".fixed-size [role=status]", "ends holds");
+  await see(page, ".fixed-size [role=status]", "few holds");
   await see(page, ".fixed-size [role=status]", "Term up to 4 and nat up to 2");
   await shoot(page, "protocol-bounds");
 });
