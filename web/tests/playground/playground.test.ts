@@ -87,10 +87,11 @@ function memorySection(module: Buffer): number {
 }
 
 scenario("running out of memory is reported, and the page goes on", async (page) => {
-  // A checker whose memory cannot grow beyond 32 MiB simulates a large model.
+  // A checker whose memory cannot grow beyond 64 MiB simulates a large model. The ring needs 51 MiB, because the
+  // stack takes 16 MiB, and each SAT solver reserves 4 MiB.
   const checker = gunzipSync(await readFile(join(ROOT, "target/book/playground/checker.wasm.gz")));
   const pages = (count: number) => Buffer.from([0x80, 0x80 | ((count >> 7) & 0x7f), count >> 14]);
-  pages(512).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
+  pages(1024).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
   await page.route("**/checker.wasm.gz", (route) => route.fulfill({ body: checker }));
   await page.goto(`${address}#gallery`);
   // The states are large and cheap to check, and the ranges of the values do not decide the property.
