@@ -139,6 +139,34 @@ fn labs() {
     });
 }
 
+#[test]
+fn labs_fairness_ignores_steps_with_runtime_errors() {
+    let workers = [
+        "done <-- 1 / done",
+        "door = 1 -> done <-- 1 / done",
+        "(done <-- 1 / done) ++ (door = 1 -> done <-- 1)",
+        "(done <-- 1 / done) ++ (done <-- 1)",
+        "shared <~ 1; done <-- 1",
+    ];
+    let mut tally = Tally::default();
+    for (worker, fairness) in workers.into_iter().cartesian_product([Fairness::Weak, Fairness::Strong]) {
+        let text = format!(
+            "system {{ environment = door: 1; done: 0  spawn = Clock: 1, Worker: 1 }}
+            stigmergy Broken {{ link = 1 / zero of c1 = 1  shared: 0 }}
+            agent Clock {{ interface = zero: 0  stigmergies = Broken  Behavior = door <-- 1 - door; Behavior }}
+            agent Worker {{ interface = zero: 0  stigmergies = Broken  Behavior = {worker} }}
+            check {{
+                Finally = finally done = 1
+                Temporal = ltl F (done = 1)
+                Scope = from (done = 0) until (done = 2), thereIs done = 1
+            }}"
+        );
+        let settings = Settings { fairness: Some(fairness), ..Settings::default() };
+        tally.compare(ALL, SourceFile::new("worker.labs", text), &settings, 3, Symbolic::All);
+    }
+    assert!(tally.of("bdd violated") >= 10, "{tally:?}");
+}
+
 /// The settings for R-CHECK. A fixed seed has each fairness level in one of three rounds over 60 texts.
 fn rcheck_settings(seed: u64, as_rcheck: bool) -> Settings {
     let mut settings = settings(seed + (seed - 1) / 60, &[]);

@@ -356,7 +356,8 @@ impl Labeled for Space<'_> {
     ) -> Expanded {
         let is_fair = self.machine.rules.fairness != Fairness::None;
         self.expand(state, scratch, &mut |action, target| {
-            let agent = is_fair.then(|| self.label(action).agent());
+            // A step with a runtime error cannot fire, so it does not make its agent enabled.
+            let agent = (is_fair && target.is_ok()).then(|| self.label(action).agent());
             each(Step { action, target: target.ok(), atoms: &[], units: agent.as_slice() });
             ControlFlow::Continue(())
         })

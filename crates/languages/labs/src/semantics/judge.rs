@@ -116,7 +116,7 @@ pub fn judge(
     })
 }
 
-/// Whether a run is fair to every agent.
+/// Whether a run is fair to every agent. A step that causes a runtime error does not make its agent enabled.
 ///
 /// # Errors
 /// The steps of a state on its cycle cannot all be listed.
@@ -127,7 +127,8 @@ pub(crate) fn is_fair(stepper: &mut Stepper<'_>, run: &Run<&State, &Label>) -> R
     let mut enabled = Vec::new();
     let mut acting = BTreeSet::new();
     for (state, step) in &run.positions[from..] {
-        enabled.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
+        let steps = stepper.successors(state).into_iter().filter(|(_, outcome)| outcome.is_ok());
+        enabled.push(steps.map(|(label, _)| label.agent()).collect());
         stepper.check_complete()?;
         stepper.check_work()?;
         acting.extend(step.map(Label::agent));
