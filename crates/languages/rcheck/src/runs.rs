@@ -9,7 +9,7 @@ use paramcheck_temporal::system::{End as FoundEnd, Fairness, Run as FoundRun};
 pub use crate::program::commands::Goal;
 use crate::semantics::initial::NoStart;
 use crate::semantics::property::value;
-use crate::semantics::step::{Fault, MAX_FEW_VALUES, State, Step, steps, steps_within};
+use crate::semantics::step::{Fault, MAX_FEW_VALUES, State, Step, enabled_instances, steps_within};
 use crate::syntax::codes::meaning::NO_START;
 use crate::syntax::model::{InstanceId, Spec, System};
 
@@ -98,14 +98,19 @@ pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Option<bool>, St
 }
 
 /// An instance to which the cycle of a run is unfair. Runs without a cycle are fair.
-pub fn starved(system: &System, fairness: Fairness, run: &Run) -> Option<InstanceId> {
-    let End::Loop { from } = run.end else { return None };
-    let cycle = run.steps.get(from..)?;
-    let instances = |steps: &[Step]| -> BTreeSet<InstanceId> {
-        steps.iter().flat_map(|step| step.message.commands()).map(|(instance, _)| instance).collect()
+///
+/// # Errors
+/// A state on the cycle has a runtime error.
+pub fn starved(system: &System, fairness: Fairness, run: &Run) -> Result<Option<InstanceId>, Fault> {
+    let (&End::Loop { from }, Fairness::Weak | Fairness::Strong) = (&run.end, fairness) else {
+        return Ok(None);
     };
-    // If a state has too many steps to list, no instance counts as enabled.
-    let enabled =
-        |step: &Step| steps(system, &step.target).map_or_else(|_| BTreeSet::new(), |all| instances(&all));
-    paramcheck_reference::starved(fairness, &cycle.iter().map(enabled).collect::<Vec<_>>(), &instances(cycle))
+
+    let mut enabled = Vec::new();
+    let mut acting = BTreeSet::new();
+    for step in &run.steps[from..] {
+        enabled.push(enabled_instances(system, &step.target)?);
+        acting.extend(step.message.commands().map(|(instance, _)| instance));
+    }
+    Ok(paramcheck_reference::starved(fairness, &enabled, &acting))
 }

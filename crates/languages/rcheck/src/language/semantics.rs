@@ -23,7 +23,7 @@ use crate::semantics::evaluate::NoValue;
 use crate::semantics::initial::{NoStart, Quota, initial_states, initial_values, is_initial};
 use crate::semantics::property;
 use crate::semantics::step::{
-    Executed, Fault, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within, {self},
+    Executed, Fault, MAX_FEW_VALUES, State, Step, enabled_instances, step_by, steps, steps_within, {self},
 };
 use crate::syntax::constraint::Constraint;
 use crate::syntax::model::{BROADCAST, InstanceId, System, Type};
@@ -64,11 +64,7 @@ impl<'a> Rules<'a> {
     fn steps(&mut self, state: &State) -> Result<&[Step], Halt> {
         let expanded = match self.expanded.take().filter(|(known, _)| known == state) {
             Some(expanded) => expanded,
-            None => match steps(self.system, state) {
-                Ok(steps) => (state.clone(), steps),
-                Err(step::Halt::Fault(fault)) => return Err(Halt::Fault(describe(self.system, &fault))),
-                Err(halt @ step::Halt::TooMany) => return Err(Halt::Rejected(halt.to_string())),
-            },
+            None => (state.clone(), steps(self.system, state).map_err(|halt| self.halt(halt))?),
         };
         Ok(&self.expanded.insert(expanded).1)
     }
@@ -196,13 +192,11 @@ impl Semantics for Rules<'_> {
     }
 
     fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {
-        let goal = self.model.goals[property];
-        match (goal, self.steps(state)) {
-            (Goal::Deadlock, Ok(steps)) => Ok(steps.is_empty()),
-            (Goal::Spec(..), _) | (_, Ok(_)) => Ok(false),
-            (_, Err(Halt::Fault(_))) => Ok(matches!(goal, Goal::Fault)),
-            (_, Err(halt)) => Err(halt),
-        }
+        Ok(match self.model.goals[property] {
+            Goal::Deadlock => enabled_instances(self.system, state).is_ok_and(|enabled| enabled.is_empty()),
+            Goal::Fault => enabled_instances(self.system, state).is_err(),
+            Goal::Spec(..) => false,
+        })
     }
 
     fn judge(&mut self, property: PropertyId, run: &Run<State, Step>, _: &Budget) -> Result<Truth, Halt> {
@@ -215,12 +209,12 @@ impl Semantics for Rules<'_> {
                 Truth::NotViolated("the run does not end in an error state".into())
             });
         };
-        if let Some(id) = starved(self.system, fairness, run) {
-            return Ok(Truth::NotViolated(format!(
-                "the cycle is not fair to {}",
-                self.system.instances[id].name
-            )));
+
+        if let Some(id) = starved(self.system, fairness, run).map_err(|fault| self.halt(fault.into()))? {
+            let name = &self.system.instances[id].name;
+            return Ok(Truth::NotViolated(format!("the cycle is not fair to {name}")));
         }
+
         Ok(match truth(self.system, &self.system.specs[position], run) {
             Ok(Some(false)) => Truth::Violated,
             Ok(Some(true)) => Truth::NotViolated("the run satisfies the property".to_owned()),

@@ -8,6 +8,8 @@
 //! Assigning a value outside the type of a variable is a runtime error ([`Fault`]). With
 //! [`System::as_rcheck`], it disables the command instead.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
@@ -460,6 +462,36 @@ pub(crate) fn is_enabled(system: &System, state: &State, sender: Executed) -> bo
     let command = now.commands(sender.0).find(|(position, _)| *position == sender.1);
     let offer = command.and_then(|(_, command)| now.offer(sender, command).ok()?);
     offer.is_some_and(|offer| offer.is_possible())
+}
+
+/// Returns the instances that take part in some step from `state`. This works even if [`steps`] finds too many.
+///
+/// # Errors
+/// A runtime error occurs.
+pub fn enabled_instances(system: &System, state: &State) -> Result<BTreeSet<InstanceId>, Fault> {
+    let now = Now { system, state };
+    let mut enabled = BTreeSet::new();
+
+    // The updates are executed only to find their runtime errors.
+    let mut target = state.clone();
+    for offer in offers(system, state)?.into_iter().filter(Offer::is_possible) {
+        now.execute(&mut target, offer.sender, &[])?;
+        enabled.insert(offer.sender.0);
+        for (id, role) in &offer.roles {
+            let Role::Receives(commands) = role else { continue };
+            for command in commands {
+                now.execute(&mut target, (*id, *command), &offer.data)?;
+            }
+            enabled.insert(*id);
+        }
+    }
+
+    for id in system.instances.indices() {
+        for step in exchanges(system, state, id)?.into_iter().filter_map(|pair| pair.step.ok()) {
+            enabled.extend(step.message.commands().map(|(instance, _)| instance));
+        }
+    }
+    Ok(enabled)
 }
 
 /// Returns all steps from `state`, ordered by the instance that sends or supplies.

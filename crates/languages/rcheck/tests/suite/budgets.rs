@@ -2,13 +2,16 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::Status;
-use paramcheck_driver::{Plan, check_all, select};
-use paramcheck_interface::{Options, Settings};
+use paramcheck_driver::{Plan, ReplayError, check_all, replay_on, select};
+use paramcheck_interface::{End, Options, Settings};
+use paramcheck_rcheck::runs::{Run, starved};
 use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck::semantics::step;
 use paramcheck_rcheck::semantics::step::{MAX_FEW_VALUES, step_by, steps_within};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_test_support::{corpus, load};
 
 use crate::suite::support::{ALL, count, decide};
@@ -58,6 +61,40 @@ fn a_message_with_many_receivers_stops_when_the_budget_ends() {
     assert_eq!(step_by(&system, &state, &executed).unwrap().unwrap().message.receivers.len(), 16);
     executed.pop();
     assert_eq!(step_by(&system, &state, &executed), Ok(None));
+}
+
+/// The clock can run alone. The worker is always enabled, and its message can be received in 2^17 ways.
+fn clock_and_worker() -> String {
+    let receivers: String = (0..17).map(|number| format!(" || Receiver(r{number}, true)")).collect();
+    format!(
+        "message-structure: M : bool
+        agent Clock repeat: (tick: {{true}} *!(false)()[])
+        agent Worker local: done : bool init: !done repeat: (go: {{true}} *!(true)()[done := true])
+        agent Receiver repeat: (first: {{true}} *?[] + second: {{true}} *?[])
+        system = Clock(c, true) || Worker(w, true){receivers}
+        SPEC F w-done;"
+    )
+}
+
+#[test]
+fn too_many_steps_neither_make_a_cycle_fair_nor_a_trace_invalid() {
+    let budget = &Budget::unlimited();
+    let system = paramcheck_rcheck::syntax::load(&clock_and_worker(), Default::default()).system.unwrap();
+    let initial = initial_states(&system, budget).unwrap().get(0).unwrap();
+    let tick = step_by(&system, &initial, &[(Idx::new(0), 0)]).unwrap().unwrap();
+    let run = Run { initial, steps: vec![tick], end: End::Loop { from: 0 } };
+
+    assert_eq!(starved(&system, Fairness::None, &run), Ok(None));
+    for fairness in [Fairness::Weak, Fairness::Strong] {
+        assert_eq!(starved(&system, fairness, &run), Ok(Some(Idx::new(1))));
+    }
+
+    let model = load(ALL, "a.rcp", &clock_and_worker(), &Settings::default());
+    let mut results =
+        model.checker("bdd", &Options::default()).unwrap().decide(&[Idx::new(0)], budget).unwrap();
+    let result = results.remove(0).unwrap();
+    let replayed = replay_on(&*model, result.trace().unwrap(), budget);
+    assert_eq!(replayed.err(), Some(ReplayError::Failed(Stop::Work.into())));
 }
 
 #[test]

@@ -1,13 +1,19 @@
 //! Verdicts on R-CHECK systems: the reference semantics accepts their evidence, and runtime errors are results.
 
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{Proof, Status};
 use paramcheck_interface::{End, Failure, Fairness, Options, Reason, Unknown};
 use paramcheck_rcheck::replayed;
 use paramcheck_rcheck::runs::{Run, starved, truth};
+use paramcheck_rcheck::semantics::initial::initial_states;
+use paramcheck_rcheck::semantics::step::{enabled_instances, steps};
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::model::System;
 use paramcheck_rcheck::syntax::parser::Options as Reading;
+use paramcheck_reference::graph::Graph;
 use paramcheck_test_support::models::rcheck as random;
 
 use crate::suite::support::{Outcome, decide};
@@ -43,6 +49,37 @@ fn word(result: &Outcome) -> &'static str {
 }
 
 #[test]
+fn the_enabled_instances_are_those_that_take_part_in_a_step() {
+    let mut faulty = 0;
+    let mut partly_enabled = 0;
+    let plain = (1..60).map(|seed| (random::Systems::new(seed).text(1), false));
+    let sensitive = (1..30).map(|seed| (random::Systems::sensitive(seed), true));
+    for (text, as_rcheck) in plain.chain(sensitive) {
+        let system = system(&text, as_rcheck).unwrap();
+        let Ok(initial) = initial_states(&system, &Budget::unlimited()) else { continue };
+
+        Graph::explore_partly(initial.iter().take(10), 100, |state, each| {
+            let enabled = enabled_instances(&system, state);
+            let Ok(steps) = steps(&system, state) else {
+                assert!(enabled.is_err(), "{state:?}:\n{text}");
+                faulty += 1;
+                return Ok(());
+            };
+
+            let mut acting = BTreeSet::new();
+            for step in steps {
+                acting.extend(step.message.commands().map(|(instance, _)| instance));
+                each((), step.target);
+            }
+            partly_enabled += usize::from((1..system.instances.len()).contains(&acting.len()));
+            assert_eq!(enabled, Ok(acting), "{state:?}:\n{text}");
+            Ok::<(), Infallible>(())
+        });
+    }
+    assert!(faulty > 0 && partly_enabled > 50, "{faulty} {partly_enabled}");
+}
+
+#[test]
 fn evidence_about_random_systems_passes_its_recheck() {
     let mut violated = 0;
     let mut proved = 0;
@@ -58,7 +95,7 @@ fn evidence_about_random_systems_passes_its_recheck() {
                     assert_eq!(truth(&system, spec, &run), Ok(Some(false)), "seed {seed}:\n{text}");
                     assert_eq!(
                         starved(&system, paramcheck_checker::temporal_fairness(fairness), &run),
-                        None,
+                        Ok(None),
                         "seed {seed}:\n{text}"
                     );
                     assert!(prefixes_agree(&system, &run), "seed {seed}:\n{text}");

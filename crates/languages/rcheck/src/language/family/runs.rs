@@ -201,7 +201,7 @@ pub(super) fn violation(system: &System, goal: Goal, found: Violation, budget: &
             } else {
                 found.run
             };
-            (value(&run) == Ok(Some(false)) && starved(system, fairness, &run).is_none())
+            (value(&run) == Ok(Some(false)) && starved(system, fairness, &run) == Ok(None))
                 .then_some(Violation { run, fault: None })
         }
     }
