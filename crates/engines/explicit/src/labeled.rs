@@ -39,7 +39,7 @@ impl From<Fairness> for Strength {
 pub struct Step<'a, S: ?Sized, U> {
     /// Its action. Steps of one state with the same action and target must have the same atoms and units.
     pub action: Action,
-    /// The state that it leads to. A step that causes a fault has none, but still enables its units.
+    /// The state that it leads to. A step that causes a fault has none. It should list no units, or it enables them.
     pub target: Option<&'a S>,
     /// The letter of the atoms about steps that it makes true. Missing words are zero.
     pub atoms: &'a [u64],
