@@ -126,12 +126,16 @@ fn sets_of_states_come_first_if_no_step_uses_variables() {
 #[ignore = "it uses up the default work"]
 fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
     let mut model = load(&Arc::new(corpus::read("tests/workloads/refcount.rws")));
+    assert!(
+        check(&mut *model, Some(2_000)).unwrap().iter().all(|result| result.verdict() == Verdict::Proved)
+    );
+
+    // Every proof for this model needs its counter equation.
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
     let options = Options { max_states: Some(2_000), skip: Some("equations"), ..Options::default() };
     let results =
         paramcheck_driver::check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
-    let (hard, easy) = results.split_last().unwrap();
-    assert!(easy.iter().all(|result| result.verdict() == Verdict::Proved));
+    let hard = results.last().unwrap();
     assert_eq!(hard.stop(), Some(paramcheck_base::limits::Stop::Work), "{hard:?}");
 }
 
