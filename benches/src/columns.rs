@@ -18,6 +18,9 @@ pub(crate) struct Measurements {
     from: Vec<PathBuf>,
     #[serde(default)]
     rows: Vec<String>,
+    /// Whether the table needs the models of other projects.
+    #[serde(default)]
+    pub(crate) upstream: bool,
     prepare: Option<String>,
     columns: Vec<Column>,
 }

@@ -9,12 +9,16 @@ use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_translation::product::load;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::query::query;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::models::scalable;
 
 use crate::read;
 
 /// Returns the member of a family that `argument` selects.
 pub(crate) fn generate(family: &str, argument: &str) -> String {
+    if family == "file" {
+        return corpus::read(argument).text;
+    }
     if family == "unsimplified" {
         return unsimplified_formula(argument);
     }
@@ -212,7 +216,7 @@ fn participants(n: usize) -> String {
 fn commit(agents: usize) -> String {
     let coordinator = std::iter::once("Coordinator(coordinator, true)".to_owned());
     let participants = (1..agents).map(|index| format!("Participant(participant{index}, true)"));
-    with_system(&read("tests/cases/rcheck/upstream/paxoscommit.rcp"), coordinator.chain(participants))
+    with_system(&corpus::read("tests/upstream/rcheck/paxoscommit.rcp").text, coordinator.chain(participants))
 }
 
 /// Resource allocation in R-CHECK. Each machine has a channel of its own; every third one is slow.

@@ -19,6 +19,7 @@ use std::process::Command;
 
 use clap::Parser;
 use clap::builder::PossibleValuesParser;
+use paramcheck_test_support::upstream;
 use serde::Deserialize;
 
 use crate::columns::Measurements;
@@ -68,6 +69,10 @@ fn main() {
     let names = if arguments.tables.is_empty() { book::names() } else { arguments.tables };
     for name in names {
         let text = match &tables[&name] {
+            Table::Each(measurements) if measurements.upstream && !upstream::is_available() => {
+                println!("## {name}\n\nSkipped: it needs {}.\n", upstream::VARIABLE);
+                continue;
+            }
             Table::Each(measurements) => measurements.run(&shell),
             Table::Command(command) => shell.require(command, &[]).output,
             Table::Work => strategy::work(&corpus),

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use paramcheck_test_support::upstream;
 use serde_json::Value;
 use tempfile::TempDir;
 use wait4::Wait4;
@@ -56,13 +57,13 @@ impl Shell {
         self.scratch.path()
     }
 
-    /// Runs a command once, with `words` as `$1`, `$2` and so on.
+    /// Runs a command once, with `words` as `$1`, `$2` and so on. An upstream model is replaced by its location.
     pub(crate) fn run(&self, command: &str, words: &[String]) -> Run {
         let streams = ["output", "errors"].map(|name| self.scratch().join(name));
         let [output, errors] = streams.each_ref().map(|path| File::create(path).expect("a temporary file"));
 
         let mut shell = Command::new("sh");
-        shell.args(["-ec", command, "sh"]).args(words);
+        shell.args(["-ec", command, "sh"]).args(words.iter().map(|word| upstream::resolve(word)));
         shell.env("PATH", &self.path).env("TMP", self.scratch());
         shell.stdin(Stdio::null()).stdout(output).stderr(errors);
 

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck_rewriting_test_support::edits::Edit;
+use paramcheck_test_support::corpus;
 use serde_json::Value;
 
 use crate::rows::cases;
@@ -207,7 +208,7 @@ pub(crate) fn edits(shell: &Shell, runs: &Runs) -> String {
 /// Checks each rewriting system of the corpus.
 pub(crate) fn run_corpus(shell: &Shell) -> Runs {
     let mut models = Vec::new();
-    for top in ["examples", "tests/cases/rewriting"] {
+    for top in corpus::available(&["examples", "tests/cases/rewriting", "tests/upstream/cubicle"]) {
         add_models(Path::new(top), &mut models);
     }
     models.iter().map(|model| (model.clone(), Checked::new(shell, model, &[]))).collect()

@@ -11,10 +11,10 @@ use paramcheck::cli::test;
 use paramcheck::cli::test::Findings;
 use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
-use paramcheck_expected::{Expectation, Outcome};
+use paramcheck_expected::{Case, Expectation, Outcome};
 use paramcheck_test_support::corpus::Entry;
 use paramcheck_test_support::scale::Tier;
-use paramcheck_test_support::{corpus, scale, traces};
+use paramcheck_test_support::{corpus, scale, traces, upstream};
 use serde_json::Value;
 
 use super::harness::{Test, functions};
@@ -26,19 +26,39 @@ pub(crate) fn tests() -> Vec<Test> {
         every_folder_has_a_quick_case,
         formatting_is_idempotent_and_keeps_the_properties,
     ];
-    for entry in folders().iter().flat_map(|folder| corpus::entries(folder)) {
-        let name = match entry.case.position {
-            0 => entry.source.name.clone(),
-            position => format!("{}#{}", entry.source.name, position + 1),
-        };
-        tests.push(Test::new(name, entry.tier(), move || conforms(&entry)));
+    tests.push(Test::new("every_model_of_the_table_is_found", Tier::Quick, find_all).with_upstream(true));
+    for folder in folders() {
+        for case in corpus::expectations(&folder).cases {
+            tests.push(test_of(&folder, case));
+        }
     }
     assert!(tests.len() > 1000, "only {} cases were found", tests.len());
     tests
 }
 
+fn test_of(folder: &str, case: Case) -> Test {
+    let path = format!("{folder}/{}", case.file);
+    let name = match case.position {
+        0 => path.clone(),
+        position => format!("{path}#{}", position + 1),
+    };
+    let tier = corpus::tier(&case);
+    let needs_upstream = upstream::contains(&path);
+
+    let body = move || conforms(&Entry { source: Arc::new(corpus::read(&path)), case });
+    Test::new(name, tier, body).with_upstream(needs_upstream)
+}
+
+/// The folders of the corpus, including those whose models are not available.
 fn folders() -> Vec<String> {
-    [corpus::folders("examples"), corpus::folders("tests/cases")].concat()
+    ["examples", "tests/cases", upstream::FOLDER].map(corpus::folders).concat()
+}
+
+/// Fails if an upstream model is missing, even one that only a higher tier reads.
+fn find_all() {
+    for name in upstream::HASHES.keys() {
+        upstream::resolve(&format!("{}/{name}", upstream::FOLDER));
+    }
 }
 
 /// The valid entries at or below the folder `top` that are in one language.
@@ -116,7 +136,7 @@ fn conforms(entry: &Entry) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
-    if scale::is_long() && case.position == 0 && entry.tier() < Tier::Nightly {
+    if scale::is_long() && case.position == 0 && corpus::tier(case) < Tier::Nightly {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
         one_per_verdict.for_each(|result| outputs::try_all(entry, result));
     }
@@ -124,7 +144,7 @@ fn conforms(entry: &Entry) {
 
 fn every_folder_has_a_quick_case() {
     for folder in folders() {
-        let lowest = corpus::entries(&folder).iter().map(Entry::tier).min();
+        let lowest = corpus::expectations(&folder).cases.iter().map(corpus::tier).min();
         assert!(lowest.is_none_or(|tier| tier == Tier::Quick), "{folder}");
     }
 }

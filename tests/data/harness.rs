@@ -2,6 +2,7 @@
 //!
 //! A test is called `GROUP::NAME`, where the name is usually a path. A test above the tier of the run is reported as
 //! ignored, unless a filter names it. A filter such as `corpus::`, which only selects a group, names no test.
+//! A test that reads upstream models is ignored if they are not available.
 
 use std::process::ExitCode;
 use std::sync::Mutex;
@@ -10,23 +11,30 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 use libtest_mimic::{Arguments, Completion, Trial};
 use paramcheck_test_support::scale::{Tier, is_long};
+use paramcheck_test_support::upstream;
 
 /// A test, which fails by panicking.
 pub(crate) struct Test {
     name: String,
     tier: Tier,
     is_ignored: bool,
+    needs_upstream: bool,
     body: Box<dyn FnOnce() + Send>,
 }
 
 impl Test {
     pub(super) fn new(name: impl Into<String>, tier: Tier, body: impl FnOnce() + Send + 'static) -> Self {
-        Test { name: name.into(), tier, is_ignored: false, body: Box::new(body) }
+        Test { name: name.into(), tier, is_ignored: false, needs_upstream: false, body: Box::new(body) }
     }
 
     /// Creates a test like one with `#[ignore]`: it needs other programs, or its name starts with `slow_`.
     pub(super) fn ignored(name: impl Into<String>, body: impl FnOnce() + Send + 'static) -> Self {
         Test { is_ignored: true, ..Test::new(name, Tier::Quick, body) }
+    }
+
+    /// Sets whether the test reads upstream models.
+    pub(super) fn with_upstream(self, needs_upstream: bool) -> Self {
+        Test { needs_upstream, ..self }
     }
 }
 
@@ -68,6 +76,9 @@ fn tier_of_run() -> Tier {
 
 fn trial(name: String, test: Test, is_named: bool) -> Trial {
     let trial = Trial::ignorable_test(name.clone(), move || {
+        if test.needs_upstream && !upstream::is_available() {
+            return Ok(Completion::ignored_with(format!("needs {}", upstream::VARIABLE)));
+        }
         if test.tier > tier_of_run() && !is_named {
             return Ok(Completion::ignored_with(format!("{:?}", test.tier).to_lowercase()));
         }

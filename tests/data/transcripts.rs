@@ -10,6 +10,7 @@
 //!
 //! Each page is one test, which is in the thorough tier unless the page has the line [`QUICK`]. Every command runs.
 //! The blocks directly below a line [`NEEDS_OTHERS`] form a second test, which is ignored by default.
+//! The scratch folder of the page [`UPSTREAM`] also has every upstream model.
 //!
 //! `PARAMCHECK_UPDATE=1` rewrites the output on the selected pages wherever it differs.
 
@@ -21,14 +22,15 @@ use std::process::{Command, Stdio};
 use std::sync::Mutex;
 
 use paramcheck_test_support::process::Watched;
-use paramcheck_test_support::root;
 use paramcheck_test_support::scale::Tier;
+use paramcheck_test_support::{root, upstream};
 
 use super::harness::{Test, functions};
 use crate::common::files::project_files;
 use crate::common::program::folder;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
+const UPSTREAM: &str = "tests/transcripts/upstream.md";
 const QUICK: &str = "<!-- quick tier -->";
 const NEEDS_OTHERS: &str = "<!-- needs other programs -->";
 
@@ -46,7 +48,9 @@ pub(crate) fn tests() -> Vec<Test> {
         }
         if calls.iter().any(|call| call.needs == Needs::Shell) {
             let tier = if lines.iter().any(|line| line == QUICK) { Tier::Quick } else { Tier::Thorough };
-            tests.push(Test::new(page.clone(), tier, move || check(&page, Needs::Shell)));
+            let needs_upstream = page == UPSTREAM;
+            let test = Test::new(page.clone(), tier, move || check(&page, Needs::Shell));
+            tests.push(test.with_upstream(needs_upstream));
         }
     }
     assert!(commands > 900, "only {commands} commands were found");
@@ -197,6 +201,12 @@ fn apply_edits(lines: &[String], place: &Path) {
 /// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
 fn differences(page: &str, needs: Needs) -> Vec<(Call, Vec<String>)> {
     let place = scratch_folder(&format!("{}-{needs:?}", page.replace('/', "-")));
+    if page == UPSTREAM {
+        for name in upstream::HASHES.keys() {
+            symlink(upstream::resolve(&format!("{}/{name}", upstream::FOLDER)), place.join(name)).unwrap();
+        }
+    }
+
     let is_test = page.starts_with(TRANSCRIPTS);
     let lines = lines_of(page);
     let mut found = Vec::new();

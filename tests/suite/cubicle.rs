@@ -1,15 +1,15 @@
-//! Cubicle's examples through the command line. The group `corpus::` checks their results for all sizes.
+//! Cubicle files through the command line. The group `corpus::` checks their results for all sizes.
 
 use itertools::Itertools;
 use paramcheck_interface::Verdict;
-use paramcheck_test_support::{corpus, scale};
+use paramcheck_test_support::{corpus, scale, upstream};
 use serde_json::Value;
 
 use super::cli::{file, folder, run};
 
-const FOLDER: &str = "tests/cases/rewriting/cubicle";
+const FOLDER: &str = "tests/upstream/cubicle";
 
-/// Returns the path of each example with its expected verdict.
+/// Returns the path of each of Cubicle's examples with its expected verdict.
 fn examples() -> Vec<(String, Verdict)> {
     let mut all = Vec::new();
     for entry in corpus::entries(FOLDER) {
@@ -34,11 +34,12 @@ fn verdicts(arguments: &[&str]) -> Vec<String> {
     own.map(|result| result["verdict"].as_str().unwrap().to_owned()).collect()
 }
 
-#[test]
-fn printed_models_have_the_same_state_spaces() {
-    let folder = folder("cubicle-printed");
+/// Compares each model of a folder with its printed translation. Returns the number of complete state spaces.
+fn compare_printed(models: &str) -> usize {
+    let folder = folder(&models.replace('/', "-"));
     let mut complete = 0;
-    for (path, _) in examples() {
+    for name in corpus::models(models) {
+        let path = upstream::resolve(&format!("{models}/{name}"));
         let printed = run(&["emit", &path, "--as", "rws"]);
         assert_eq!(printed.code, 0, "{}", printed.errors);
         let copy = file(&folder, "printed.rws", printed.output);
@@ -53,15 +54,29 @@ fn printed_models_have_the_same_state_spaces() {
         assert_eq!(counts(&copy), original, "{path}");
         complete += original.iter().filter(|[incomplete, ..]| incomplete.is_null()).count();
     }
+    complete
+}
+
+#[test]
+fn printed_models_have_the_same_state_spaces() {
+    let complete = compare_printed("tests/cases/rewriting/cubicle");
+    assert!(complete >= 14, "{complete}");
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_models_keep_their_state_spaces_when_printed() {
+    let complete = compare_printed(FOLDER);
     assert!(complete >= 60, "{complete}");
 }
 
 #[test]
-fn safe_examples_have_no_counterexample() {
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_safe_examples_have_no_counterexample() {
     let limit = scale::count(2_000, 200_000).to_string();
     let mut proved = 0;
     for (path, _) in examples().into_iter().filter(|(_, verdict)| *verdict == Verdict::Proved) {
-        let verdicts = verdicts(&[&path, "--size", "1..3", "--max-states", &limit]);
+        let verdicts = verdicts(&[&upstream::resolve(&path), "--size", "1..3", "--max-states", &limit]);
         assert!(verdicts.iter().all(|verdict| verdict != "violated"), "{path}");
         proved += usize::from(verdicts.iter().all(|verdict| verdict == "proved"));
     }
@@ -69,7 +84,8 @@ fn safe_examples_have_no_counterexample() {
 }
 
 #[test]
-fn unsafe_examples_have_a_counterexample() {
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_unsafe_examples_have_a_counterexample() {
     // Two files have too many initial states for a test. A counterexample from some of them is one of the file too.
     let same_data = "GUniMsg_Data[c] GShWbMsg_Data GWbMsg_Data Clusters_L1s_Data[c,i] Clusters_L2_Data[c] \
         Clusters_outRpy_Data[c] Clusters_inRpy_Data[c] Clusters_WbReq_Data[c]";

@@ -11,8 +11,8 @@ use std::path::Path;
 use std::{env, fs, thread};
 
 use itertools::Itertools;
-use paramcheck_test_support::corpus;
 use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::{corpus, upstream};
 use serde_json::Value;
 
 use crate::common::program::{arguments, command};
@@ -20,6 +20,8 @@ use crate::common::program::{arguments, command};
 const RECORD: &str = "tests/cases/record.txt";
 /// The calls that take more than a few hundredths of a second.
 const SLOW_RECORD: &str = "tests/cases/record-slow.txt";
+const UPSTREAM_RECORD: &str = "tests/upstream/record.txt";
+const SLOW_UPSTREAM_RECORD: &str = "tests/upstream/record-slow.txt";
 
 /// Options of every call. There is no time limit, so results do not depend on the machine.
 const OPTIONS: [&str; 5] = ["--json", "--threads", "1", "--max-states", "200000"];
@@ -63,7 +65,8 @@ fn verdict(result: &Value) -> String {
 
 /// Runs a call, and returns its entry in a record.
 fn entry(call: &str) -> String {
-    let output = command(&arguments(call).chain(OPTIONS).collect_vec()).output_watched().unwrap();
+    let arguments = arguments(call).chain(OPTIONS).map(upstream::resolve).collect_vec();
+    let output = command(&arguments).output_watched().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(matches!(output.status.code(), Some(0 | 1 | 3)), "{call}: {}\n{errors}", output.status);
     let document: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -104,14 +107,26 @@ fn slow_results_are_as_recorded() {
     compare(SLOW_RECORD);
 }
 
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_results_are_as_recorded() {
+    compare(UPSTREAM_RECORD);
+}
+
+#[test]
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_results_are_as_recorded() {
+    compare(SLOW_UPSTREAM_RECORD);
+}
+
 /// Exempt are the models that must be rejected, and those whose `expected.toml` lists only some results.
 #[test]
 fn every_model_is_recorded() {
-    let records = [RECORD, SLOW_RECORD].map(|path| corpus::read(path).text).concat();
+    let paths = [RECORD, SLOW_RECORD, UPSTREAM_RECORD, SLOW_UPSTREAM_RECORD];
+    let records = paths.map(|path| corpus::read(path).text).concat();
     let recorded: BTreeSet<(&str, &str)> =
         calls(&records).map(|call| arguments(call).next_tuple().unwrap()).collect();
-    let folders = [corpus::folders("examples"), corpus::folders("tests/cases")].concat();
-    for entry in folders.iter().flat_map(|folder| corpus::entries(folder)) {
+    for entry in corpus::all_folders().iter().flat_map(|folder| corpus::entries(folder)) {
         if entry.is_rejected() || entry.case.configuration.is_partial {
             continue;
         }

@@ -1,6 +1,5 @@
 //! R-CHECK for any number of agents: known verdicts, certificates, and the translation of random systems.
 
-use std::fs;
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -14,7 +13,7 @@ use paramcheck_interface::{
 };
 use paramcheck_test_support::models::rcheck::Systems;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_test_support::{load, root, traces};
+use paramcheck_test_support::{corpus, load, traces};
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 
@@ -36,7 +35,7 @@ fn accepts(model: &dyn Model, certificate: &str) -> bool {
 
 /// Checks some SPECs with their evidence. `violated` pairs each number with the size of its counterexample.
 fn expect(path: &str, types: &[&str], proved: &[usize], violated: &[(usize, usize)]) {
-    let source = Arc::new(SourceFile::new(path, fs::read_to_string(root().join(path)).unwrap()));
+    let source = Arc::new(corpus::read(path));
     let model = load(ALL, path, &source.text, &any(types));
     for &number in proved {
         let result = check_spec(&*model, number);
@@ -80,24 +79,24 @@ fn slow_allocation_with_any_number_of_machines() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn slow_paxos_commit() {
-    expect("tests/cases/rcheck/upstream/paxoscommit.rcp", &["Participant"], &[1, 2, 4], &[(3, 1)]);
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_paxos_commit() {
+    expect("tests/upstream/rcheck/paxoscommit.rcp", &["Participant"], &[1, 2, 4], &[(3, 1)]);
 }
 
 #[test]
-#[ignore = "slow"]
-fn slow_clients_that_refer_to_each_other() {
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_clients_that_refer_to_each_other() {
     let violated = [(1, 1), (2, 2), (4, 1), (5, 2), (6, 3), (7, 3), (8, 2), (9, 1)];
-    expect("tests/cases/rcheck/upstream/bigger-example-3.rcp", &["Client"], &[3, 10, 11], &violated);
+    expect("tests/upstream/rcheck/bigger-example-3.rcp", &["Client"], &[3, 10, 11], &violated);
 }
 
 #[test]
-#[ignore = "slow"]
-fn slow_key_value_store() {
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_key_value_store() {
     let proved = (1..=4).chain(7..=14).chain(17..=28).collect_vec();
     expect(
-        "tests/workloads/key_value_store.rcp",
+        "tests/upstream/rcheck/key_value_store.rcp",
         &["Transaction"],
         &proved,
         &[(5, 3), (6, 3), (15, 3), (16, 3)],

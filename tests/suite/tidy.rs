@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
-use paramcheck_test_support::root;
+use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::{root, upstream};
 use toml_edit::DocumentMut;
 
 use crate::common::files::project_files;
@@ -79,6 +81,28 @@ fn nothing_is_imported_wholesale() {
         })
         .collect();
     assert!(globs.is_empty(), "{globs:#?}");
+}
+
+/// The files that Git tracks. Without Git, as in an unpacked archive, these are all files of the project.
+fn tracked_files() -> Vec<String> {
+    let listing = Command::new("git").args(["ls-files", "-z"]).current_dir(root()).output_watched();
+    let Some(output) = listing.ok().filter(|output| !output.stdout.is_empty()) else {
+        return project_files();
+    };
+    String::from_utf8(output.stdout).unwrap().split_terminator('\0').map(str::to_owned).collect()
+}
+
+#[test]
+fn no_tracked_file_is_a_model_of_another_project() {
+    let mut files = tracked_files();
+    files.retain(|file| root().join(file).is_file());
+    assert!(files.len() > 1_000 && upstream::HASHES.len() >= 76);
+
+    for file in files {
+        let hash = upstream::hash(&root().join(&file));
+        let is_listed = upstream::HASHES.values().any(|listed| *listed == hash);
+        assert!(!is_listed, "{file} belongs to another project; see {}/README.md", upstream::FOLDER);
+    }
 }
 
 fn manifest(folder: &str) -> DocumentMut {

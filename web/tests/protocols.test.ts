@@ -63,7 +63,7 @@ scenario("the variables of a protocol follow its runs", async (page) => {
 
 scenario("a Cubicle file can be simulated, and a report shows the variables of a run", async (page) => {
   await page.goto(server.address);
-  await upload(page, "Open a file", "mutex.cub", read("tests/cases/rewriting/cubicle/mutex.cub"));
+  await upload(page, "Open a file", "checkout.cub", read("tests/cases/rewriting/cubicle/checkout.cub"));
   await see(page, ".of-architecture .value");
   await show(page, "Simulate");
   await press(page, "Random walk");

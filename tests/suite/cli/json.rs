@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{HERMAN, MUX, RING, Run, THIEF, file, folder, run, run_with};
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
-const LEADER: &str = "tests/cases/labs/examples/leader.labs";
+const MEETING: &str = "tests/cases/labs/models/meeting.labs";
 
 /// Parses the JSON output of `check`, and asserts the exit code.
 #[track_caller]
@@ -49,13 +49,13 @@ fn results_are_in_the_order_of_files_and_properties() {
 
 #[test]
 fn a_range_gives_one_result_per_value() {
-    let checked = document(&run(&[LEADER, MUX, "n=2..4", "--error", "deadlock", "--json"]), 1);
+    let checked = document(&run(&[MEETING, MUX, "n=2..4", "--error", "deadlock", "--json"]), 1);
     assert_eq!(column(&checked["results"], "/scope/parameters/n"), json!([2, 3, 4, null]));
-    let explored = document_of("explore", &run(&["explore", LEADER, "n=2..3", "--json"]), 0);
+    let explored = document_of("explore", &run(&["explore", MEETING, "n=2..3", "--json"]), 0);
     assert_eq!(column(&explored["state_spaces"], "/scope/parameters/n"), json!([2, 3]));
     assert_eq!(explored["results"], json!([]));
     // The text is read once, so it may come from a pipe.
-    let text = std::fs::read(LEADER).unwrap();
+    let text = std::fs::read(MEETING).unwrap();
     let piped = run_with(&["explore", "-", "--language", "labs", "n=2..3", "--json"], text);
     let piped = document_of("explore", &piped, 0);
     assert_eq!(column(&piped["state_spaces"], "/states"), column(&explored["state_spaces"], "/states"));

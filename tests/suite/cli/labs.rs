@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use paramcheck_test_support::{corpus, scale};
+use paramcheck_test_support::{corpus, scale, upstream};
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
@@ -25,9 +25,26 @@ fn detail<'a>(result: &'a Value, key: &str) -> &'a Value {
 
 #[test]
 fn variables_that_a_property_does_not_depend_on_are_sliced_away() {
+    // The radio reaches every floor, so one initial state represents a million. The trace restores the floors.
+    let lifts = "tests/cases/labs/models/lifts.labs";
+    let tall = [lifts, "lifts=3", "floors=100", "reach=100", "--engine", "explicit", "--max-states", "10000"];
+    assert_eq!(results(&[&tall[..], &["-p", "CanStop"]].concat(), 0)[0]["verdict"], "proved");
+    let result = &results(&[&tall[..], &["-p", "Stopped", "--max-steps", "5"]].concat(), 1)[0];
+    let variables = result["trace"]["variables"].as_array().unwrap();
+    assert_eq!(length(result), Some(5));
+    assert_eq!(variables.iter().filter(|it| it["internal"] == false).count(), 12);
+
+    // A cycle is repeated until the floors return too.
+    let low = [lifts, "lifts=2", "floors=3", "reach=3", "-p", "Stopped"];
+    assert_eq!(results(&low, 1)[0]["trace"]["end"]["kind"], "loop");
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_flock_is_decided_without_its_positions() {
     // All birds hear each other in this grid, so 64 states represent 64 million. The trace restores the
     // positions.
-    let flock = "tests/cases/labs/examples/flock.labs";
+    let flock = &*upstream::resolve("tests/upstream/labs/examples/flock.labs");
     let call = [flock, "birds=3", "grid=10", "delta=13", "--schedule", "round-robin"];
     let bounded = [&call[..], &["-p", "Consensus", "--max-steps", "12"]].concat();
     let result = &results(&bounded, 1)[0];
@@ -132,12 +149,18 @@ fn every_case_is_emitted_and_walked_or_rejected() {
     let folder = folder("labs-walks");
     let mut saved = 0;
     let path = folder.join("walk.json");
-    for name in ["examples", "points", "bad"] {
-        let cases = corpus::entries(&format!("tests/cases/labs/{name}"));
+    for part in corpus::available(&[
+        "tests/cases/labs/models",
+        "tests/cases/labs/points",
+        "tests/cases/labs/bad",
+        "tests/upstream/labs/examples",
+        "tests/upstream/labs/bad",
+    ]) {
+        let cases = corpus::entries(part);
         let models = cases.iter().filter(|entry| entry.case.position == 0);
         for (number, entry) in scale::every(5, 1, models.enumerate()) {
             let values = &entry.case.configuration.settings.parameters;
-            let mut model = vec![entry.source.name.clone()];
+            let mut model = vec![upstream::resolve(&entry.source.name)];
             model.extend(values.iter().map(|(name, value)| format!("{name}={value}")));
             let call = |command: &str, options: &[&str]| -> Vec<String> {
                 let options = options.iter().map(|option| (*option).to_owned());

@@ -4,7 +4,7 @@ use paramcheck_test_support::scale;
 
 use super::{file, folder, run, run_with};
 
-const LEADER: &str = "tests/cases/labs/examples/leader.labs";
+const MEETING: &str = "tests/cases/labs/models/meeting.labs";
 
 const PICK: &str = "system { extern = _n  spawn = A: _n }
 agent A { interface = x: 0
@@ -46,7 +46,7 @@ fn messages_among_more_copies_than_bits_are_those_of_the_rules() {
         let found = run(&["check", &path, "-q", rules, "--simulate", "1", "--max-steps", steps]).output_of(1);
         assert!(found.contains(&format!("in {steps} steps")), "{found}");
     }
-    let found = run(&["check", LEADER, "n=70", "-q", "-p", "LeaderNot0", "--max-steps", "2"]).output_of(1);
+    let found = run(&["check", MEETING, "n=70", "-q", "-p", "Undecided", "--max-steps", "2"]).output_of(1);
     assert!(found.contains("in 2 steps"), "{found}");
 }
 
@@ -70,7 +70,7 @@ fn many_agents_are_emitted_drawn_and_walked() {
         &["draw"],
         &["step"],
     ] {
-        assert_eq!(run_with(&[call, &[LEADER, &agents]].concat(), "random 3\n").code, 0, "{call:?}");
+        assert_eq!(run_with(&[call, &[MEETING, &agents]].concat(), "random 3\n").code, 0, "{call:?}");
     }
 }
 

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{file, folder, run, run_with};
 
-const ALLOCATION: &str = "tests/cases/rcheck/models/allocation-seed.rcp";
+const ALLOCATION: &str = "tests/cases/rcheck/models/allocation.rcp";
 
 /// A sender, and a receiver with a nondeterministic choice.
 pub(super) const CHOICE: &str = "enum channel {c}
@@ -90,10 +90,12 @@ fn the_pictures_of_the_guide_are_up_to_date() {
         assert!(run(call).output_of(0) == fs::read_to_string(&path).unwrap(), "{path} is out of date");
     };
     is_drawn("handover", &["draw", &example("handover")]);
-    for (name, model) in
-        [("alarm", example("alarm")), ("lock", example("lock")), ("allocation", ALLOCATION.to_owned())]
-    {
-        is_drawn(name, &["draw", &model, "--trace", &written("rcheck-pictures", &model, "2").0]);
+    for (name, model, property) in [
+        ("alarm", example("alarm"), "2"),
+        ("lock", example("lock"), "2"),
+        ("allocation", ALLOCATION.to_owned(), "7"),
+    ] {
+        is_drawn(name, &["draw", &model, "--trace", &written("rcheck-pictures", &model, property).0]);
     }
     assert!(run(&["draw", ALLOCATION, "--as", "dot"]).output_of(0).contains("sReserve!"));
 }

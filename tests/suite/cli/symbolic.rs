@@ -1,6 +1,6 @@
 //! Systems that are too large to enumerate, or that have too many initial values to filter.
 
-use paramcheck_test_support::tools;
+use paramcheck_test_support::{tools, upstream};
 use serde_json::Value;
 
 use super::{file, folder, run};
@@ -13,10 +13,19 @@ fn json(arguments: &[&str]) -> Value {
 }
 
 /// Checks the verdict and the counts of each selected row of `tests/workloads/expected.json`.
-fn check_workloads(is_selected: impl Fn(&str) -> bool) {
+///
+/// `is_selected` gets the id of the row, and whether its model is an upstream one.
+fn check_workloads(is_selected: impl Fn(&str, bool) -> bool) {
     let rows: Vec<Value> = serde_json::from_str(include_str!("../../workloads/expected.json")).unwrap();
-    for row in rows.iter().filter(|row| is_selected(row["id"].as_str().unwrap())) {
-        let model: Vec<&str> = row["model"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+    for row in &rows {
+        let mut model: Vec<&str> =
+            row["model"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+        if !is_selected(row["id"].as_str().unwrap(), upstream::contains(model[0])) {
+            continue;
+        }
+        let path = upstream::resolve(model[0]);
+        model[0] = &path;
+
         let checked = json(&[&model[..], &["-p", row["property"].as_str().unwrap()]].concat());
         assert_eq!(checked["results"][0]["verdict"], row["verdict"], "{}", row["id"]);
         if row["states"].is_null() && row["stores"].is_null() {
@@ -34,13 +43,25 @@ fn check_workloads(is_selected: impl Fn(&str) -> bool) {
 
 #[test]
 fn small_workloads_have_exact_results() {
-    check_workloads(|id| QUICK.contains(&id));
+    check_workloads(|id, is_upstream| !is_upstream && QUICK.contains(&id));
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn slow_workloads_have_exact_results() {
-    check_workloads(|id| !QUICK.contains(&id));
+    check_workloads(|id, is_upstream| !is_upstream && !QUICK.contains(&id));
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_small_workloads_have_exact_results() {
+    check_workloads(|id, is_upstream| is_upstream && QUICK.contains(&id));
+}
+
+#[test]
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_workloads_have_exact_results() {
+    check_workloads(|id, is_upstream| is_upstream && !QUICK.contains(&id));
 }
 
 #[test]
@@ -72,8 +93,9 @@ fn no_engine_overlooks_a_runtime_error_in_a_formula_or_an_assumption() {
         "between (2 / e = 7) and (e = 9), always e = 5",
     ];
     for (formula, engine) in itertools::iproduct!(formulas, ["explicit", "bdd", "ic3", "random"]) {
-        let run = run(&[&*model, "-p", formula, "--engine", engine]);
-        assert!(run.code == 1 && run.output.contains("violated  fault"), "{formula}, {engine}: {run:?}");
+        let run = run(&[&*model, "-p", formula, "--engine", engine, "--quiet"]);
+        let is_reported = run.output.contains("in the property causes a runtime error");
+        assert!(run.code == 3 && is_reported, "{formula}, {engine}: {run:?}");
     }
     let model =
         file(&folder("faulty-start"), "model.labs", format!("{system} assume {{ S = 1 / (1 - e) = 1 }}"));
@@ -99,8 +121,8 @@ fn abc_agrees_on_circuits() {
         "examples/philosophers/alt-philo-sym.rws --size 10 -p deadlock",
         "examples/philosophers/alt-philo-asym.rws --size 10 -p deadlock",
         "examples/ccs/milner-scheduler.ccs -p one_at_a_time",
-        "tests/cases/labs/examples/philosophers.labs n=4 -p P1",
-        "tests/cases/labs/examples/philosophers.labs n=4 -p deadlock",
+        "tests/cases/labs/models/workshop.labs joiners=2 painters=2 -p NoStandoff",
+        "tests/cases/labs/models/workshop.labs joiners=2 painters=2 -p deadlock",
         "tests/workloads/mirror.rcp -p 1",
         "tests/workloads/mirror.rcp -p 2",
         "tests/workloads/allocation-11.rcp -p 4",

@@ -254,7 +254,7 @@ fn runs_of_protocols_fit_their_pictures() {
         "variables/german.rws",
         "variables/shapes-star.rws",
         "variables/fifo-ports.rws",
-        "cubicle/germanish.cub",
+        "cubicle/checkout.cub",
     ] {
         let model = read(&format!("tests/cases/rewriting/{name}"));
         let run = step(&StepRequest { instance: of_size(3), ..random(&model, 20) }).run.unwrap();

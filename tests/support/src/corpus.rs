@@ -1,4 +1,6 @@
 //! The corpus: the models in `examples/` and `tests/cases/`, each with its cases in `expected.toml`.
+//!
+//! The [`upstream`] models belong to it if they are available.
 
 use std::fs;
 use std::sync::{Arc, LazyLock};
@@ -10,8 +12,8 @@ use paramcheck_interface::Language;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
-use crate::root;
 use crate::scale::Tier;
+use crate::{root, upstream};
 
 /// The extensions of the models of all languages.
 pub const EXTENSIONS: [&str; 8] = ["rws", "rs", "ccs", "cwb", "chor", "labs", "rcp", "cub"];
@@ -24,9 +26,9 @@ pub struct Entry {
     pub case: Case,
 }
 
-/// The file with this path from the repository's root.
+/// The file with this path from the repository's root, which may stand for an upstream model.
 pub fn read(path: &str) -> SourceFile {
-    let text = fs::read_to_string(root().join(path));
+    let text = fs::read_to_string(root().join(upstream::resolve(path)));
     SourceFile::new(path, text.unwrap_or_else(|error| panic!("{path}: {error}")))
 }
 
@@ -36,9 +38,17 @@ fn names(folder: &str) -> impl Iterator<Item = String> + use<> {
     entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).sorted()
 }
 
-/// The names of the models in `folder`, in order.
+/// Whether a path has one of the [`EXTENSIONS`].
+pub(crate) fn is_model(path: &str) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, extension)| EXTENSIONS.contains(&extension))
+}
+
+/// The names of the models in `folder`, in order. Those of an upstream folder are the ones with cases.
 pub fn models(folder: &str) -> Vec<String> {
-    names(folder).filter(|name| EXTENSIONS.iter().any(|it| name.ends_with(&format!(".{it}")))).collect()
+    if folder.starts_with(upstream::FOLDER) {
+        return expectations(folder).cases.into_iter().map(|case| case.file).sorted().dedup().collect();
+    }
+    names(folder).filter(|name| is_model(name)).collect()
 }
 
 /// The models on which a random test once failed, from a folder of `tests/regressions`.
@@ -51,9 +61,21 @@ pub fn regressions(folder: &str) -> Vec<SourceFile> {
 
 /// The folders at or below `top` that have models or an `expected.toml`.
 pub fn folders(top: &str) -> Vec<String> {
-    let is_used = names(top).contains(expected::FILE_NAME) || !models(top).is_empty();
+    let is_used = names(top).any(|name| name == expected::FILE_NAME || is_model(&name));
     let below = names(top).flat_map(|name| folders(&format!("{top}/{name}")));
     is_used.then(|| top.to_owned()).into_iter().chain(below).collect()
+}
+
+/// The `folders` whose models can be read: all of them, or only our own.
+pub fn available<'a>(folders: &[&'a str]) -> Vec<&'a str> {
+    let mut folders = folders.to_vec();
+    folders.retain(|folder| upstream::is_available() || !folder.starts_with(upstream::FOLDER));
+    folders
+}
+
+/// The available folders of the whole corpus.
+pub fn all_folders() -> Vec<String> {
+    available(&["examples", "tests/cases", upstream::FOLDER]).into_iter().flat_map(folders).collect()
 }
 
 /// The contents of the `expected.toml` in a folder such as `examples/rings`.
@@ -84,6 +106,16 @@ pub fn count(case: &Case, key: &str) -> Option<u64> {
     compared.or(case.configuration.notes[key].as_u64())
 }
 
+/// The first tier of tests that checks a case, by the note `tier`.
+pub fn tier(case: &Case) -> Tier {
+    match case.configuration.notes["tier"].as_str() {
+        None => Tier::Quick,
+        Some("thorough") => Tier::Thorough,
+        Some("nightly") => Tier::Nightly,
+        Some(other) => panic!("{}: there is no tier `{other}`", case.file),
+    }
+}
+
 impl Entry {
     /// The model's language, which must be one of `languages`.
     pub fn language<'a>(&self, languages: &[&'a dyn Language]) -> &'a dyn Language {
@@ -98,16 +130,6 @@ impl Entry {
     /// Whether an error is expected.
     pub fn is_rejected(&self) -> bool {
         self.case.configuration.facts.get(DIAGNOSTICS).is_some_and(|codes| codes.contains('E'))
-    }
-
-    /// The first tier of tests that checks the entry, by the note `tier`.
-    pub fn tier(&self) -> Tier {
-        match self.case.configuration.notes["tier"].as_str() {
-            None => Tier::Quick,
-            Some("thorough") => Tier::Thorough,
-            Some("nightly") => Tier::Nightly,
-            Some(other) => panic!("{}: there is no tier `{other}`", self.name()),
-        }
     }
 }
 

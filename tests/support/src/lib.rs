@@ -17,13 +17,13 @@ pub mod searches;
 pub mod symbolic;
 pub mod tools;
 pub mod traces;
+pub mod upstream;
 pub mod verdicts;
 
 use std::path::Path;
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
-#[cfg(feature = "cluster")]
 pub use paramcheck_explicit::cluster::simulate;
 use paramcheck_interface::{Language, Model, Settings};
 use paramcheck_text::source::SourceFile;

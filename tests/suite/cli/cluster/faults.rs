@@ -116,10 +116,10 @@ fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
 fn a_killed_run_is_resumed_to_the_exact_count_in_each_language() {
     let models: [&[&str]; 6] = [
         &["examples/philosophers/alt-philo-sym.rws", "--size", "16", "--reduction", "none"],
-        &["tests/cases/rewriting/cubicle/german.cub", "--size", "2", "--reduction", "none"],
+        &["tests/cases/rewriting/cubicle/debts.cub", "--size", "4", "--reduction", "none"],
         &["examples/ccs/peterson.ccs"],
         &["examples/chor/meeting.chor"],
-        &["tests/cases/labs/examples/leader.labs", "n=5"],
+        &["tests/cases/labs/models/meeting.labs", "n=4"],
         &["tests/cases/rcheck/models/allocation.rcp"],
     ];
     let counts = |run: &Run| {

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use paramcheck_test_support::process::Watched;
 
-use super::super::{RING, file, folder, run};
+use super::super::{RING, file, folder, run, run_with};
 use super::faults::{assert_reports, until};
 use super::{Hosts, together, wait};
 
@@ -49,7 +49,10 @@ fn all_reject_one_that_differs() {
     let model = file(&folder("cluster-differs"), "ring.rs", RING);
     for (odd, what) in [
         (vec!["explore", &model, "--size", "4"], "the model"),
-        (call(&["--schedule", "round-robin", "--sync", "-q", "--time-limit", "900"]), "--schedule, --sync"),
+        (
+            call(&["--schedule", "round-robin", "--sync", "-q", "--time-limit", "900"]),
+            "--schedule, --sync, the parameters or settings",
+        ),
         (
             call(&["--reduction", "none", "--max-states", "9", "--workers", "2"]),
             "--max-states, --reduction, --workers",
@@ -109,7 +112,6 @@ fn wrong_calls_are_rejected() {
         (call(&["--resume"]), "--checkpoint"),
         (call(&["--checkpoint", &good]), "cannot write"),
         (vec![CALL[1], "--workers", "2", "--watch"], "cannot be used with"),
-        (vec!["explore", "-", "--workers", "2"], "not standard input"),
         (vec![CALL[1], "--workers", "2", "--engine", "all"], "cannot be used with --engine"),
     ] {
         assert_reports(&[run(&call)], 2, message);
@@ -118,11 +120,41 @@ fn wrong_calls_are_rejected() {
 
 #[test]
 fn parameters_must_agree_but_not_their_order() {
-    let call = |one, other| ["explore", "tests/cases/labs/examples/majority.labs", one, other];
-    for (other, code, text) in
-        [(call("no=2", "yes=1"), 0, "level"), (call("no=1", "yes=2"), 2, "the parameters")]
-    {
+    let call = |one, other| ["explore", "tests/cases/labs/models/workshop.labs", one, other];
+    for (other, code, text) in [
+        (call("painters=2", "joiners=1"), 0, "level"),
+        (call("painters=1", "joiners=2"), 2, "the parameters"),
+    ] {
         let hosts = Hosts::new(2);
-        assert_reports(&wait([hosts.start(&call("yes=1", "no=2"), 0), hosts.start(&other, 1)]), code, text);
+        assert_reports(
+            &wait([hosts.start(&call("joiners=1", "painters=2"), 0), hosts.start(&other, 1)]),
+            code,
+            text,
+        );
     }
+}
+
+#[test]
+fn replicated_types_must_agree() {
+    let call = ["check", "examples/rcheck/lock.rcp", "User=any"];
+    let hosts = Hosts::new(2);
+    assert_reports(&wait([hosts.start(&call, 0), hosts.start(&call[..2], 1)]), 2, "the parameters");
+}
+
+#[test]
+fn an_edit_during_the_wait_has_no_effect() {
+    let folder = folder("cluster-edited");
+    let text = "system a.b.0; check p = always !did b;";
+    let hosts = Hosts::new(2);
+    let early = hosts.start(&[&file(&folder, "early.ccs", text)], 0);
+    until(|| TcpStream::connect(&hosts.addresses[0]).is_ok());
+
+    file(&folder, "early.ccs", "not a model");
+    let late = hosts.start(&[&file(&folder, "late.ccs", text)], 1);
+    assert_reports(&wait([early, late]), 1, "level");
+}
+
+#[test]
+fn the_model_may_come_from_a_pipe() {
+    assert_reports(&[run_with(&["explore", "-", "--size", "4", "--workers", "2"], RING)], 0, "level 3");
 }

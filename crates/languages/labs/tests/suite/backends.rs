@@ -18,7 +18,7 @@ use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Limits;
 use paramcheck_test_support::verdicts::{id, reason};
 
-use crate::suite::labs::known::{each_run, holds, rules, stores};
+use crate::suite::labs::known::{each_run, folders, holds, rules, stores};
 use crate::suite::support::{Findings, Specimen};
 
 /// A back end and the limits under which it runs.
@@ -112,7 +112,7 @@ fn compare(
 /// Compares a tool with the known verdicts on a sample of the models that have at most `most_stores` states.
 fn known(tool: &Tool, most_stores: u64, one_in: u64) -> Count {
     let mut count = Count::default();
-    for folder in ["points", "examples"] {
+    for folder in folders() {
         each_run(folder, |what, system, run| {
             if stores(run) > most_stores || !is_sampled(what, one_in) {
                 return;
@@ -165,7 +165,7 @@ fn compare_bounded_runs(backend: &'static dyn Backend) {
     const STEPS: usize = 2;
     let tool = Tool::incomplete(backend);
     let mut count = Count::default();
-    for folder in ["points", "examples"] {
+    for folder in folders() {
         each_run(folder, |what, system, run| {
             if stores(run) > 12 || !is_sampled(what, 3) {
                 return;

@@ -20,7 +20,7 @@ use paramcheck_test_support::program::triple;
 use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::{Scratch, output, program as tool};
 
-use crate::suite::labs::known::{each_run, rules, stores};
+use crate::suite::labs::known::{each_run, folders, rules, stores};
 
 /// Two agents: one publishes a number, and the other reads it.
 const RUMOR: &str = "system { spawn = A: 2 }
@@ -134,7 +134,7 @@ fn c_programs_follow_the_reference_semantics() {
         files.push(file);
     };
     check("faulty", &system(FAULTY), Rules::default());
-    for models in ["points", "examples"] {
+    for models in folders() {
         each_run(models, |what, system, run| {
             // Very large programs compile slowly and add no coverage.
             if stores(run) < 3_000 && is_sampled(what, 16) {
@@ -267,7 +267,7 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
 fn output_for_cadp_is_well_formed() {
     let mut modules = 0;
     let mut formulas = 0;
-    for models in ["points", "examples"] {
+    for models in folders() {
         each_run(models, |what, system, run| {
             let rules = rules(run)[0];
             // Very large modules are slow to generate in a debug build and add no coverage.

@@ -1,18 +1,16 @@
 //! Pictures of LAbS systems: their automata are complete, and their charts show messages.
 
-use std::fs;
-
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Model, Settings};
 use paramcheck_labs::program::triples::{Texts, encode};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_test_support::load;
 use paramcheck_test_support::picture::{
     area, check_chart, check_frame, check_keys, draw, groups, texts, title, try_draw, walk, words,
 };
+use paramcheck_test_support::{corpus, load};
 use roxmltree::{Document, Node};
 
-use crate::suite::labs::known::{each_run, folder};
+use crate::suite::labs::known::{each_run, folders};
 use crate::suite::support::ALL;
 
 /// The area of a text in the coordinates of the whole picture.
@@ -46,14 +44,14 @@ fn check_placed(name: &str, document: &Document) {
 /// Calls `check` with each case, its system and text, and its model.
 fn each_model(is_sync: bool, mut check: impl FnMut(&str, Texts<'_>, &dyn Model)) {
     let mut count = 0;
-    for part in ["examples", "points"] {
+    for part in folders() {
         let mut previous = String::new();
         each_run(part, |name, system, case| {
             let file = case.file.as_str();
             if std::mem::replace(&mut previous, file.to_owned()) == file {
                 return;
             }
-            let text = fs::read_to_string(folder(part).join(file)).unwrap();
+            let text = corpus::read(&format!("{part}/{file}")).text;
             let settings = Settings {
                 parameters: system.parameters.iter().map(|(name, value)| (name.clone(), *value)).collect(),
                 options: is_sync.then(|| ("sync".to_owned(), "true".to_owned())).into_iter().collect(),

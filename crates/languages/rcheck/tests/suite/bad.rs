@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use paramcheck_interface::{CheckResult, End, Fairness, Reason, Verdict};
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::parser::Options;
-use paramcheck_test_support::root;
 use paramcheck_test_support::verdicts::reason;
+use paramcheck_test_support::{corpus, root};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
@@ -44,9 +44,10 @@ fn diagnostics_match_their_snapshots() {
 }
 
 #[test]
-fn errors_are_reported_on_the_lines_that_the_authors_list() {
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_errors_are_reported_on_the_lines_that_the_authors_list() {
     for (file, count) in [("duplicates.rcp", 17), ("ltol-in-expr.rcp", 7)] {
-        let text = fs::read_to_string(folder().join(file)).unwrap();
+        let text = corpus::read(&format!("tests/upstream/rcheck/bad/{file}")).text;
         // Compare lines only, because the listed columns do not always match the file.
         let line = |comment: &str| {
             let (_, place) = comment.rsplit_once("[Ln ")?;

@@ -6,9 +6,9 @@ use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
 use paramcheck_interface::{Fairness, Options};
 use paramcheck_rcheck::syntax::model::System;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::dialogue::{Function, decide_with, search};
 use paramcheck_test_support::models::rcheck as random;
-use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
 use crate::suite::support::{Outcome, count, decide, model};
@@ -26,7 +26,7 @@ fn loaded(text: &str, as_rcheck: bool) -> System {
 }
 
 fn case(name: &str) -> String {
-    std::fs::read_to_string(root().join(format!("tests/cases/rcheck/{name}.rcp"))).unwrap()
+    corpus::read(&format!("tests/cases/rcheck/{name}.rcp")).text
 }
 
 fn limited(max_states: usize) -> Options<'static> {
@@ -137,15 +137,15 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
 
 #[test]
 fn a_verifier_that_lies_is_not_believed() {
-    let system = system(&case("upstream/paxoscommit"));
+    let system = system(&corpus::read("examples/rcheck/commit.rcp").text);
     let liar = Function(&|_, _| backend::BackendResult::Violated(Some(Counterexample::default())));
     assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| verdict(reply).is_none()));
 }
 
-#[test]
-fn twenty_participants_take_few_states() {
-    let small = case("upstream/paxoscommit");
-    let more: String = (3..=20).map(|one| format!(" Participant(participant{one}, true) ||")).collect();
+/// Checks that 18 further instances of the type `agent` change no verdict, and stay within the state limit.
+fn assert_more_agents_take_few_states(path: &str, agent: &str) {
+    let small = corpus::read(path).text;
+    let more: String = (1..=18).map(|one| format!(" {agent}(further{one}, true) ||")).collect();
     let [few, many] = [small.clone(), small.replace("system =", &format!("system ={more}"))].map(|text| {
         own(&system(&text), Fairness::None)
             .iter()
@@ -153,6 +153,17 @@ fn twenty_participants_take_few_states() {
             .collect::<Vec<_>>()
     });
     assert_eq!(few, many);
+}
+
+#[test]
+fn many_databases_take_few_states() {
+    assert_more_agents_take_few_states("examples/rcheck/commit.rcp", "Database");
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_twenty_participants_take_few_states() {
+    assert_more_agents_take_few_states("tests/upstream/rcheck/paxoscommit.rcp", "Participant");
 }
 
 /// Properties that name all instances, single instances, pairs and none.

@@ -1,9 +1,5 @@
 //! NuSMV on the translation of R-CHECK, compared with our own verdicts.
 
-use std::fs;
-use std::path::PathBuf;
-
-use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
 use paramcheck_interface::{Fairness, Options as Settings, Verdict};
@@ -12,16 +8,12 @@ use paramcheck_rcheck::semantics::step::Halt;
 use paramcheck_rcheck::syntax::load;
 use paramcheck_rcheck::syntax::model::System;
 use paramcheck_rcheck::syntax::parser::Options;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::models::rcheck as random;
-use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 
 use crate::suite::support::{decide, explore, reference};
-
-fn folder() -> PathBuf {
-    root().join("tests/cases/rcheck")
-}
 
 fn system(text: &str) -> System {
     load(text, Options::default()).system.expect("it has a meaning")
@@ -44,15 +36,11 @@ fn results(name: &str, text: &str, count: usize) -> Vec<bool> {
 #[test]
 #[ignore = "runs NuSMV"]
 fn nusmv_agrees_on_the_corpus() {
-    let entries =
-        ["models", "upstream"].into_iter().flat_map(|part| fs::read_dir(folder().join(part)).unwrap());
+    let folders = corpus::available(&["tests/cases/rcheck/models", "tests/upstream/rcheck"]);
     let mut checked = 0;
-    for path in entries.map(|entry| entry.unwrap().path()).sorted() {
-        let file = path.file_name().unwrap().to_str().unwrap();
-        if !file.ends_with(".rcp") {
-            continue;
-        }
-        let system = system(&fs::read_to_string(&path).unwrap());
+    for entry in folders.into_iter().flat_map(corpus::entries).filter(|entry| entry.case.position == 0) {
+        let file = &entry.case.file;
+        let system = system(&entry.source.text);
         let own = decide(&system, <_>::default(), &Settings::default(), &Budget::unlimited()).unwrap();
         for (number, spec) in every(1, 2, system.specs.iter().enumerate()) {
             let what = format!("{file}, {}", spec.name());
@@ -108,7 +96,7 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
 #[test]
 #[ignore = "runs NuSMV"]
 fn nusmv_sees_that_a_step_leaves_a_range() {
-    let text = fs::read_to_string(folder().join("bad/range.rcp")).unwrap();
+    let text = corpus::read("tests/cases/rcheck/bad/range.rcp").text;
     let system = system(&text);
     assert!(!results("range", &smv(&system, &[]).unwrap(), 0)[0]);
 }

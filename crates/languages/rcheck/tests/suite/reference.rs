@@ -38,7 +38,7 @@ fn compare(entry: &Entry) -> usize {
 
 #[test]
 fn the_corpus_has_the_expected_results() {
-    let verdicts = ["models", "upstream", "bad"].map(|folder| {
+    let verdicts = ["models", "bad"].map(|folder| {
         let entries = corpus::entries(&format!("tests/cases/rcheck/{folder}"));
         // The tests of the crate cover the runtime error in `range.rcp`.
         entries
@@ -47,5 +47,12 @@ fn the_corpus_has_the_expected_results() {
             .map(compare)
             .sum::<usize>()
     });
-    assert_eq!(verdicts, [118 + 118 + 108, 3 * 17, 4]);
+    assert_eq!(verdicts, [118 + 118 + 108, 4]);
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_models_have_the_expected_results() {
+    let verdicts: usize = corpus::entries("tests/upstream/rcheck").iter().map(compare).sum();
+    assert_eq!(verdicts, 3 * 22);
 }

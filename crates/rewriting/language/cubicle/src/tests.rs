@@ -1,6 +1,5 @@
 use std::collections::BTreeMap;
-use std::path::Path;
-use std::{fs, thread};
+use std::thread;
 
 use itertools::Itertools;
 use paramcheck_base::random::Random;
@@ -8,22 +7,26 @@ use paramcheck_driver::codes::explanation;
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::{parse, print};
+use paramcheck_test_support::corpus;
 use paramcheck_text::diagnostic::Diagnostic;
 use pretty_assertions::assert_eq;
 
-use super::{EXTENSION, Imported, import};
+use super::{Imported, import};
 use crate::codes::{CUBICLE_SYNTAX, CUBICLE_UNSUPPORTED};
 
 const DECLARATIONS: &str = "type t = P | Q  type data  var X : t  var Y : t  var D : data  var Turn : proc
     array A[proc] : t  array B[proc] : t  array F[proc] : bool  array M[proc, proc] : bool\n";
 
-/// Returns the names and texts of Cubicle's examples.
+/// Returns the names and texts of our Cubicle files, and of Cubicle's examples if they are available.
 fn examples() -> Vec<(String, String)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../tests/cases/rewriting/cubicle");
-    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).sorted();
-    let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == EXTENSION));
-    let all = paths.map(|path| (path.display().to_string(), fs::read_to_string(path).unwrap())).collect_vec();
-    assert_eq!(all.len(), 44);
+    let mut all = Vec::new();
+    for folder in corpus::available(&["tests/cases/rewriting/cubicle", "tests/upstream/cubicle"]) {
+        for name in corpus::models(folder) {
+            let source = corpus::read(&format!("{folder}/{name}"));
+            all.push((name, source.text));
+        }
+    }
+    assert!(all.len() >= 7);
     all
 }
 
@@ -173,6 +176,13 @@ fn names_that_would_clash_get_primes() {
          action error'(self', left'': Proc) when self' != left'' & left'(self') & (forall self'' in Proc: left'(self''))
              { let any' = X; Y := any'; }",
     );
+}
+
+#[test]
+fn a_parameter_may_have_a_built_in_name() {
+    for name in ["any", "bool", "deadlock", "fault", "int", "nat", "none", "proc", "real", "self"] {
+        translated(&format!("{DECLARATIONS} init {{ X = P }} unsafe ({name}) {{ F[{name}] = True }}"));
+    }
 }
 
 #[test]

@@ -3,7 +3,8 @@
 //! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
 //! the code that they describe. Work is in the units of [`Effort`](crate::effort::Effort).
 //!
-//! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
+//! Models outside `examples` are in `tests/cases/rewriting`, or listed in `tests/upstream`.
+//! Figures are for this prover alone.
 
 /// The instances that the backward search samples.
 ///
@@ -74,13 +75,15 @@ pub(crate) mod long_attempts {
     pub(crate) const LONG_WALK_SIZE: usize = 6;
 }
 
-/// Attempts with narrow clauses, for `invariants/vote-tree.rws`, and with further witness variables, for
-/// `variables/ewd840.rws`.
+/// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
+/// `variables/ewd840.rws`; and at deadlocks, for `variables/raymond.rws`.
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
     /// The guesses of such an attempt.
     pub(crate) const VARIANT_GUESSES: usize = 150;
+    /// The guesses of an attempt at a deadlock.
+    pub(crate) const DEADLOCK_GUESSES: usize = 500;
     /// The work of all variants of one stage.
     pub(crate) const VARIANTS_WORK: u64 = 100_000_000;
     /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
@@ -188,6 +191,16 @@ pub(crate) mod ghosts {
     pub(crate) const MAX_HITS: usize = 12;
     /// The number of walks from a new ghost.
     pub(crate) const GHOST_WALKS: usize = 3;
+}
+
+/// Case distinctions that name a component that can move.
+///
+/// Without them, `examples/variables/chain-replication.rws` takes 2.3 times the work.
+pub(crate) mod deadlock_splits {
+    /// The maximum number of nested splits.
+    pub(crate) const MAX_SPLITS: usize = 7;
+    /// The maximum number of components of a cube that is split.
+    pub(crate) const MAX_WIDTH: usize = 6;
 }
 
 /// Case distinctions on the values in an error state.
@@ -372,9 +385,10 @@ pub(crate) mod least_elements {
     pub(crate) const ATTEMPT_WORK: u64 = 1_500_000;
     /// The maximum number of laws for the obligation of a step. Most of these fail for other reasons.
     pub(crate) const MAX_STEP_LAWS: usize = 4;
-    /// The number of laws whose failures suggest guesses, and the maximum number of guesses for each.
+    /// The number of laws whose failures suggest guesses, and the maximum numbers of guesses and shape clauses for each.
     pub(crate) const GUESSING_LAWS: usize = 4;
     pub(crate) const MAX_GUESSES: usize = 6;
+    pub(crate) const MAX_SHAPES: usize = 6;
     /// The ratio of all work to that of failed attempts, below which an obligation gets none: with hints, and without.
     pub(crate) const HINTED_SHARE: u64 = 2;
     pub(crate) const SHARE: u64 = 5;

@@ -43,8 +43,8 @@ fn codes(text: &str) -> Vec<&'static str> {
 
 #[test]
 fn the_corpus_parses() {
-    let models: Vec<_> = ["examples", "points"].iter().flat_map(|folder| models(folder)).collect();
-    assert_eq!(models.len(), 22 + 23);
+    let models: Vec<_> = ["models", "points"].iter().flat_map(|folder| models(folder)).collect();
+    assert_eq!(models.len(), 9 + 23);
     for (name, text) in models {
         assert_eq!(parse(&text).diagnostics, [], "{name}");
     }
@@ -56,13 +56,12 @@ fn syntax_errors_are_reported_on_the_right_line() {
     let right = [
         ("chained.labs", "E0616", 2),
         ("comma-interface.labs", "E0612", 2),
-        ("environment.labs", "E0612", 2),
         ("local-outside.labs", "E0619", 2),
         ("not-comparison.labs", "E0617", 2),
-        ("voter.labs", "E0615", 14),
+        ("single-bar.labs", "E0615", 2),
     ];
     let models = models("bad");
-    assert_eq!(models.len(), 20);
+    assert_eq!(models.len(), 18);
     let mut rejected = Vec::new();
     for (name, text) in &models {
         rejected.extend(found(text).into_iter().map(|(code, line)| (name.as_str(), code, line)));

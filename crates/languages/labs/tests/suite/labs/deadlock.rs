@@ -6,7 +6,7 @@ use paramcheck_labs::semantics::step::Rules;
 use paramcheck_test_support::symbolic::method;
 use paramcheck_test_support::verdicts::{id, is_rechecked, reason, reference, steps};
 
-use super::known::{each_run, rules, until};
+use super::known::{POINTS, each_run, rules, until};
 use super::{LONG, counting};
 use crate::suite::support::{Findings, Specimen};
 
@@ -56,7 +56,7 @@ fn deadlocks_are_those_of_the_reference_semantics() {
     let options = Options::default();
     let budget = Budget::unlimited();
     let mut deadlocks = 0;
-    each_run("points", |what, system, run| {
+    each_run(POINTS, |what, system, run| {
         for rules in rules(run).into_iter().filter(|_| until(run, system).is_none()) {
             let model = &system.model(rules);
             let found =

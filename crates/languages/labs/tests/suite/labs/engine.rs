@@ -44,6 +44,7 @@ fn compare_results(what: &str, system: &Specimen, case: &Case, rules: Rules) {
     for (finding, Expectation { property: name, outcome, .. }) in findings.results.iter().zip(&case.results) {
         let what = format!("{what}: {name}");
         assert_shown(&what, property(name), finding);
+        assert_eq!(finding.holds_unless_faulty, known::until(case, system).is_some(), "{what}");
         let found = (finding.verdict().name(), outcome.steps.and(steps(finding)));
         assert_eq!(found, (outcome.verdict.name(), outcome.steps), "{what}");
     }
@@ -59,11 +60,17 @@ fn compare_folder(name: &str) -> usize {
 }
 
 #[test]
-fn the_authors_models_are_decided_with_evidence() {
-    assert!(compare_folder("examples") > 40);
+fn complete_systems_are_decided_with_evidence() {
+    assert!(compare_folder(known::MODELS) > 10);
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_models_are_decided_with_evidence() {
+    assert!(compare_folder(known::UPSTREAM) > 40);
 }
 
 #[test]
 fn each_rule_is_decided_with_evidence() {
-    assert!(compare_folder("points") > 50);
+    assert!(compare_folder(known::POINTS) > 50);
 }

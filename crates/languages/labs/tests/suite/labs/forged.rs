@@ -8,10 +8,9 @@ use paramcheck_driver::{Plan, ReplayError, Request, check_all, language_of, load
 use paramcheck_expected::Case;
 use paramcheck_interface::{End, Model, Options, Settings, Trace, Truth, Value};
 use paramcheck_labs::semantics::step::{Rules, Semantics};
-use paramcheck_test_support::scale;
-use paramcheck_text::source::SourceFile;
+use paramcheck_test_support::{corpus, scale};
 
-use super::known::{each_run, folder, rules, until};
+use super::known::{POINTS, each_run, folders, rules, until};
 use crate::suite::support::ALL;
 
 fn settings(case: &Case, rules: Rules) -> Settings {
@@ -26,9 +25,7 @@ fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str
     let language = language_of(ALL, "", Some("labs")).unwrap();
     let budget = Budget::unlimited();
     each_run(name, |what, system, run| {
-        let file = &run.file;
-        let source =
-            Arc::new(SourceFile::new(file, std::fs::read_to_string(folder(name).join(file)).unwrap()));
+        let source = Arc::new(corpus::read(&format!("{name}/{}", run.file)));
         let names = system.properties.iter().map(|property| property.name.as_str());
         // The search for a deadlock would not end in an infinite system.
         let names = names.chain(until(run, system).is_none().then_some("deadlock"));
@@ -65,8 +62,8 @@ fn rejected_after(model: &dyn Model, trace: &Trace) -> Option<usize> {
 /// Unlike the group `corpus::`, this includes deadlocks, bounded runs and both semantics.
 #[test]
 fn counterexamples_replay_and_violate() {
-    let long = scale::is_long().then_some(("examples", None));
-    for (name, max_steps) in [("points", None), ("points", Some(2))].into_iter().chain(long) {
+    let unbounded = if scale::is_long() { folders() } else { vec![POINTS] };
+    for (name, max_steps) in unbounded.into_iter().map(|name| (name, None)).chain([(POINTS, Some(2))]) {
         let mut count = 0;
         each_trace(name, max_steps, |what, model, trace| {
             let what = format!("{what}: {:?}", trace.property);
@@ -85,7 +82,7 @@ fn counterexamples_replay_and_violate() {
 #[test]
 fn forged_steps_are_rejected() {
     let mut internal = 0;
-    each_trace("points", None, |what, model, trace| {
+    each_trace(POINTS, None, |what, model, trace| {
         for (position, step) in trace.steps.iter().enumerate() {
             let expect = |how: &str, forge: &dyn Fn(&mut paramcheck_interface::Step)| {
                 let mut forged = trace.clone();
@@ -109,7 +106,7 @@ fn forged_steps_are_rejected() {
 #[test]
 fn forged_beginnings_and_ends_are_rejected() {
     let mut stuck = 0;
-    each_trace("points", None, |what, model, trace| {
+    each_trace(POINTS, None, |what, model, trace| {
         let length = trace.steps.len();
         let with_end = |end| rejected_after(model, &Trace { end, ..trace.clone() });
         assert_eq!(with_end(End::Loop { from: length }), Some(length), "{what}");

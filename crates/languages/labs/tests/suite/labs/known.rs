@@ -1,7 +1,5 @@
 //! The LAbS cases of the corpus, as typed systems and rules.
 
-use std::path::PathBuf;
-
 use itertools::Itertools;
 use paramcheck_expected::Case;
 use paramcheck_interface as interface;
@@ -9,13 +7,20 @@ use paramcheck_interface::Verdict;
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::syntax::model::{Property, System};
 use paramcheck_test_support::corpus::Entry;
-use paramcheck_test_support::{corpus, root, scale};
+use paramcheck_test_support::{corpus, scale};
 
 use crate::suite::support::Specimen;
 
-/// The path of the folder `examples` or `points`.
-pub(crate) fn folder(name: &str) -> PathBuf {
-    root().join("tests/cases/labs").join(name)
+/// The folder with one model for each rule of the language.
+pub(crate) const POINTS: &str = "tests/cases/labs/points";
+/// The folder of our complete systems.
+pub(crate) const MODELS: &str = "tests/cases/labs/models";
+/// The folder of the models of the language's authors.
+pub(crate) const UPSTREAM: &str = "tests/upstream/labs/examples";
+
+/// The available folders whose cases have counts.
+pub(crate) fn folders() -> Vec<&'static str> {
+    corpus::available(&[POINTS, MODELS, UPSTREAM])
 }
 
 /// The rules of a case. If it names no semantics, its results hold under both.
@@ -65,9 +70,9 @@ pub(crate) fn system(entry: &Entry) -> Specimen {
     Specimen::with_parameters(&format!("{}{checks}", entry.source.text), &configuration.settings.parameters)
 }
 
-/// Passes the cases of the folder `name` to `compare`, each with a label and its system. Returns their number.
-pub(crate) fn each_run(name: &str, mut compare: impl FnMut(&str, &Specimen, &Case)) -> usize {
-    let mut entries = corpus::entries(&format!("tests/cases/labs/{name}"));
+/// Passes the cases of `folder` to `compare`, each with a label and its system. Returns their number.
+pub(crate) fn each_run(folder: &str, mut compare: impl FnMut(&str, &Specimen, &Case)) -> usize {
+    let mut entries = corpus::entries(folder);
     entries.retain(|entry| scale::is_long() || stores(&entry.case) <= MAX_SHORT_STORES);
     for entry in &entries {
         let label = format!("{} (case {})", entry.case.file, entry.case.position + 1);

@@ -267,7 +267,7 @@ fn programs_and_rules_agree_on_random_systems() {
 fn programs_and_rules_agree_on_the_known_models() {
     let mut count = Count::default();
     let mut compared = 0;
-    for folder in ["points", "examples"] {
+    for folder in known::folders() {
         known::each_run(folder, |what, system, run| {
             for rules in known::rules(run) {
                 if let Ok(space) = Space::new(system, rules, MOST_STATES, |_| false)

@@ -32,7 +32,10 @@ fn compare(what: &str, system: &Specimen, case: &Case, rules: Rules) {
     let results = by_reference(model, &ids, 1_000 + 20 * space.graph.states.len());
     for (result, Expectation { property: name, outcome, .. }) in results.iter().zip(&case.results) {
         let found = (result.verdict().name(), outcome.steps.and(steps(result)));
-        assert_eq!(found, (outcome.verdict.name(), outcome.steps), "{what}: {name}");
+        // The reference semantics disregards the runtime errors beyond these states.
+        let is_settled = until.is_some_and(|property| property.name == *name);
+        let verdict = if is_settled { "proved" } else { outcome.verdict.name() };
+        assert_eq!(found, (verdict, outcome.steps), "{what}: {name}");
     }
 }
 
@@ -43,19 +46,35 @@ fn compare_folder(name: &str) -> usize {
 }
 
 #[test]
-fn the_authors_models_have_the_expected_results() {
-    assert!(compare_folder("examples") > 40);
+fn complete_systems_have_the_expected_results() {
+    assert!(compare_folder(known::MODELS) > 10);
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_models_have_the_expected_results() {
+    assert!(compare_folder(known::UPSTREAM) > 40);
 }
 
 #[test]
 fn each_rule_has_the_expected_results() {
-    assert!(compare_folder("points") > 50);
+    assert!(compare_folder(known::POINTS) > 50);
+}
+
+fn assert_no_initial_state(folder: &str, file: &str) {
+    let entries = corpus::entries(folder);
+    let entry = entries.iter().find(|entry| entry.case.file.ends_with(file)).unwrap();
+    let initial = initial_values(&known::system(entry), &rules(&entry.case)[0], 1, &Budget::unlimited());
+    assert_eq!(initial, Ok(Vec::new()));
 }
 
 #[test]
 fn a_rejected_case_has_no_initial_state() {
-    let entries = corpus::entries("tests/cases/labs/bad");
-    let entry = entries.iter().find(|entry| entry.case.file.ends_with("clapping.labs")).unwrap();
-    let initial = initial_values(&known::system(entry), &rules(&entry.case)[0], 1, &Budget::unlimited());
-    assert_eq!(initial, Ok(Vec::new()));
+    assert_no_initial_state("tests/cases/labs/bad", "no-initial-state.labs");
+}
+
+#[test]
+#[ignore = "needs PARAMCHECK_UPSTREAM"]
+fn upstream_rejected_case_has_no_initial_state() {
+    assert_no_initial_state("tests/upstream/labs/bad", "clapping.labs");
 }

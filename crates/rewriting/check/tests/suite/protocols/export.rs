@@ -6,7 +6,7 @@ use paramcheck_interface::{About, Options, Selection, Verdict};
 use paramcheck_rewriting_test_support::counted::{cases, interesting_size};
 use paramcheck_rewriting_test_support::formats;
 use paramcheck_test_support::scale::is_sampled;
-use paramcheck_test_support::{corpus, root};
+use paramcheck_test_support::{corpus, root, upstream};
 
 use super::{check, count_states, emit, load, sized, source};
 
@@ -54,11 +54,12 @@ fn the_rules_of_a_shape_have_the_same_states() {
 #[ignore = "loads the whole corpus three times"]
 fn slow_every_export_as_rws_loads() {
     let mut exported = 0;
-    for folder in ["examples", "tests/cases"].into_iter().flat_map(corpus::folders) {
+    for folder in corpus::all_folders() {
         for name in corpus::models(&folder) {
+            let path = upstream::resolve(&format!("{folder}/{name}"));
             if [".rws", ".rs", ".cub"].iter().any(|extension| name.ends_with(extension))
                 // Some cases are deliberately not UTF-8.
-                && let Ok(text) = std::fs::read_to_string(root().join(format!("{folder}/{name}")))
+                && let Ok(text) = std::fs::read_to_string(root().join(&path))
                 && let Some(model) = super::try_load(&paramcheck_text::source::SourceFile::new(&name, text).into()).model
             {
                 load(&source(&emit(&*model, "rws")));

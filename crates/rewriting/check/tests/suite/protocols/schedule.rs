@@ -151,7 +151,7 @@ fn slow_an_unused_declaration_changes_no_result_of_an_example() {
 
 #[test]
 fn linear_invariants_are_within_the_share_of_sets() {
-    let mut model = load(&Arc::new(corpus::read("tests/workloads/majority.rws")));
+    let mut model = load(&Arc::new(corpus::read("examples/variables/majority.rws")));
     assert_eq!(method(check(&mut *model, Some(2_000)).unwrap().last().unwrap()), "linear:4 invariant");
 }
 

@@ -128,15 +128,15 @@ fn invariants_that_imply_each_other_are_all_derived() {
 
 /// The first samples of these models miss many states, so the proofs need cautious guesses and walks from outliers.
 #[test]
-#[ignore = "each proof takes seconds"]
-fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
+#[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]
+fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
     for (name, property) in [
         ("chandra_toueg", "unsafe11"),
         ("sendOmission_mcmt", "unsafe12"),
         ("hirr_pvcoherence", "unsafe8"),
         ("hierarchical_snoop_cygc_nodata", "unsafe1"),
     ] {
-        let text = read(&format!("tests/cases/rewriting/cubicle/{name}.cub"));
+        let text = read(&format!("tests/upstream/cubicle/{name}.cub"));
         for edit in Edit::ALL {
             let Some(edited) = edit.apply(&text) else {
                 assert!(matches!(edit, Edit::Store | Edit::Quantify), "{name}, {edit:?}");
@@ -151,7 +151,7 @@ fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
 #[test]
 #[ignore = "it checks the corpus ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
-    let folders = [corpus::folders("examples"), corpus::folders("tests/cases/rewriting")].concat();
+    let folders = corpus::all_folders();
     let mut entries = folders.iter().flat_map(|folder| corpus::entries(folder)).collect_vec();
     entries.retain(|entry| {
         let is_editable = entry.source.name.ends_with(".rws") || entry.source.name.ends_with(".cub");

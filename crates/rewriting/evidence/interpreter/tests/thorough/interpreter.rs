@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering, Replay};
-use paramcheck_rewriting_protocol::instance::{Instance, signature};
-use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_test_support::lowering::with_lowering;
 use paramcheck_rewriting_test_support::random;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
@@ -80,12 +81,26 @@ fn random_arrays_keep_their_meaning() {
     }
 }
 
+/// The interpreter executes the statements in order. The lowered step must have the same result, or a runtime error.
 #[test]
-fn a_lost_update_is_a_runtime_error() {
+fn random_blocks_run_in_order() {
+    let mut compared = 0;
+    for seed in seeds(900, 3_000) {
+        let text = random::blocks::text(seed);
+        for error in load(&text).diagnostics.iter().filter(|diagnostic| diagnostic.is_error()) {
+            assert!(matches!(error.code.id, "E1107" | "E1108"), "seed {seed}: {error:?}\n{text}");
+        }
+        compared += usize::from(validate(&format!("seed {seed}"), &text));
+    }
+    assert_enough!(compared >= 300, "{compared}");
+}
+
+#[test]
+fn reading_an_assigned_place_is_a_runtime_error() {
     let common = "type R = {a, b: bool}; system P, P; var x, y: nat = 0; var m[nat]: nat = 0;
         component P { var n: 0..2 = 1; var s: seq of bool = []; var t: set of P = {}; var r: R = {a: true, b: true}; var row[nat]: nat = 0; }
         var done: bool = false; def inc(e: P) = e.n + 1; def next(k: 0..2) = k + 1; def get(e: P) = e.n;";
-    for (is_lost, block) in [
+    for (is_stale, block) in [
         (true, "p.n -= 1; q.n += 1;"),
         (true, "p.n := 0; q.n := 2 - q.n;"),
         (true, "for j in P { j.s += true; } p.s := take(p.s, 1);"),
@@ -95,19 +110,27 @@ fn a_lost_update_is_a_runtime_error() {
         (true, "p.r.a := false; q.r := {a: q.r.b, b: q.r.a};"),
         (true, "m[x + 9] := 1; m[y + 9] += 1;"),
         (true, "p.row := m; q.row[x + 1] += 1;"),
-        (true, "let rest = take(p.s, 1); for j in P { j.s += true; } p.s := rest;"),
-        (true, "let old = q.n; p.n -= 1; q.n := old + 1;"),
-        (true, "let both = {k: q.n + 1}; p.n -= 1; q.n := both.k;"),
+        (false, "let rest = take(p.s, 1); for j in P { j.s += true; } p.s := rest;"),
+        (false, "let old = q.n; p.n -= 1; q.n := old + 1;"),
+        (false, "let both = {k: q.n + 1}; p.n -= 1; q.n := both.k;"),
         (true, "let k = q; p.n -= 1; k.n := q.n + 1;"),
         (true, "p.n -= 1; q.n := inc(q);"),
         (true, "p.n -= 1; q.n := next(get(q));"),
         (true, "p.row[0] += 1; q.row[0] := (q).row[0] + 1;"),
         (true, "for j in P { j.n += 1; } for j in P { if j == p { j.n := p.n - 1; } }"),
-        (true, "let old = q.t; p.t += p; q.t := {j in old: j != q};"),
+        (false, "let old = q.t; p.t += p; q.t := {j in old: j != q};"),
         (true, "p.n -= 1; q.n := q.n;"),
         (true, "p.n -= 1; if q.n == 1 { q.n := 2; }"),
         (true, "p.n -= 1; if q.n == 0 { } else if !done { q.n := 2; }"),
         (true, "p.n := 2; for j in P { if j.n == 1 { j.n := 0; } }"),
+        (true, "p.n := 2; for j in P { if get(j) == 1 { j.r.a := false; } }"),
+        (true, "p.n := 2; assert q.n == 1;"),
+        (true, "p.t += p; let old = q.t; q.t := old;"),
+        (true, "p.n := 2; p.r.a := exists j in P: j.r.b & j.n == 2;"),
+        (true, "for j in P { j.n := 2; j.r.a := p.n == 1; }"),
+        (false, "for j in P { j.r.a := p.n == 1; j.n := 2; }"),
+        (false, "p.n := 2; p.r.a := forall j in P: j == p | j.n == 2;"),
+        (false, "let old = p.t; p.t := q.t; q.t := old;"),
         (false, "p.n := 2; for j in P { if j != p & j.n == 1 { j.n := 0; } }"),
         (false, "for j in P { if j.n == 1 { j.n := 0; } } p.n := 2;"),
         (false, "p.n -= 1; if !done { q.n := 2; } else if q.n == 1 { } q.n := 0;"),
@@ -127,11 +150,10 @@ fn a_lost_update_is_a_runtime_error() {
         let text = format!("{common} action go(p, q: P) when !done {{ {block} done := true; }}");
         assert!(validate(block, &text), "{block}");
 
-        let explored = with_lowering(&text, &text, |lowering| {
-            let tree = smallest_tree(&lowering.protocol.architecture).unwrap();
-            lowering.explore(&tree, 1, &Budget::unlimited()).unwrap()
+        let fails = with_lowering(&text, &text, |lowering| {
+            with_first_steps(lowering, |_, _, steps| steps.iter().any(|step| step.target.is_err()))
         });
-        assert_eq!(explored.unwrap().violated.contains("fault"), is_lost, "{block}");
+        assert_eq!(fails, Some(is_stale), "{block}");
     }
 }
 
@@ -241,6 +263,12 @@ fn a_mismatch_beyond_the_bounds_is_found() {
     }
 }
 
+#[test]
+fn a_mismatch_at_a_large_constant_is_found() {
+    let written = "var x: nat = 0; action go() { x := min(x + 1, 10); }";
+    assert!(matches!(compare(written, &written.replace("10", "9"), 30), Some(Err(Failure::Mismatch(_)))));
+}
+
 /// A condition that never holds makes a text take the path of models with variables.
 #[test]
 fn random_systems_keep_their_meaning_with_and_without_variables() {
@@ -259,7 +287,7 @@ fn random_systems_keep_their_meaning_with_and_without_variables() {
 #[test]
 fn the_corpus_keeps_its_meaning() {
     let mut compared = 0;
-    for folder in ["examples", "tests/cases"].into_iter().flat_map(corpus::folders) {
+    for folder in corpus::all_folders() {
         for file in corpus::models(&folder).into_iter().filter(|file| is_sampled(file, 12)) {
             let path = format!("{folder}/{file}");
             let text = match file.rsplit('.').next() {
@@ -310,19 +338,25 @@ fn each_kind_of_mismatch_is_found() {
     }
 }
 
+/// Calls `run` on the smallest instance of the lowered model, its only initial state, and the steps from there.
+fn with_first_steps<T>(lowering: &Lowering<'_>, run: impl FnOnce(&Instance<'_>, &State, &[Step]) -> T) -> T {
+    let budget = &Budget::unlimited();
+    let protocol = lowering.protocol;
+    let net = unfold(&protocol.architecture, &smallest_tree(&protocol.architecture).unwrap());
+    let instance = Instance::new(protocol, &net, &signature(protocol, []), budget).unwrap();
+
+    let reference = Interpreter::new(&instance, budget);
+    let initial = reference.partial();
+    run(&instance, &initial, &reference.enabled_steps(&initial).unwrap())
+}
+
 /// Replays the first step of the lowering of `lowered` on the text `written`, as a counterexample to `property`.
 fn replay_first_step(written: &str, lowered: &str, property: &str) -> Replay {
-    let budget = &Budget::unlimited();
     let replayed = with_lowering(written, lowered, |lowering| {
-        let protocol = lowering.protocol;
-        let net = unfold(&protocol.architecture, &smallest_tree(&protocol.architecture).unwrap());
-        let instance = Instance::new(protocol, &net, &signature(protocol, []), budget).unwrap();
-
-        let reference = Interpreter::new(&instance, budget);
-        let initial = reference.partial();
-        let steps = reference.enabled_steps(&initial).unwrap();
         let properties = [(property, lowering.properties[property])].into();
-        Lowering { properties, ..*lowering }.replay(&instance, &initial, &steps[..1])
+        with_first_steps(lowering, |instance, initial, steps| {
+            Lowering { properties, ..*lowering }.replay(instance, initial, &steps[..1])
+        })
     });
     replayed.unwrap()
 }

@@ -8,7 +8,7 @@ use crate::syntax::vocabulary::Labs;
 use crate::syntax::{Parameters, load};
 
 const FRONT_END: FrontEnd =
-    FrontEnd { folders: &["labs/examples", "labs/points", "labs/bad"], extension: "labs", tokens, loads };
+    FrontEnd { folders: &["labs/models", "labs/points", "labs/bad"], extension: "labs", tokens, loads };
 
 fn tokens(text: &str) -> Vec<&str> {
     lex(Labs, text).tokens.iter().map(|token| token.text(text)).collect()

@@ -8,12 +8,8 @@ use crate::syntax::load;
 use crate::syntax::parser::Options;
 use crate::syntax::vocabulary::Rcheck;
 
-const FRONT_END: FrontEnd = FrontEnd {
-    folders: &["rcheck/models", "rcheck/upstream", "rcheck/bad"],
-    extension: "rcp",
-    tokens,
-    loads,
-};
+const FRONT_END: FrontEnd =
+    FrontEnd { folders: &["rcheck/models", "rcheck/syntax", "rcheck/bad"], extension: "rcp", tokens, loads };
 
 fn tokens(text: &str) -> Vec<&str> {
     lex(Rcheck::default(), text).tokens.iter().map(|token| token.text(text)).collect()
