@@ -172,12 +172,12 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
 impl Imported {
     /// Returns the text of the model, with the comments of the Cubicle file.
     pub fn print(&self) -> String {
-        let print = |items: &[Item]| {
-            let section = Section::of_item(&items[0]);
+        let print = |section: Section| {
             let of_section = self.comments.iter().filter(|(owner, _)| *owner == section);
             let comments: Vec<_> = of_section.map(|(_, comment)| *comment).collect();
-            let mut items = items.to_vec();
-            if let (Item::Component(component), Some(last)) = (&mut items[0], comments.last()) {
+            let mut items = self.model.items.clone();
+            items.retain(|item| Section::of_item(item) == section);
+            if let (Some(Item::Component(component)), Some(last)) = (items.first_mut(), comments.last()) {
                 // The comments of the arrays belong between the braces, unless they may be the header of the file.
                 let is_first = Section::of_item(&self.model.items[0]) == section;
                 component.span =
@@ -185,9 +185,10 @@ impl Imported {
             }
             with_comments(&Model { items }, Source { text: &self.text, comments: &comments })
         };
-        let sections =
-            self.model.items.chunk_by(|left, right| Section::of_item(left) == Section::of_item(right));
-        itertools::join(sections.map(print), "\n")
+
+        // A section without items may still have comments.
+        let sections = [Section::Shared, Section::Component, Section::Behavior].map(print);
+        sections.iter().filter(|text| !text.trim().is_empty()).join("\n")
     }
 }
 

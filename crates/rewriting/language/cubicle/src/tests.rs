@@ -186,6 +186,12 @@ fn a_parameter_may_have_a_built_in_name() {
 }
 
 #[test]
+fn a_file_without_behavior_keeps_its_last_comment() {
+    let imported = import("array F[proc] : bool\ninit (z) { F[z] = True }\n(* unfinished *)").unwrap();
+    assert!(imported.print().ends_with("/* unfinished */\n"), "{}", imported.print());
+}
+
+#[test]
 fn constants_in_init_become_initial_values() {
     assert_eq!(
         translated(

@@ -28,13 +28,14 @@ use crate::syntax::{Condition, Declaration, DeclarationKind, Formula, FormulaKin
 use crate::{Abstraction, Section, invalid, unsupported};
 
 /// The words of rewriting systems that are not reserved, but that would be confusing or ambiguous as names.
-const WORDS: [&str; 21] = [
+const WORDS: [&str; 22] = [
     "above",
     "all",
     "always",
     "and",
     "any",
     "below",
+    "bool",
     "deadlock",
     "eventually",
     "fault",
@@ -65,7 +66,12 @@ impl Sort<'_> {
     const REAL: Sort<'static> = Sort("real");
 
     fn translated(self, span: Span) -> Type {
-        Type::Named(ident(if self == Sort::PROC { PROC.to_owned() } else { unreserved(self.0) }, span))
+        let name = match self {
+            Sort::PROC => PROC.to_owned(),
+            Sort::BOOL => self.0.to_owned(),
+            _ => unreserved(self.0),
+        };
+        Type::Named(ident(name, span))
     }
 }
 
