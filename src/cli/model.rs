@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, Request, Selected};
-use paramcheck_interface::{Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Settings};
+use paramcheck_interface::{
+    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Selection, Settings,
+};
 use paramcheck_text::diagnostic::codes::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
 
@@ -24,6 +26,8 @@ const MAX_COMBINATIONS: usize = 10_000;
 pub(super) struct Input {
     /// The file.
     pub path: PathBuf,
+    /// The file's text, if it has been read in advance.
+    pub source: Option<Arc<SourceFile>>,
     /// The file's language.
     pub language: &'static dyn Language,
     /// Whether `--language` or the extension determines the language. If not, the default language is used.
@@ -89,7 +93,7 @@ impl SettingOptions {
                 settings.replicated.clone_from(&replicated);
             }
             let is_language_known = explicit.is_some() || folders::is_model(languages, path);
-            let input = Input { path: path.to_owned(), language, is_language_known, settings };
+            let input = Input { path: path.to_owned(), source: None, language, is_language_known, settings };
             if is_taken && !takes_parameters {
                 inputs.push(input);
                 continue;
@@ -184,7 +188,7 @@ impl Subject {
         // again.
         let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
         let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
-        let source = match previous.filter(|_| is_repeated) {
+        let source = match input.source.clone().or(previous.filter(|_| is_repeated)) {
             Some(source) => source,
             None => Arc::new(files::read(&input.path, files::MODEL_BYTES)?),
         };
@@ -236,6 +240,16 @@ impl Subject {
     /// [`Subject::select`], because a property may name components of the instance.
     pub(super) fn narrow(self, scope: &ScopeOptions) -> Result<Subject, Error> {
         self.restrict(scope, None)
+    }
+
+    /// Like [`Subject::narrow`], but selects a typical instance, since `scope` has no size.
+    pub(super) fn narrow_to_typical(self, scope: &ScopeOptions) -> Result<Subject, Error> {
+        let mut selection = scope.selection()?.unwrap_or_default();
+        if let Selection::Bounded { instances, .. } = &mut selection {
+            *instances = Some(Box::new(Selection::Typical));
+        }
+        let model = self.family("selecting instances")?.select(&selection, None, &supervisor::budget())?;
+        Ok(Subject { model, ..self })
     }
 
     /// Like [`Subject::narrow`], but also selects the state that is drawn, or in which a simulation starts.

@@ -1,6 +1,7 @@
 //! Joins a cluster, runs a command on it, and reports the cluster's statistics.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use clap::ArgMatches;
@@ -10,7 +11,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Summary};
 use paramcheck_interface::Failure;
 
-use super::{ClusterOptions, ClusterReport, OPTIONS, Work};
+use super::{ClusterOptions, ClusterReport, Work};
 use crate::cli::error::{Error, Rejected};
 use crate::cli::exit::Exit;
 use crate::cli::files::{self, MODEL_BYTES};
@@ -84,7 +85,9 @@ pub(super) fn run(
             processes - 1
         )));
     }
-    let dataflow = match join(options, session, &describe(inputs)?, hosts, shape) {
+
+    let inputs = &with_sources(inputs)?;
+    let dataflow = match join(options, session, &describe(inputs), hosts, shape) {
         Ok(dataflow) => dataflow.watching(REACHED.clone()),
         Err(rejection) => {
             let (problem, exit) = match rejection {
@@ -125,24 +128,27 @@ fn read_hosts(path: &std::path::Path) -> Result<Hosts, Box<Rejected>> {
     Hosts::parse(&source.text).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: Some(source) }))
 }
 
-/// Returns the aspects of the inputs on which all processes must agree, each with its name in messages.
-fn describe(inputs: &[Input]) -> Result<[(&'static str, String); 3], Error> {
-    let mut texts = Vec::new();
-    for path in inputs.iter().map(|input| &input.path).dedup() {
-        // Each file is read twice: here and by the command.
-        if files::is_stream(path) {
-            return Err(Error::usage(format!("{OPTIONS} need files, not standard input or pipes")));
+/// Reads each file once, so that the command loads the very texts that the processes have compared.
+fn with_sources(inputs: &[Input]) -> Result<Vec<Input>, Error> {
+    let mut inputs = inputs.to_vec();
+    for of_file in inputs.chunk_by_mut(|one, other| one.path == other.path) {
+        let source = Arc::new(files::read(&of_file[0].path, MODEL_BYTES)?);
+        for input in of_file {
+            input.source = Some(Arc::clone(&source));
         }
-        texts.push(files::read(path, MODEL_BYTES)?.text);
     }
-    Ok([
-        ("the model", format!("{texts:?}")),
+    Ok(inputs)
+}
+
+/// Returns the aspects of the inputs on which all processes must agree, each with its name in messages.
+fn describe(inputs: &[Input]) -> [(&'static str, String); 3] {
+    let texts = inputs.iter().flat_map(|input| &input.source).map(|source| &source.text);
+    let settings = inputs.iter().map(|input| &input.settings).collect_vec();
+    [
+        ("the model", format!("{:?}", texts.dedup_with_count().collect_vec())),
         ("the language", inputs.iter().map(|input| input.language.info().name).join(" ")),
-        (
-            "the parameters",
-            format!("{:?}", inputs.iter().map(|input| &input.settings.parameters).collect_vec()),
-        ),
-    ])
+        ("the parameters or settings", format!("{settings:?}")),
+    ]
 }
 
 fn join(
@@ -220,6 +226,10 @@ impl Cluster for ForInput<'_> {
 }
 
 impl Checkpoints for ForInput<'_> {
+    fn register(&self, job: u64) -> usize {
+        self.cluster.checkpoints().map_or(0, |saved| saved.register(self.rename(job)))
+    }
+
     fn levels(&self, job: u64) -> usize {
         self.cluster.checkpoints().map_or(0, |saved| saved.levels(self.rename(job)))
     }

@@ -4,6 +4,7 @@
 //! longer than most of these searches, so the short mode starts few processes.
 
 mod agents;
+mod checkpoints;
 mod faults;
 mod handshake;
 mod limits;

@@ -102,7 +102,6 @@ impl Tally {
             Symbolic::All => {}
         }
         comparison.symbolic();
-        #[cfg(feature = "cluster")]
         comparison.cluster();
     }
 }
@@ -194,7 +193,7 @@ impl Comparison<'_> {
         counts(self.model, &options).is_some()
     }
 
-    /// Runs an engine. `fault` is decided alone, because it includes the errors in the formulas of the other properties.
+    /// Runs an engine. `fault` is decided alone, so that its search is complete.
     fn results(&self, engine: &str, options: &Options<'_>) -> Vec<(PropertyId, CheckResult)> {
         let plan = Plan { engines: &[engine], ..Plan::default() };
         let mut results = Vec::new();
@@ -303,7 +302,6 @@ impl Comparison<'_> {
     }
 
     /// Checks that each process of a cluster has the verdicts and the counts of a single one.
-    #[cfg(feature = "cluster")]
     fn cluster(&mut self) {
         let Some(expected) = counts(self.model, &limited_states()) else { return };
         let processes = crate::simulate(2, 2, |cluster| {

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::closed::closed_set;
+use paramcheck_explicit::cluster::{Job, simulate};
 use paramcheck_explicit::labeled::{Labeled, Strength};
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::Avoids;
@@ -67,15 +68,11 @@ pub fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let goals = || [StateGoal::new(move |state: &Packed, _| Some(is_goal(state)))];
 
     assert_eq!(breadth_first(system, &[], &Limits { threads: 2, ..limits }).states, graph.states.len());
-    #[cfg(feature = "cluster")]
-    {
-        use paramcheck_explicit::cluster::{Job, simulate};
-        let counts = simulate(2, 2, |cluster| {
-            let budget = Budget::unlimited();
-            breadth_first(system, &[], &Limits { job: Some(Job::of(cluster)), ..Limits::new(&budget) }).states
-        });
-        assert_eq!(counts, [graph.states.len(); 2]);
-    }
+    let counts = simulate(2, 2, |cluster| {
+        let budget = Budget::unlimited();
+        breadth_first(system, &[], &Limits { job: Some(Job::of(cluster)), ..Limits::new(&budget) }).states
+    });
+    assert_eq!(counts, [graph.states.len(); 2]);
 
     let distance = graph.path_to(graph.states.iter().position(is_goal).unwrap()).len();
     let length = |depth| {

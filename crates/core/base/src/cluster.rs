@@ -63,6 +63,9 @@ pub trait Cluster: Debug + Sync {
 
 /// A store for the completed search levels of one process, indexed by job, level and local worker.
 pub trait Checkpoints: Sync {
+    /// Registers a search, and returns the number of earlier searches of this run that had the same `job`.
+    fn register(&self, job: u64) -> usize;
+
     /// Returns the number of consecutive levels, starting at 0, that every worker has saved.
     fn levels(&self, job: u64) -> usize;
 

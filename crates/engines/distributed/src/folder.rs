@@ -6,10 +6,11 @@
 //! place counts as damaged. A file gets its final name only once it is completely on disk. The files are not
 //! opened as inputs, since a resumed run may replace them.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use paramcheck_base::cluster::{Checkpoints, Shape};
 use paramcheck_base::limits::Stop;
@@ -28,6 +29,8 @@ pub struct Folder {
     path: PathBuf,
     workers: usize,
     manifest: Vec<u8>,
+    /// The number of searches that this run has registered for each job.
+    searches: Mutex<BTreeMap<u64, usize>>,
     /// The first file that could not be read or written.
     problem: OnceLock<Problem>,
     /// Held for the duration of the run.
@@ -71,7 +74,14 @@ impl Folder {
             let message = format!("`{}` contains checkpoints of an earlier run", path.display());
             return Err(Problem::new(message, "continue that run with --resume, or choose another folder"));
         }
-        Ok(Folder { path, workers: shape.workers, manifest, problem: OnceLock::new(), _lock: lock })
+        Ok(Folder {
+            path,
+            workers: shape.workers,
+            manifest,
+            searches: Mutex::default(),
+            problem: OnceLock::new(),
+            _lock: lock,
+        })
     }
 
     pub(crate) fn problem(&self) -> Option<&Problem> {
@@ -94,6 +104,13 @@ impl Folder {
 }
 
 impl Checkpoints for Folder {
+    fn register(&self, job: u64) -> usize {
+        let mut searches = self.searches.lock().unwrap_or_else(PoisonError::into_inner);
+        let count = searches.entry(job).or_default();
+        *count += 1;
+        *count - 1
+    }
+
     fn levels(&self, job: u64) -> usize {
         let is_kept =
             |&level: &usize| (0..self.workers).all(|worker| self.file(job, level, worker).0.exists());

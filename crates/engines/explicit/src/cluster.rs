@@ -12,15 +12,11 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 use paramcheck_base::limits::{Budget, Stop};
 
-use self::support::{SUPPORTED, Supported};
 use super::system::State;
 
-#[cfg(any(test, feature = "cluster"))]
 mod simulated;
-mod support;
 
 pub use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-#[cfg(any(test, feature = "cluster"))]
 pub use simulated::simulate;
 
 /// The approximate number of words that a process distributes per round.
@@ -38,21 +34,18 @@ pub fn owner(shape: Shape, state: &impl State) -> usize {
 pub struct Job<'a> {
     pub(super) cluster: &'a dyn Cluster,
     pub(super) name: u64,
-    _supported: Supported,
 }
 
 impl<'a> Job<'a> {
     /// The whole run.
-    ///
-    /// # Panics
-    /// This crate was built without the feature `cluster`.
     pub fn of(cluster: &'a dyn Cluster) -> Self {
-        let job = SUPPORTED.map(|_supported| Job { cluster, name: 0, _supported });
-        job.unwrap_or_else(|| panic!("this build does not support clusters"))
+        Job { cluster, name: 0 }
     }
 
-    /// A part of this job. `name` identifies its checkpoints, so it must be unique, and the same in every
-    /// process and every run.
+    /// A part of this job. `name` must be the same in every process and every run.
+    ///
+    /// A resumed run finds its checkpoints by name. Other limits may change its sequence of searches, so the name of
+    /// a search must determine the system and the goals.
     #[must_use]
     pub fn part(self, name: impl Hash) -> Self {
         Job { name: BuildHasherDefault::<DefaultHasher>::new().hash_one((self.name, name)), ..self }

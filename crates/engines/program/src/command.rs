@@ -29,7 +29,7 @@ paramcheck_base::define_index! {
 pub const NONE: i64 = -1;
 
 /// A finite system.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct Commands {
     /// The values of each slot.
     pub slots: IndexVec<VariableId, Values>,
@@ -103,7 +103,7 @@ impl Commands {
 }
 
 /// A type whose values can only be compared. States that differ by a renaming of these values are the same.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Sort {
     /// The values can be tested for equality.
     Opaque,
@@ -112,7 +112,7 @@ pub enum Sort {
 }
 
 /// A step, for each choice of values that satisfies its guard.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct Command {
     /// The values to choose, in order.
     pub choices: Vec<Choice>,
@@ -160,7 +160,7 @@ impl Command {
 }
 
 /// A value that a step chooses.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct Choice {
     /// The possible values.
     pub values: Values,
@@ -176,7 +176,7 @@ impl Choice {
 }
 
 /// The values of a slot or a choice.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Values {
     /// The integers between two inclusive bounds.
     Range(i64, i64),
@@ -202,7 +202,7 @@ impl Values {
 }
 
 /// A part of a step's effect.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub enum Effect {
     /// An assignment. The value is one of the slot's values unless the step has a fault.
     Set(VariableId, Expression),

@@ -60,7 +60,7 @@ impl Variable {
 }
 
 /// A named expression, which a generated program defines once.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Definition {
     /// Its name, unique among the structure's definitions.
     pub name: String,

@@ -74,7 +74,7 @@ pub struct Part {
 }
 
 /// A proposition about one position of a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
     /// The state satisfies a condition.
     State(StateCondition),
@@ -104,7 +104,7 @@ impl Atom {
 }
 
 /// A condition on the slots, and on whether a step is enabled.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StateCondition {
     /// The condition in the states in which no step is enabled and there is no fault.
     pub if_dead: Expression,

@@ -185,12 +185,9 @@ fn search_within_bounds(
     // If the budget is exhausted here, the unreduced search reports it.
     let quotient =
         (reduction == Reduction::Symmetry).then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
+    let limits = &limits.part((&system.program, conditions.iter().flatten().collect_vec()));
     let reached = match &quotient {
-        Some(quotient) => breadth_first(
-            quotient,
-            &goals,
-            &Limits { job: limits.job.map(|job| job.part("symmetry")), ..*limits },
-        ),
+        Some(quotient) => breadth_first(quotient, &goals, &limits.part("symmetry")),
         None => breadth_first(&system.interpreter, &goals, limits),
     };
     let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));

@@ -51,6 +51,10 @@ pub(super) fn explore<T: TransitionSystem>(
     let are_required: Vec<_> = goals.iter().map(|goal| goal.role == Role::Required).collect();
     let query = (width, hash, limits.depth, are_required);
     let job = job.part((shape.processes, shape.workers, query));
+
+    // Searches with the same name are numbered, so a run never resumes from its own checkpoints.
+    let job = job.part(job.cluster.checkpoints().map(|checkpoints| checkpoints.register(job.name)));
+
     let memory = limits.memory.map(|bytes| bytes / shape.workers);
     let partitions =
         (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();

@@ -88,6 +88,8 @@ impl<'a> Decider<'a> {
         assert!(self.limits.depth.is_none() || is_about_prefixes(goal), "bounded runs have no cycles");
         self.limits.budget.progress.enter(Phase::Exploring);
         let system = self.system;
+        self.limits = self.limits.part(&system.program);
+
         let (claim, assumptions) = match goal {
             Goal::Runs(claim, assumptions) => (claim, assumptions),
             Goal::NoFault => {
@@ -167,7 +169,7 @@ impl<'a> Decider<'a> {
     }
 
     fn search(&mut self, runs: &Runs<'_>, claim: &Claim) -> Report {
-        self.limits = self.limits.part("next search");
+        self.limits = self.limits.part((&claim.formula, &claim.atoms));
         let mut report = search_once(runs, claim, &self.limits);
         self.states = self.states.max(report.states);
         if report.depth.is_some() || report.pairs == 0 {

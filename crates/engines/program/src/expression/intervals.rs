@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::bounds::Bounds;
 
 /// A set of integers, as closed intervals that are ascending and neither overlap nor touch.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Intervals(Vec<Bounds>);
 
 impl Intervals {

@@ -11,7 +11,6 @@ use paramcheck_test_support::{corpus, load};
 use super::processes::scheduler;
 use super::support::ALL;
 
-#[cfg(feature = "cluster")]
 mod together;
 
 fn decide(text: &str, settings: &Settings, options: &Options<'_>, budget: &Budget) -> Vec<CheckResult> {

@@ -133,11 +133,18 @@ struct Process<'a> {
     store: &'a Store,
     fault: Option<(usize, Stop)>,
     stamps: Mutex<Vec<Stamp>>,
+    searches: Mutex<Vec<u64>>,
 }
 
 impl<'a> Process<'a> {
     fn new(cluster: &'a dyn Cluster, stores: &'a [Store; 3]) -> Self {
-        Process { cluster, store: &stores[cluster.shape().process], fault: None, stamps: Mutex::default() }
+        Process {
+            cluster,
+            store: &stores[cluster.shape().process],
+            fault: None,
+            stamps: Mutex::default(),
+            searches: Mutex::default(),
+        }
     }
 
     fn rounds(&self) -> usize {
@@ -179,6 +186,13 @@ impl Cluster for Process<'_> {
 }
 
 impl Checkpoints for Process<'_> {
+    fn register(&self, job: u64) -> usize {
+        let mut searches = self.searches.lock().unwrap();
+        let earlier = searches.iter().filter(|other| **other == job).count();
+        searches.push(job);
+        earlier
+    }
+
     fn levels(&self, job: u64) -> usize {
         let kept = self.store.0.lock().unwrap();
         let is_kept =
@@ -439,4 +453,17 @@ fn dealt_states_come_to_their_owners_once() {
         got
     });
     assert!(all.into_iter().flatten().sorted().eq((0..6_000).map(state)));
+}
+
+#[test]
+fn a_run_never_resumes_from_its_own_checkpoints() {
+    let stores = Default::default();
+    simulate(3, 2, |cluster| {
+        let process = Process::new(cluster, &stores);
+        search(Some(Job::of(&process)), &small(), Options::default());
+        let rounds = process.rounds();
+
+        search(Some(Job::of(&process)), &small(), Options::default());
+        assert_eq!(process.rounds(), 2 * rounds);
+    });
 }
