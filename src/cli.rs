@@ -106,8 +106,6 @@ pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
     };
     let exit = match result {
         Ok(exit) => exit,
-        // The reader closed the pipe before the end of the help text, which is not an error.
-        Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::Success,
         Err(Error::Output(error)) => {
             Console::new(color)
                 .problem(&format!("cannot write to standard output: {}", files::reason(&error)));
@@ -142,9 +140,7 @@ fn run_session(invocation: &Invocation, matches: &clap::ArgMatches) -> Result<Ex
     let result = session.recover(result);
     let so_far = session.exit();
     match result.and_then(|()| session.finish()) {
-        // The reader closed the pipe early, as `head` does. The exit code must still reflect any violation
-        // found so far.
-        Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Ok(so_far),
+        Err(Error::Output(error)) if is_closed_pipe(&error) && !invocation.command.has_verdict => Ok(so_far),
         other => other,
     }
 }
@@ -155,6 +151,13 @@ fn print_parser_message(message: &clap::Error) -> Result<Exit, Error> {
     if message.use_stderr() {
         return Ok(Exit::InputError);
     }
-    printed?;
-    Ok(Exit::Success)
+    match printed {
+        Err(error) if !is_closed_pipe(&error) => Err(error.into()),
+        _ => Ok(Exit::Success),
+    }
+}
+
+/// Whether the reader has closed the pipe early, as `head` does.
+fn is_closed_pipe(error: &io::Error) -> bool {
+    error.kind() == io::ErrorKind::BrokenPipe
 }

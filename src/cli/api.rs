@@ -26,7 +26,7 @@ use crate::page::api::{Call, TIME_LIMIT, parse};
 use crate::page::{self, CheckRequest, ModelRequest, Outcome, Rejection, StreamEvent};
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("api", "Handle one call of the web API").hidden();
+    Command::new::<Arguments>("api", "Handle one call of the web API").hidden().without_verdict();
 
 /// The environment variable that makes the process exit when its standard input closes, that is, when the
 /// server is gone.

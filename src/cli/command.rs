@@ -29,6 +29,8 @@ pub(super) struct Command {
     pub name: &'static str,
     /// Runs the command on its parsed arguments.
     pub run: fn(&ArgMatches, &mut Session) -> Result<(), Error>,
+    /// Whether exit code 0 is a verdict, which the command can give only if it runs to its end.
+    pub has_verdict: bool,
     about: &'static str,
     is_hidden: bool,
     supports: fn(&Info) -> bool,
@@ -39,7 +41,20 @@ impl Command {
     /// Creates the command with the arguments `A`. `about` is its summary in `--help`.
     pub(super) const fn new<A: Run>(name: &'static str, about: &'static str) -> Self {
         let run = |matches: &ArgMatches, session: &mut Session| A::from_arg_matches(matches)?.run(session);
-        Command { name, run, about, is_hidden: false, supports: |_| true, add_arguments: A::augment_args }
+        Command {
+            name,
+            run,
+            has_verdict: true,
+            about,
+            is_hidden: false,
+            supports: |_| true,
+            add_arguments: A::augment_args,
+        }
+    }
+
+    /// Marks a command that only prints a text. It still succeeds if the reader closes the pipe early.
+    pub(super) const fn without_verdict(self) -> Self {
+        Command { has_verdict: false, ..self }
     }
 
     /// Hides the command from the list in `--help`.

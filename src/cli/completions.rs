@@ -7,7 +7,9 @@ use super::error::Error;
 use super::session::Session;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("completions", "Print a completion script for a shell").hidden();
+    Command::new::<Arguments>("completions", "Print a completion script for a shell")
+        .hidden()
+        .without_verdict();
 
 #[derive(Args)]
 struct Arguments {

@@ -21,7 +21,7 @@ use super::{png, supervisor};
 use crate::languages::TRANSITION_GRAPH;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
+    Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace").without_verdict();
 
 /// The sequence chart, which is available for every language.
 pub(super) const TRACE: Output =

@@ -18,7 +18,7 @@ use super::session::Session;
 use super::supervisor;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("emit", "Export a model or a property for another tool");
+    Command::new::<Arguments>("emit", "Export a model or a property for another tool").without_verdict();
 
 const ENGINE_HELP: &str = "The verifier that will read a C program: esbmc, cbmc, 2ls, cpachecker, symbiotic";
 

@@ -14,7 +14,7 @@ use super::session::Session;
 use crate::diagnostic::severity_name;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Explain>("explain", "Explain a diagnostic code or a technical term");
+    Command::new::<Explain>("explain", "Explain a diagnostic code or a technical term").without_verdict();
 
 #[derive(Args)]
 struct Explain {

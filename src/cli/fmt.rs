@@ -17,7 +17,8 @@ use super::model::Input;
 use super::options::{LanguageName, LanguageOptions, SettingOptions};
 use super::session::Session;
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("fmt", "Format rewriting systems");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("fmt", "Format rewriting systems").without_verdict();
 
 #[derive(Args)]
 struct Arguments {
@@ -72,6 +73,7 @@ impl Arguments {
         if self.write {
             return Ok(files::save(path, Mode::RewriteInput, "", &formatted)?);
         }
+        // This precedes the output, so a closed pipe cannot hide a difference.
         session.raise(Exit::Violated);
         match self.diff {
             true => Ok(session.console.print_source(&diff(&name, &text, &formatted))?),

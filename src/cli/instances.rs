@@ -16,7 +16,8 @@ use super::supervisor;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("instances", "Count and list the instances of a parameterized model")
-        .only_for_all_sizes();
+        .only_for_all_sizes()
+        .without_verdict();
 
 #[derive(Args)]
 #[command(after_help = "Examples:

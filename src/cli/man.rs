@@ -8,7 +8,9 @@ use super::error::Error;
 use super::session::Session;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("man", "Print the manual page, as in `paramcheck man | man -l -`").hidden();
+    Command::new::<Arguments>("man", "Print the manual page, as in `paramcheck man | man -l -`")
+        .hidden()
+        .without_verdict();
 
 #[derive(Args)]
 struct Arguments {}

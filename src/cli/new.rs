@@ -18,7 +18,8 @@ use crate::shell::{argument, quoted};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("new", "Create a commented model from a template")
-        .only_for(|info| !info.templates.is_empty());
+        .only_for(|info| !info.templates.is_empty())
+        .without_verdict();
 
 #[derive(Args)]
 struct Arguments {

@@ -29,7 +29,8 @@ use super::{files, gallery};
 use crate::page::{Example, Report, Reported, StreamEvent, html};
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("report", "Write results and their evidence as one HTML file");
+    Command::new::<Arguments>("report", "Write results and their evidence as one HTML file")
+        .without_verdict();
 
 const HTML: Format = Format { name: "html", extensions: &["html", "htm"] };
 

@@ -29,7 +29,8 @@ const MAX_LINE_LENGTH: u64 = 1 << 16;
 /// The maximum number of characters of a command that are echoed.
 const MAX_ECHO_LENGTH: usize = 1000;
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("step", "Simulate a model step by step");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("step", "Simulate a model step by step").without_verdict();
 
 #[derive(Args)]
 #[command(after_help = "Commands are read from standard input, one per line; `help` lists them.

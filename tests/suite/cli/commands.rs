@@ -131,12 +131,41 @@ fn the_manual_page_has_every_command() {
 }
 
 #[test]
-fn a_closed_pipe_is_not_a_failure() {
+fn a_closed_pipe_is_a_failure_of_a_command_with_a_verdict() {
+    let folder = super::folder("closed-pipe");
+    let untidy = super::file(&folder, "untidy.rws", "component   P { } system P;");
+    let [proof, trace] = ["proof.json", "trace.json"].map(|name| folder.join(name).display().to_string());
+    assert_eq!(run(&[MUX, "-p", "deadlock", "--certificate", &proof]).code, 0);
+    assert_eq!(run(&[super::HERMAN, "-p", "one", "--trace", &trace]).code, 1);
+
+    for (call, code) in [
+        (&[MUX][..], 2),
+        (&[MUX, "--json"], 2),
+        (&[super::HERMAN, "-p", "one"], 2),
+        (&[super::HERMAN, "-p", "one", "--quiet"], 2),
+        (&[super::HERMAN, "-p", "one", "--json"], 2),
+        (&["crosscheck", MUX, "--max-size", "3"], 2),
+        (&["explore", MUX, "--size", "3"], 2),
+        (&["test", "examples/chor"], 2),
+        (&["certify", MUX, &proof], 2),
+        (&["replay", super::HERMAN, &trace], 2),
+        (&["fmt", "--check", &untidy], 1),
+        (&["fmt", "--diff", &untidy], 1),
+    ] {
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        let output = command(call).stdout(writer).spawn_watched().unwrap().wait_with_output().unwrap();
+
+        let is_reported = String::from_utf8_lossy(&output.stderr).contains("cannot write to standard output");
+        assert_eq!((output.status.code(), is_reported), (Some(code), code == 2), "{call:?}");
+    }
+}
+
+#[test]
+fn a_closed_pipe_is_not_a_failure_of_other_commands() {
     for call in [
         &["--help"][..],
         &["explain"],
-        &[MUX],
-        &["--json", MUX],
         &["fmt", MUX],
         &EMIT,
         &["draw", MUX],

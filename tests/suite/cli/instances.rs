@@ -104,16 +104,6 @@ fn a_closed_pipe_is_no_error() {
 }
 
 #[test]
-fn a_closed_pipe_does_not_hide_a_violation() {
-    for form in ["--quiet", "--json"] {
-        let (reader, writer) = std::io::pipe().unwrap();
-        drop(reader);
-        let status = command(&[HERMAN, "--error", "one", form]).stdout(writer).status_watched().unwrap();
-        assert_eq!(status.code(), Some(1), "{form}");
-    }
-}
-
-#[test]
 fn the_simulator_survives_any_input() {
     for input in
         [&b""[..], b"\n\n\n", b"\xff\xfe\x00\n1\n", &b"x".repeat(1 << 20), b"r 5\nb 5\r\nl", b"\x1b[31m"]
