@@ -391,3 +391,27 @@ fn spin_searches_long_runs_and_whole_states() {
         assert_eq!(found.code, code, "{found:?}");
     }
 }
+
+#[test]
+#[ignore = "runs all external verifiers"]
+fn a_counterexample_may_start_in_any_initial_state() {
+    let folder = super::folder("backends-initial");
+    let assert_refuted = |agents: usize, coin: usize, engine: &str| {
+        let text = format!(
+            "system {{ spawn = Player: 1, Other: {agents} }}
+            agent Player {{ interface = coin: 0..3; score: 0  Behavior = coin = {coin} -> score <- 1; score <- 2 }}
+            agent Other {{ interface = x: 0..100  Behavior = x < 0 -> x <- 0 }}
+            check {{ Low = always forall Player p, score of p < 2 }}"
+        );
+        let run = run_with_all(&[&super::file(&folder, "coin.labs", text), "-p", "Low", "--engine", engine]);
+        assert_eq!(run.code, 1, "{engine}, coin {coin}: {run:?}");
+    };
+
+    for coin in [0, 2] {
+        // Only Spin enumerates the initial states. The others get more than 10^10.
+        assert_refuted(1, coin, "spin");
+        for engine in ["z3", "nusmv", "esbmc", "cbmc"] {
+            assert_refuted(5, coin, engine);
+        }
+    }
+}

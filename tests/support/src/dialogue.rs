@@ -157,7 +157,10 @@ pub fn search(program: &Program<'_>) -> backend::BackendResult {
             program.structure,
             &Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| false },
         ) {
-            return backend::BackendResult::Violated(Some(Counterexample::finite(path)));
+            return backend::BackendResult::Violated(Some(Counterexample {
+                steps: path,
+                ..Counterexample::default()
+            }));
         }
         for (triple, next) in evolution.successors(&state) {
             paths.entry(next).or_insert_with_key(|next| {

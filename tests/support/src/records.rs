@@ -101,7 +101,7 @@ fn nusmv_line(line: &str) -> Option<String> {
 /// Keeps the verdict and the choices of a trace, without their binary notation.
 fn c_verifier_line(line: &str) -> Option<&str> {
     line.split(" (").next().filter(|line| {
-        starts_with_any(line, &["VERIFICATION ", "choice = ", "saves = ", "choice=", "saves="])
+        starts_with_any(line, &["VERIFICATION ", "choice = ", "saves = ", "choice=", "saves=", "pick"])
     })
 }
 

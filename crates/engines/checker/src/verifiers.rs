@@ -17,7 +17,7 @@ use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
 use paramcheck_program::program::Program;
-use paramcheck_program::replay::{Mismatch, Replayed, replay, replay_from};
+use paramcheck_program::replay::{Mismatch, Replayed, replay};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
 use symbolic::Symbolic;
@@ -140,7 +140,7 @@ impl<'a> Verifier<'a> {
             Status::Unknown(why) => Ok(Finding::unknown(why)),
             Status::Violated(run) => {
                 let remark = (!run.is_shortest).then(|| "a shorter counterexample may exist".to_owned());
-                let replayed = replay_from(program, run.initial, &run.path, &budget.for_evidence());
+                let replayed = replay(program, &run.path, &budget.for_evidence());
                 let violation = confirm(&replayed.map_err(not_replayed)?)?;
                 Ok(Finding { remarks: Vec::from_iter(remark), ..Finding::violated(violation) })
             }

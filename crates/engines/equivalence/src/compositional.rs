@@ -36,12 +36,7 @@ pub enum Outcome {
     /// The property holds. These are the sizes of the minimized components, and last that of the whole system.
     Holds(Vec<(String, Size)>),
     /// This run violates the property, unless it is unfair. It has not been replayed.
-    Violated {
-        /// The initial value of each variable.
-        initial: Vec<i64>,
-        /// The steps.
-        path: Counterexample,
-    },
+    Violated(Counterexample),
 }
 
 /// Returns a system that is bisimilar to a structure with one initial state, whose first label is `tau`.

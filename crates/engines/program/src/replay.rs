@@ -22,6 +22,8 @@ pub use walk::Walk;
 /// An unconfirmed counterexample from a back end. It lists steps only, without start and join triples.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Counterexample {
+    /// The initial value of each variable. If the back end does not report them, [`replay`] tries all.
+    pub initial: Option<Vec<i64>>,
     /// The steps.
     pub steps: Vec<TripleId>,
     /// For a lasso, the length of the prefix, which is less than the number of steps. The remaining steps
@@ -30,9 +32,9 @@ pub struct Counterexample {
 }
 
 impl Counterexample {
-    /// A run without a loop, for a verifier that is not one of the built-in back ends.
-    pub fn finite(steps: Vec<TripleId>) -> Counterexample {
-        Counterexample { steps, loop_start: None }
+    /// A run without a loop.
+    pub fn finite(initial: Vec<i64>, steps: Vec<TripleId>) -> Counterexample {
+        Counterexample { initial: Some(initial), steps, loop_start: None }
     }
 
     /// Drops an empty cycle, which verifiers use to represent a finite run.
@@ -94,8 +96,13 @@ pub fn replay(
     claimed: &Counterexample,
     budget: &Budget,
 ) -> Result<Replayed, Mismatch> {
-    let mut worst = Mismatch::NotReached;
     let evolution = Evolution::new(program.structure);
+    if let Some(values) = &claimed.initial {
+        let initial = evolution.start(values.clone()).ok_or(Mismatch::NotInitial)?;
+        return from(program, &evolution, claimed, initial, budget);
+    }
+
+    let mut worst = Mismatch::NotInitial;
     for initial in evolution.each_initial() {
         budget.check().map_err(Mismatch::Stopped)?;
         match from(program, &evolution, claimed, initial, budget) {
@@ -107,26 +114,12 @@ pub fn replay(
     Err(worst)
 }
 
-/// Like [`replay`], for a run whose `initial` values are known.
-///
-/// # Errors
-/// The run is not a counterexample.
-pub fn replay_from(
-    program: &Program<'_>,
-    initial: Vec<i64>,
-    claimed: &Counterexample,
-    budget: &Budget,
-) -> Result<Replayed, Mismatch> {
-    let evolution = Evolution::new(program.structure);
-    let initial = evolution.start(initial).ok_or(Mismatch::NotInitial)?;
-    from(program, &evolution, claimed, initial, budget)
-}
-
 /// Returns the mismatch that occurs later in the run.
 fn further(one: Mismatch, other: Mismatch) -> Mismatch {
     match (one, other) {
         (Mismatch::Impossible(left), Mismatch::Impossible(right)) if left > right => one,
-        (_, Mismatch::Impossible(_)) if one != Mismatch::NotReached => one,
+        (Mismatch::NotInitial | Mismatch::Impossible(_), _) => other,
+        (_, Mismatch::Impossible(_)) => one,
         _ => other,
     }
 }

@@ -161,7 +161,7 @@ impl Circuit {
     ) -> Run {
         let initial = self.fields[self.variables.clone()].iter().map(|field| field.decode(initial)).collect();
         let steps = triples.filter(|id| self.steps[*id].is_visible).collect();
-        Run { initial, path: Counterexample::finite(steps), is_shortest }
+        Run { path: Counterexample::finite(initial, steps), is_shortest }
     }
 }
 

@@ -28,9 +28,7 @@ pub use solve::solve;
 /// A run of a program, which has not been replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The initial value of each variable.
-    pub initial: Vec<i64>,
-    /// The steps.
+    /// The initial values and the steps.
     pub path: Counterexample,
     /// Whether no counterexample has fewer triples.
     pub is_shortest: bool,

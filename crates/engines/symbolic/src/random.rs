@@ -34,7 +34,7 @@ pub fn search(program: &Program<'_>, seed: u64, work: u64, budget: &Budget) -> R
         }
         if walk.holds() {
             let is_shortest = walk.steps.is_empty();
-            return Ok(Run { initial: walk.initial, path: Counterexample::finite(walk.steps), is_shortest });
+            return Ok(Run { path: Counterexample::finite(walk.initial, walk.steps), is_shortest });
         }
     }
 }

@@ -94,5 +94,5 @@ pub fn solve(
     }
     let bits = (0..circuit.bits())
         .map(|bit| solver.value_lit(gates[circuit.graph.latch(bit).gate()]) == lbool::TRUE);
-    Ok(Some(circuit.run(&bits.collect_vec(), std::iter::empty(), true).initial))
+    Ok(circuit.run(&bits.collect_vec(), std::iter::empty(), true).path.initial)
 }

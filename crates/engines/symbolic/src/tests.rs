@@ -11,7 +11,7 @@ use paramcheck_program::evolution::{Evolution, State};
 use paramcheck_program::expression::{Array, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand, Query};
-use paramcheck_program::replay::replay_from;
+use paramcheck_program::replay::replay;
 use paramcheck_program::triple::{Action, Triple};
 use paramcheck_reference::Schedule;
 
@@ -173,7 +173,11 @@ fn the_engines_agree_with_an_enumeration() {
                 Outcome::Violated(run) => {
                     let take =
                         |state, id| evolution.successors(&state).into_iter().find(|it| it.0 == id).unwrap().1;
-                    let last = run.path.steps.into_iter().fold(evolution.start(run.initial).unwrap(), take);
+                    let last = run
+                        .path
+                        .steps
+                        .into_iter()
+                        .fold(evolution.start(run.path.initial.unwrap()).unwrap(), take);
                     assert!(
                         !is_true && if goal == Goal::Never { holds(&last) } else { is_lost(&last) },
                         "seed {seed}"
@@ -195,7 +199,7 @@ fn the_engines_agree_with_an_enumeration() {
             Outcome::Violated(run) => {
                 let query =
                     &Query { demand: Demand::Eventually(Condition::Holds(own.clone())), ..query.clone() };
-                replay_from(&Program { query, ..*program }, run.initial, &run.path, budget).unwrap();
+                replay(&Program { query, ..*program }, &run.path, budget).unwrap();
             }
         }
         verdicts.push((Goal::Inevitable, waiting.is_empty()));
@@ -208,7 +212,7 @@ fn the_engines_agree_with_an_enumeration() {
                     "seed {seed}"
                 );
             }
-            Outcome::Violated(run) => drop(replay_from(program, run.initial, &run.path, budget).unwrap()),
+            Outcome::Violated(run) => drop(replay(program, &run.path, budget).unwrap()),
         }
         verdicts.extend(goals);
     }

@@ -5,6 +5,8 @@
 //! any state. If neither reaches an error, the property holds. "Eventually" is reduced to the reachability of
 //! a lasso.
 
+use std::collections::BTreeMap;
+
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_program::program::Program;
@@ -13,7 +15,7 @@ use paramcheck_program::triple::TripleId;
 
 use super::dialogue::{BackendResult, Next, Output, Unknown};
 use crate::writers::NotWritable;
-use crate::writers::c::{CHOICE, Liveness, Options, SAVES, Shape, Target, Verifier, c};
+use crate::writers::c::{CHOICE, Liveness, Options, PICK, SAVES, Shape, Target, Verifier, c};
 
 /// The bounds to try, in steps.
 pub(super) const STEPS: [u32; 6] = [2, 4, 8, 16, 32, 64];
@@ -75,13 +77,14 @@ pub(super) fn verdict<'a>(
     }
 }
 
-/// Reads the steps of a trace from the assignments to `choice` and `saves`. Both are nondeterministic, which
+/// Reads a trace from the assignments to [`PICK`], [`CHOICE`] and [`SAVES`]. All are nondeterministic, which
 /// matters because the trace omits values computed from constants.
 pub(super) fn counterexample(
     program: &Program<'_>,
     trace: &Output,
     budget: &Budget,
 ) -> Option<Counterexample> {
+    let mut picks: BTreeMap<usize, usize> = BTreeMap::new();
     let mut steps = Vec::new();
     let mut saved = None;
     // ESBMC prints `choice = 3 (…)` to either stream, and CBMC prints `choice=3u (…)`.
@@ -93,9 +96,19 @@ pub(super) fn counterexample(
             steps.push(TripleId::new(value.parse::<u32>().ok()? as usize));
         } else if name == SAVES && value == "1" && saved.is_none() {
             saved = Some(steps.len());
+        } else if let Some(Ok(variable)) = name.strip_prefix(PICK).map(str::parse) {
+            picks.insert(variable, value.parse().ok()?);
         }
     }
-    let finite = Counterexample::finite(steps);
+
+    // The trace may omit a variable whose value does not matter.
+    let mut initial = Vec::new();
+    for (id, variable) in program.structure.variables.enumerate() {
+        let picked = picks.get(&id.index()).and_then(|position| variable.initial.get(*position));
+        initial.push(picked.or(variable.initial.get(0))?);
+    }
+
+    let finite = Counterexample::finite(initial, steps);
     let is_violation = replay(program, &finite, &budget.for_evidence()).is_ok();
     // A lasso that does not replay either is returned too, so that the caller can report the mismatch.
     Some(Counterexample { loop_start: saved.filter(|_| !is_violation), ..finite })

@@ -1,14 +1,16 @@
 //! The NuSMV back end: symbolic model checking with BDDs. It supports fairness.
 
+use std::collections::BTreeMap;
+
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_program::program::Program;
 use paramcheck_program::query::Demand;
 use paramcheck_program::replay::Counterexample;
-use paramcheck_program::triple::{Structure, TripleId};
+use paramcheck_program::triple::TripleId;
 
 use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool};
-use crate::writers::smv::{PROPERTY, STEP, smv};
+use crate::writers::smv::{PROPERTY, STEP, smv, variable_names};
 
 /// NuSMV.
 #[derive(Clone, Copy, Debug)]
@@ -41,11 +43,11 @@ impl Backend for NuSmv {
             let job = Job { files, ..Job::new(Command::Tool(0), &format!("-source {COMMANDS}")) };
             return job.with_program(FILE, smv(program, budget));
         };
-        Next::Done(result(program.structure, output))
+        Next::Done(result(program, output))
     }
 }
 
-fn result(structure: &Structure, output: &Output) -> BackendResult {
+fn result(program: &Program<'_>, output: &Output) -> BackendResult {
     let is_verdict = |line: &&str| {
         (line.starts_with("-- invariant ") || line.starts_with("-- specification "))
             && (line.ends_with(" is true") || line.ends_with(" is false"))
@@ -53,7 +55,7 @@ fn result(structure: &Structure, output: &Output) -> BackendResult {
     let verdicts: Vec<&str> = output.whole_lines().filter(is_verdict).collect();
     match verdicts.as_slice() {
         [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => BackendResult::Proved,
-        [_] if output.code == Some(0) => match run(structure, &output.stdout) {
+        [_] if output.code == Some(0) => match run(program, &output.stdout) {
             Some(run) => BackendResult::Violated(Some(run)),
             None => output.failure("cannot parse the counterexample"),
         },
@@ -62,8 +64,8 @@ fn result(structure: &Structure, output: &Output) -> BackendResult {
 }
 
 /// Parses a trace, in which states alternate with inputs.
-fn run(structure: &Structure, output: &str) -> Option<Counterexample> {
-    let mut run = Counterexample::default();
+fn run(program: &Program<'_>, output: &str) -> Option<Counterexample> {
+    let mut run = Counterexample { initial: initial_values(program, output), ..Counterexample::default() };
     let mut states = 0;
     for line in output.lines().map(str::trim) {
         if line == "-- Loop starts here" {
@@ -76,8 +78,18 @@ fn run(structure: &Structure, output: &str) -> Option<Counterexample> {
         {
             let id = TripleId::new(taken.trim().strip_prefix(STEP[1])?.parse::<u32>().ok()? as usize);
             // Start and join triples are not steps.
-            run.steps.extend(structure.triples.get(id)?.label().map(|_| id));
+            run.steps.extend(program.structure.triples.get(id)?.label().map(|_| id));
         }
     }
     (states > 0).then(|| run.without_empty_loop())
+}
+
+/// Reads the value of each variable from the first state of a trace.
+fn initial_values(program: &Program<'_>, output: &str) -> Option<Vec<i64>> {
+    let first = output.split("-> State:").nth(1)?;
+    let printed: BTreeMap<&str, &str> =
+        first.lines().filter_map(|line| line.trim().split_once(" = ")).collect();
+
+    let names = variable_names(program).ok()?;
+    names.iter().map(|name| printed.get(name.as_str())?.parse().ok()).collect()
 }

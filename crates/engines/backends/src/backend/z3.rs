@@ -111,8 +111,13 @@ fn counterexample(
         facts.into_iter().map(|fact| (fact.counters, fact.values)).collect();
     let evolution = Evolution::new(program.structure);
     let is_known = |state: &State| known.contains(&(state.counters.clone(), state.values.clone()));
-    let mut seen: BTreeSet<Moment> = BTreeSet::new();
-    for initial in evolution.initial().into_iter().filter(|initial| is_known(initial)) {
+
+    // The refutation includes the state before the start triples.
+    let valuations: BTreeSet<&Vec<i64>> = known.iter().map(|(_, values)| values).collect();
+    for values in valuations {
+        let Some(initial) = evolution.start(values.clone()).filter(is_known) else { continue };
+        let mut seen: BTreeSet<Moment> = BTreeSet::new();
+
         // Depth-first search: the nodes on the current path, and the untried successors of each.
         let mut path: Vec<Moment> = Vec::new();
         let mut steps: Vec<TripleId> = Vec::new();
@@ -120,7 +125,7 @@ fn counterexample(
         let mut next = Some((initial, 0, None));
         loop {
             if let Some(moment) = next.take() {
-                let claimed = Counterexample { steps: steps.clone(), loop_start: None };
+                let claimed = Counterexample::finite(values.clone(), steps.clone());
                 match replay(program, &claimed, budget) {
                     Ok(_) => return Ok(Some(claimed)),
                     Err(Mismatch::Stopped(stop)) => return Err(stop),
@@ -149,7 +154,8 @@ fn counterexample(
             {
                 let mut steps = steps.clone();
                 steps.push(id);
-                let claimed = Counterexample { steps, loop_start: Some(start) };
+                let claimed =
+                    Counterexample { initial: Some(values.clone()), steps, loop_start: Some(start) };
                 match replay(program, &claimed, budget) {
                     Ok(_) => return Ok(Some(claimed)),
                     Err(Mismatch::Stopped(stop)) => return Err(stop),

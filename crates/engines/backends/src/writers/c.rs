@@ -103,6 +103,10 @@ pub(crate) const CHOICE: &str = "choice";
 /// lasso starts there.
 pub(crate) const SAVES: &str = "saves";
 
+/// The prefix of the variables that select initial values by their position, in [`Shape::Base`]. The number of the
+/// program's variable follows. A position that is out of range selects the first value.
+pub(crate) const PICK: &str = "pick";
+
 /// Writes the program in C.
 ///
 /// # Errors

@@ -95,6 +95,14 @@ pub fn smv(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable
     write(Plan::of_program(program)?, budget)
 }
 
+/// Returns the identifier that [`smv`] gives to each variable.
+///
+/// # Errors
+/// NuSMV cannot express the program.
+pub(crate) fn variable_names(program: &Program<'_>) -> Result<Vec<String>, NotWritable> {
+    Ok(Writer::new(Plan::of_program(program)?).terms.variables)
+}
+
 /// A structure with any number of safety properties, annotated for human readers.
 ///
 /// # Errors

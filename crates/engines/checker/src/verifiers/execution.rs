@@ -84,9 +84,5 @@ fn run_to(nodes: &[Node], mut position: usize) -> Run {
         position = source;
     }
     steps.reverse();
-    Run {
-        initial: nodes[position].state.values.clone(),
-        path: Counterexample::finite(steps),
-        is_shortest: true,
-    }
+    Run { path: Counterexample::finite(nodes[position].state.values.clone(), steps), is_shortest: true }
 }

@@ -139,7 +139,7 @@ impl Symbolic {
         let meter = &mut comparison::meter(self.max_states, self.work, budget);
         Ok(match compositional::decide(program, meter) {
             Ok(compositional::Outcome::Holds(sizes)) => Status::Proved(Proof::Compositional(sizes)),
-            Ok(compositional::Outcome::Violated { path, .. })
+            Ok(compositional::Outcome::Violated(path))
                 if path.loop_start.is_some() && program.schedule != Schedule::Any =>
             {
                 Status::Unknown(Unknown::new(
@@ -147,8 +147,8 @@ impl Symbolic {
                     "a cycle violates the property, but it may be unfair; use `explicit`",
                 ))
             }
-            Ok(compositional::Outcome::Violated { initial, path }) => {
-                Status::Violated(Run { initial, is_shortest: path.steps.is_empty(), path })
+            Ok(compositional::Outcome::Violated(path)) => {
+                Status::Violated(Run { is_shortest: path.steps.is_empty(), path })
             }
             Err(error) => Status::Unknown(comparison::unknown(error, meter)?),
         })

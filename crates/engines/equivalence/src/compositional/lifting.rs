@@ -62,7 +62,7 @@ pub(super) fn run(
             .filter(|_| loop_start.is_none())
             .try_for_each(|step| lifting.fire(whole, step).map(drop))?;
     }
-    Ok(Outcome::Violated { initial: state.values, path: Counterexample { steps: lifting.steps, loop_start } })
+    Ok(Outcome::Violated(Counterexample { initial: Some(state.values), steps: lifting.steps, loop_start }))
 }
 
 struct Lifting<'a, 'b> {

@@ -115,7 +115,8 @@ fn base_and_step_together_are_a_proof() {
 fn traces_are_read() {
     let never = query(true, 2);
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    let expected =
+        BackendResult::Violated(Some(Counterexample { initial: Some(Vec::new()), steps, loop_start: None }));
     assert_eq!(result(&never, &[printed(TRACE, 1)]), Next::Done(expected));
     // A lasso: the state was saved after the first step.
     let round = [
@@ -130,7 +131,11 @@ fn traces_are_read() {
     ];
     let round: String = round.iter().map(|line| format!("  {line} (00000000)\n")).collect();
     let steps = [0, 1, 2, 0].map(TripleId::new).to_vec();
-    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: Some(1) }));
+    let expected = BackendResult::Violated(Some(Counterexample {
+        initial: Some(Vec::new()),
+        steps,
+        loop_start: Some(1),
+    }));
     let outputs = [printed(&format!("{round}VERIFICATION FAILED\n"), 1)];
     assert_eq!(result(&query(false, 2), &outputs), Next::Done(expected));
 }

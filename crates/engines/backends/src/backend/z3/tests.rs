@@ -38,13 +38,18 @@ const REFUTATION: &str = "unsat
 #[test]
 fn refutations_are_read() {
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    let expected =
+        BackendResult::Violated(Some(Counterexample { initial: Some(Vec::new()), steps, loop_start: None }));
     assert_eq!(result(&query(true, 2), REFUTATION), Next::Done(expected));
     // The search also recovers a lasso.
     let states =
         "unsat\n(reach 1 false 0) (reach 0 false 0) (reach 2 true 1) (reach 0 true 1) (reach 1 true 1)";
     let steps = [0, 1, 2].map(TripleId::new).to_vec();
-    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: Some(0) }));
+    let expected = BackendResult::Violated(Some(Counterexample {
+        initial: Some(Vec::new()),
+        steps,
+        loop_start: Some(0),
+    }));
     assert_eq!(result(&query(false, 2), states), Next::Done(expected));
     // Without the states there are no steps.
     for text in [

@@ -8,7 +8,7 @@ use paramcheck_program::notation::Notation;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment::{in_block, remark};
 
-use super::{CHOICE, Mode, SAVES, Shape, Writer, function};
+use super::{CHOICE, Mode, PICK, SAVES, Shape, Writer, function};
 
 /// A variable that is part of the state.
 pub(super) struct Cell {
@@ -177,12 +177,12 @@ impl Writer<'_> {
             let what = &counter.locations[counter.initial].name;
             let _ = writeln!(body, "    {name} = {}; {}", counter.initial.index(), remark(what));
         }
-        for (name, variable) in self.variables.iter().zip(&structure.variables) {
+        for (name, (id, variable)) in self.variables.iter().zip(structure.variables.enumerate()) {
             if let Some(only) = variable.initial.only() {
                 let _ = writeln!(body, "    {name} = {};", self.width.literal(only));
             } else if let Some(first) = variable.initial.get(0) {
                 let values = variable.initial.iter().map(|value| self.width.literal(value));
-                let _ = write!(body, "{}", self.one_of(name, first, values));
+                let _ = write!(body, "{}", self.one_of(id, first, values));
             }
         }
         if self.needs.did {
@@ -206,11 +206,15 @@ impl Writer<'_> {
 
     /// Assigns one of `values`, which ascend from `first`. A `switch` makes this independent of the
     /// variable's type.
-    fn one_of(&self, name: &str, first: i64, values: impl Iterator<Item = String>) -> String {
+    fn one_of(&self, id: VariableId, first: i64, values: impl Iterator<Item = String>) -> String {
+        let name = &self.variables[id.index()];
         let values: Vec<String> = values.collect();
         let count = values.len();
         let mut body = if self.mode == Mode::Standalone {
             format!("    switch (below({count})) {{\n")
+        } else if matches!(self.options.shape, Shape::Base(_)) {
+            let pick = format!("{PICK}{}", id.index());
+            format!("    unsigned {pick} = {};\n    switch ({pick}) {{\n", self.any("unsigned"))
         } else {
             format!("    switch ({}) {{\n", self.any("unsigned"))
         };

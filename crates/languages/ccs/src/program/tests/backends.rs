@@ -107,12 +107,17 @@ fn spin_is_read() {
     let run = |trail: &str| of("comes", &[found.clone(), output(0, trail)]);
     let trail = "          step 1: b, A\n  <<<<<START OF CYCLE>>>>>\n          step 0: a, A\nspin: trail ends after 9 \
                  steps\n";
-    let expected = Counterexample { steps: vec![Idx::new(1), Idx::new(0)], loop_start: Some(1) };
+    let expected =
+        Counterexample { initial: None, steps: vec![Idx::new(1), Idx::new(0)], loop_start: Some(1) };
     assert_eq!(run(trail), BackendResult::Violated(Some(expected)));
     let ends = "step 1: b\n<<<<<START OF CYCLE>>>>>\nspin: trail ends after 9 steps";
     assert_eq!(
         run(ends),
-        BackendResult::Violated(Some(Counterexample { steps: vec![Idx::new(1)], loop_start: None }))
+        BackendResult::Violated(Some(Counterexample {
+            initial: None,
+            steps: vec![Idx::new(1)],
+            loop_start: None
+        }))
     );
     assert!(has_failed(&run("step 1: b")) && has_failed(&run("step one: b\nspin: trail ends after 1 steps")));
 }
@@ -212,7 +217,9 @@ fn verifiers_of_c_are_read() {
     let yes = output(0, "VERIFICATION SUCCESSFUL\n");
     let no = output(10, "State 5\n  choice=1u (00000000)\nVERIFICATION FAILED\n");
     assert_eq!(result("cbmc", "never", &[yes.clone(), yes.clone()]), BackendResult::Proved);
-    let violated = |steps: Vec<_>| BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    let violated = |steps: Vec<_>| {
+        BackendResult::Violated(Some(Counterexample { initial: Some(Vec::new()), steps, loop_start: None }))
+    };
     assert_eq!(result("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
     assert!(has_failed(&result("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
     assert!(has_failed(&result("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));
