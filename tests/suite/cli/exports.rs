@@ -30,7 +30,7 @@ fn formats(path: &str) -> impl Iterator<Item = &'static str> + use<> {
     language.info().formats.iter().map(|format| format.name)
 }
 
-/// Returns an export without the lines of its header that merely name the options, or `None` if it is rejected.
+/// Returns an export, or `None` if it is rejected.
 fn exported(path: &str, format: &str, options: &str) -> Option<Vec<u8>> {
     let output = format!("{path}.out");
     let mut call = vec!["emit", path, "--as", format, "--output", &output];
@@ -41,15 +41,19 @@ fn exported(path: &str, format: &str, options: &str) -> Option<Vec<u8>> {
     }
 
     assert_eq!(emitted.code, 0, "{call:?}: {emitted:?}");
-    let bytes = std::fs::read(output).unwrap();
-    let lines = bytes.split_inclusive(|byte| *byte == b'\n');
-    Some(
-        lines
-            .filter(|line| !String::from_utf8_lossy(line).contains("schedule:"))
-            .flatten()
-            .copied()
-            .collect(),
-    )
+    Some(std::fs::read(output).unwrap())
+}
+
+/// Like [`exported`], without the lines of the header that merely name the options.
+fn contents(path: &str, format: &str, options: &str) -> Option<Vec<u8>> {
+    let mut kept = Vec::new();
+    for line in exported(path, format, options)?.split_inclusive(|byte| *byte == b'\n') {
+        let text = String::from_utf8_lossy(line);
+        if !text.contains("schedule:") && !text.contains("caution:") {
+            kept.extend(line);
+        }
+    }
+    Some(kept)
 }
 
 /// Asserts that each option changes each export, or is rejected. Each format gets the first of `bases` that it accepts.
@@ -58,13 +62,13 @@ fn assert_honored(name: &str, text: &str, bases: &[&str], options: &[&str], exem
     let mut compared = 0;
     let mut ignored = Vec::new();
     for format in formats(&path).filter(|format| !exempt.contains(format)) {
-        let Some((base, plain)) = bases.iter().find_map(|base| Some((base, exported(&path, format, base)?)))
+        let Some((base, plain)) = bases.iter().find_map(|base| Some((base, contents(&path, format, base)?)))
         else {
             continue;
         };
         compared += 1;
         for option in options {
-            if exported(&path, format, &format!("{base} {option}")).as_ref() == Some(&plain) {
+            if contents(&path, format, &format!("{base} {option}")).as_ref() == Some(&plain) {
                 ignored.push((format, option));
             }
         }
@@ -159,6 +163,46 @@ fn a_program_says_if_it_ignores_runtime_errors() {
         for format in PROGRAMS {
             let bytes = exported(&path, format, &format!("--size 1 -p {property}")).unwrap();
             assert_eq!(String::from_utf8_lossy(&bytes).contains("`-p fault`"), expected, "{format}: {body}");
+        }
+    }
+}
+
+#[test]
+fn a_program_of_agents_says_if_it_ignores_runtime_errors() {
+    let folder = folder("exports-fault-agents");
+    for (name, text, options, expected) in [
+        ("m.labs", AGENTS, "n=1 -p Safe", true),
+        ("m.labs", AGENTS, "n=1 -p fault", false),
+        ("m.labs", AGENTS, "n=1 -p Safe --wrap", false),
+        ("m.rcp", COUNTERS, "-p deadlock", true),
+        ("m.rcp", COUNTERS, "-p fault", false),
+        ("m.rcp", &COUNTERS.replace("n + 1", "1"), "-p deadlock", false),
+        ("m.ccs", "system a.0;", "-p deadlock", false),
+    ] {
+        let path = file(&folder, name, text);
+        for format in PROGRAMS {
+            let bytes = exported(&path, format, options).unwrap();
+            assert_eq!(
+                String::from_utf8_lossy(&bytes).contains("`-p fault`"),
+                expected,
+                "{name} {format} {options}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_program_states_its_bound_on_steps() {
+    let folder = folder("exports-steps");
+    for (name, text, options) in [
+        ("m.labs", AGENTS, "n=1 -p Safe"),
+        ("m.rcp", COUNTERS, "-p deadlock"),
+        ("m.ccs", "system a.0;", "-p deadlock"),
+    ] {
+        let path = file(&folder, name, text);
+        for format in PROGRAMS {
+            let bytes = exported(&path, format, &format!("{options} --max-steps 2")).unwrap();
+            assert!(String::from_utf8_lossy(&bytes).contains("`--max-steps 2`"), "{name} {format}");
         }
     }
 }

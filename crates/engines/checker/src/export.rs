@@ -14,6 +14,7 @@ use paramcheck_interface::{
     About, Bug, Failure, Fairness, Inclusion, Needs, Output, Property, PropertyId, Settings,
 };
 use paramcheck_program::evolution::Evolution;
+use paramcheck_program::expression::terms::FALSE;
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_program::triple::NotEncoded;
@@ -32,6 +33,10 @@ pub const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// The action of the loop that marks where bounds may hide a step. Its arguments are the bounds.
 pub const MAY_EXCEED: &str = "may_exceed";
+
+/// The line of the header that qualifies the claim of an export without the property `fault`.
+pub const FAULT_CAVEAT: &str =
+    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
 
 /// A format of a single system.
 pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
@@ -97,16 +102,35 @@ pub fn emit(
         integers: if format == CHC.name { Integers::Unbounded } else { Integers::Bounded },
         max_steps: about.options.max_steps,
     };
-    let Sequential { structure: triples, query, schedule, .. } = &model.program(request, budget)?;
+    let Sequential { structure: mut triples, query, schedule, .. } = model.program(request, budget)?;
     if !is_program(format) {
-        return structure(format, model.name(), triples, about, budget).map(Vec::from);
+        return structure(format, model.name(), &triples, about, budget).map(Vec::from);
+    }
+
+    if let Some(steps) = request.max_steps {
+        triples.notes +=
+            &format!("caution:   any verdict is only about the runs within `--max-steps {steps}`\n");
+    }
+    if omits_fault(model, request, budget) {
+        triples.notes += FAULT_CAVEAT;
     }
     program(
         format,
-        &Program { model: model.name(), structure: triples, query, schedule: *schedule },
+        &Program { model: model.name(), structure: &triples, query: &query, schedule },
         about.engine,
         budget,
     )
+}
+
+/// Whether the model may have runtime errors, but the requested program does not check for them.
+fn omits_fault(model: &dyn Finite, request: Request<'_>, budget: &Budget) -> bool {
+    let fault = model.fault();
+    if fault.is_none() || fault == request.property {
+        return false;
+    }
+
+    let program = model.program(Request { property: fault, max_steps: None, ..request }, budget);
+    !program.is_ok_and(|program| program.query.demand == Demand::Never(Condition::Holds(FALSE)))
 }
 
 /// Whether [`program`] writes this format.
@@ -155,7 +179,12 @@ pub fn program(
     }
     let text = match format {
         "aiger" if matches!(program.query.demand, Demand::Never(_)) => {
-            return Ok(paramcheck_symbolic::Sequential::new(&Circuit::new(program, budget)?).aiger());
+            let mut bytes = paramcheck_symbolic::Sequential::new(&Circuit::new(program, budget)?).aiger();
+            // This format has no header, but it may end with a comment.
+            if !program.structure.notes.is_empty() {
+                bytes.extend(format!("c\n{}", program.structure.notes).bytes());
+            }
+            return Ok(bytes);
         }
         "aiger" => return Err(not_writable("a circuit can express only safety properties")),
         "c" => in_c(c_target(engine)?, Liveness::Termination),

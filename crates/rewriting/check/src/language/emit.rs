@@ -8,7 +8,7 @@ mod programs;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::export;
+use paramcheck_checker::export::{self, FAULT_CAVEAT};
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::error::NamedError;
@@ -17,10 +17,6 @@ use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 
 use super::model::RewritingModel;
 use super::{clauses, imported};
-
-/// The line of the header that qualifies the claim of an export without the property `fault`.
-const FAULT_CAVEAT: &str =
-    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
 
 /// Implements [`paramcheck_interface::Model::emit`].
 pub(super) fn emit(

@@ -29,7 +29,7 @@ use paramcheck_rewriting_unfolding::term::print_term;
 use paramcheck_temporal::formula::Formula;
 
 use super::net::not_safety;
-use super::{FAULT_CAVEAT, product};
+use super::product;
 use crate::language::model::{RewritingModel, not_built};
 use crate::language::sizes::of_net;
 
@@ -85,19 +85,14 @@ pub(super) fn emit(
 
     let mut notes =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
-    let needs_fault = omits_fault(model, format, about);
-    if needs_fault {
-        notes += FAULT_CAVEAT;
+    if omits_fault(model, format, about) {
+        notes += export::FAULT_CAVEAT;
     }
     if let Some(id) = temporal(model, format, about) {
         let (mut structure, query) = with_automaton(model, instance, id, budget)?;
         structure.notes.insert_str(0, &notes);
         let program = Program { model: name, structure: &structure, query: &query, schedule: Schedule::Any };
-        let mut bytes = export::program(format, &program, about.engine, budget)?;
-        if format == "aiger" && needs_fault {
-            bytes.extend(format!("c\n{notes}").bytes());
-        }
-        return Ok(bytes);
+        return export::program(format, &program, about.engine, budget);
     }
 
     let (commands, labels) = ground::commands(instance, budget).map_err(not_built)?;
@@ -145,12 +140,7 @@ pub(super) fn emit(
         let selected = export::property(format, about, &model.properties)?;
         let query = &selected.map_or_else(|| translate(FAULT, &Violation::Fault), query)?;
         let program = Program { model: name, structure, query, schedule: Schedule::Any };
-        let mut bytes = export::program(format, &program, about.engine, budget)?;
-        if format == "aiger" && (needs_fault || model.protocol.has_passive_types()) {
-            // This format has no header, so a comment at its end states the bounds and the caveat.
-            bytes.extend(format!("c\n{notes}").bytes());
-        }
-        Ok(bytes)
+        export::program(format, &program, about.engine, budget)
     } else {
         export::structure(format, name, structure, about, budget).map(Vec::from)
     }
