@@ -31,7 +31,7 @@ fn the_exit_code_is_2_without_shutdown() {
     let mut editor = Editor::start(&[]);
     editor.hang_up();
     assert_eq!(editor.code(), Some(2));
-    // A malformed message ends the session.
+    // The same holds if the last message is malformed.
     for bytes in ["Content-Length: 100\r\n\r\n{", "hello\r\n\r\n", "Content-Length: 1\r\n\r\n{"] {
         let mut editor = Editor::start(&[]);
         editor.raw(bytes.as_bytes());
@@ -152,6 +152,7 @@ fn an_unreadable_stream_is_reported() {
         b"Content-Type: x\r\n\r\n{}",
         b"Content-Length: \x1b[31m\xff\r\n\r\n",
         b"Content-Len",
+        b"Content-Length: 1125899906842624\r\n\r\n{}",
         b"Content-Length: 100\r\n\r\n{}",
         b"Content-Length: 2\r\n\r\n{\n",
         b"",
@@ -161,4 +162,22 @@ fn an_unreadable_stream_is_reported() {
         assert!(run.errors.starts_with("error: the session with the editor failed: "), "{}", run.errors);
         assert_eq!(run.errors.lines().count(), 1, "{}", run.errors);
     }
+}
+
+#[test]
+fn the_session_survives_any_body() {
+    let mut editor = Editor::start(&[]);
+    for body in [
+        &br#"{"jsonrpc":"2.0","id":null,"error":{"code":-32700,"message":"parse error"}}"#[..],
+        br#"{"jsonrpc":"2.0","method":"\ud83d"}"#,
+        b"\xff",
+        b"[]",
+        b"{\\",
+        b"",
+    ] {
+        editor.raw(format!("Content-Length: {}\r\n\r\n", body.len()).as_bytes());
+        editor.raw(body);
+        assert_eq!(editor.request("no/such", json!({})).unwrap_err()["code"], -32601);
+    }
+    editor.end();
 }

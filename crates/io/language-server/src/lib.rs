@@ -30,6 +30,7 @@ mod analysis;
 mod diagnostics;
 mod document;
 mod hover;
+mod incoming;
 mod job;
 mod lenses;
 mod navigation;

@@ -2,7 +2,7 @@
 //!
 //! One thread reads messages, and the thread that calls [`serve`] handles them. It handles all pending messages
 //! before it publishes diagnostics and starts checking, so a burst of keystrokes costs one analysis. Only `exit`,
-//! a malformed message and the end of the input stop the server.
+//! a malformed header and the end of the input stop the server.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
@@ -23,6 +23,7 @@ use serde_json::Value;
 use crate::Configuration;
 use crate::diagnostics::diagnostics;
 use crate::document::Document;
+use crate::incoming::read_message;
 use crate::outgoing::Outgoing;
 use crate::positions::Encoding;
 use crate::worker::Worker;
@@ -64,7 +65,7 @@ pub fn serve(
     // The reader is never joined: it may be blocked until the program exits.
     let spawned = thread::Builder::new().spawn(move || {
         let mut input = input;
-        while let Some(incoming) = Message::read(&mut input).transpose() {
+        while let Some(incoming) = read_message(&mut input).transpose() {
             let is_broken = incoming.is_err();
             if sender.send(incoming).is_err() || is_broken {
                 return;
