@@ -17,7 +17,7 @@ ROOT = Path(__file__).parents[2]
 RING = ROOT / "examples/ring.rs"
 PHILOSOPHERS = ROOT / "examples/philosophers/alt-philo-sym.rws"
 #: A system that explicit search cannot finish.
-ENDLESS = ROOT / "examples/labs/heaters.labs"
+ENDLESS = ROOT / "tests/cases/rcheck/searches/counter.rcp"
 
 
 def test_a_proof_has_a_scope_and_invariants():

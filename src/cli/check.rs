@@ -122,6 +122,22 @@ impl Arguments {
         Ok(())
     }
 
+    /// Loads a model and selects its instances. Reports the defaults that random runs use.
+    fn load(&self, session: &mut Session, input: &Input) -> Result<Subject, Error> {
+        let subject = Subject::load(session, input)?;
+        if let Some(note) = self.random.default_length(&self.search) {
+            session.note(&note);
+        }
+        if !self.random.is_given() || self.scope.has_size() || subject.model.family().is_none() {
+            return subject.narrow(&self.scope);
+        }
+
+        let subject = subject.narrow_to_typical(&self.scope)?;
+        session
+            .note(&format!("no size is given, so the runs are those of {}", subject.model.summary().title));
+        Ok(subject)
+    }
+
     /// Checks one model. The first violation consumes `trace_path`.
     fn check(
         &self,
@@ -130,7 +146,7 @@ impl Arguments {
         cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
-        let mut subject = Subject::load(session, input)?.narrow(&self.scope)?;
+        let mut subject = self.load(session, input)?;
         let selected = subject.select_valid(session, &self.properties);
         if selected.has_errors() && selected.properties.is_empty() {
             return Err(Error::Reported);

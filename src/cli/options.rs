@@ -245,7 +245,12 @@ pub(super) struct ScopeOptions {
 impl ScopeOptions {
     /// Whether the command line selects instances.
     pub(super) fn is_given(&self) -> bool {
-        self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some() || self.bound.is_some()
+        self.has_size() || self.bound.is_some()
+    }
+
+    /// Whether the command line selects the components of the instances.
+    pub(super) fn has_size(&self) -> bool {
+        self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some()
     }
 
     /// Returns the selected instances, if any.
@@ -340,10 +345,13 @@ impl SearchOptions {
     }
 }
 
+/// The length of random runs without `--max-steps`.
+const DEFAULT_RANDOM_STEPS: usize = 100;
+
 /// `--simulate` and `--seed`.
 #[derive(Args)]
 pub(super) struct RandomRuns {
-    /// Examine N random runs instead of the whole state space
+    /// Examine N random runs instead of all states (default: 100 steps each, in a small instance)
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = ENGINE)]
     simulate: Option<u64>,
     #[command(flatten)]
@@ -356,9 +364,18 @@ impl RandomRuns {
         self.simulate.is_some()
     }
 
+    /// Returns the note about the length of the runs, if that is the default one.
+    pub(super) fn default_length(&self, search: &SearchOptions) -> Option<String> {
+        let is_default = self.is_given() && search.max_steps.is_none();
+        is_default.then(|| {
+            format!("each run has up to {DEFAULT_RANDOM_STEPS} steps; --max-steps sets another length")
+        })
+    }
+
     /// Adds these options to `options`.
     pub(super) fn added_to<'a>(&self, options: Options<'a>) -> Options<'a> {
-        Options { simulate: self.simulate, seed: self.seed.seed, ..options }
+        let max_steps = options.max_steps.or(self.simulate.map(|_| DEFAULT_RANDOM_STEPS));
+        Options { simulate: self.simulate, seed: self.seed.seed, max_steps, ..options }
     }
 }
 

@@ -98,7 +98,7 @@ impl Task<'_> {
                     progress::withdraw_note(&result.property.name);
                     session.hold(&Arc::new(result.clone()))
                 }
-                CheckEvent::Verdict(..) => {}
+                CheckEvent::Verdict(_, result) => progress::withdraw_note(&result.property.name),
                 CheckEvent::Complete(id, decided) => {
                     supervisor::notice(budget);
                     let is_stopped =

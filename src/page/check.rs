@@ -303,6 +303,7 @@ impl CheckJob<'_> {
         let has_advice = plan.with_advice && model.family().is_some();
         driver::check(model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
+            CheckEvent::Interim(result) if result.details.is_empty() => {}
             CheckEvent::Interim(CheckResult { property, details, .. }) => {
                 (self.emit)(StreamEvent::Interim {
                     property: property.name.clone(),

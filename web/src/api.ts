@@ -844,7 +844,7 @@ export type Schedule = "any" | "round-robin" | "strict-turns";
 /** The systems and runs that a result covers. */
 export type Scope = ({
   /** The unverified assumption on which a proof depends, if any. */
-  assumption?: "no-overflow" | "initial-state" | "no-later-error" | null;
+  assumption?: "no-overflow" | "initial-state" | null;
   /** The infinite types that instances bound. The result covers the runs whose values are within these bounds. */
   bounds?: Array<{
     /** Whether its values are natural numbers. Otherwise they are opaque. */

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use paramcheck_base::limits::{Phase, Progress};
 use paramcheck_driver::text;
-use paramcheck_interface::CheckResult;
+use paramcheck_interface::{CheckResult, Status};
 use paramcheck_text::printable::{self, Color};
 
 use super::{PROGRESS, lock};
@@ -36,6 +36,7 @@ struct Task {
 /// An interim result, which is printed once, above the line.
 struct Note {
     property: String,
+    summary: String,
     details: String,
     is_printed: bool,
 }
@@ -60,14 +61,19 @@ pub(in crate::cli) fn hide() {
     drop(erase());
 }
 
-/// Prints the details of an interim result when the line is next drawn, so a check that ends at once prints none.
+/// Prints an interim result when the line is next drawn, so a check that ends at once prints none.
 pub(in crate::cli) fn note(result: &CheckResult) {
+    let Status::Unknown { unknown } = &result.status else {
+        unreachable!("an interim result has no verdict")
+    };
+    let property = result.property.name.clone();
     let details = text::details(&result.details, &text::Style::default());
     let mut notes = lock(&NOTES);
 
     // Several properties may rely on the same lemma.
-    if !details.is_empty() && notes.iter().all(|note| note.details != details) {
-        notes.push(Note { property: result.property.name.clone(), details, is_printed: false });
+    let is_same = |note: &Note| note.details == details && (note.property == property || !details.is_empty());
+    if !notes.iter().any(is_same) {
+        notes.push(Note { property, summary: unknown.text.clone(), details, is_printed: false });
     }
 }
 
@@ -81,8 +87,7 @@ fn new_notes() -> String {
     let mut lines = String::new();
     for note in lock(&NOTES).iter_mut().filter(|note| !note.is_printed) {
         note.is_printed = true;
-        lines +=
-            &format!("  checking  {}: searching for the missing invariants (Ctrl-C stops)\n", note.property);
+        lines += &format!("  checking  {}: {} (Ctrl-C stops)\n", note.property, note.summary);
         lines += &note.details;
     }
     printable::filter(&lines, Color::Off).to_string()

@@ -94,8 +94,12 @@ fn no_engine_overlooks_a_runtime_error_in_a_formula_or_an_assumption() {
     ];
     for (formula, engine) in itertools::iproduct!(formulas, ["explicit", "bdd", "ic3", "random"]) {
         let run = run(&[&*model, "-p", formula, "--engine", engine, "--quiet"]);
-        let is_reported = run.output.contains("in the property causes a runtime error");
-        assert!(run.code == 3 && is_reported, "{formula}, {engine}: {run:?}");
+        let is_liveness = formula.starts_with("finally") || formula.starts_with("fairly");
+        let reason = match engine {
+            "ic3" | "random" if is_liveness => "checks only safety properties",
+            _ => "in the property causes a runtime error",
+        };
+        assert!(run.code == 3 && run.output.contains(reason), "{formula}, {engine}: {run:?}");
     }
     let model =
         file(&folder("faulty-start"), "model.labs", format!("{system} assume {{ S = 1 / (1 - e) = 1 }}"));

@@ -72,7 +72,7 @@ pub enum Order {
 pub enum CheckEvent<'a> {
     /// Work on a property has started or restarted.
     Started(PropertyId),
-    /// A property is still open, but the result's details may already help: a counterexample to induction.
+    /// A property is still open, but the result says what is known so far, such as a counterexample to induction.
     Interim(&'a CheckResult),
     /// A property has its final verdict. Advice may still be added.
     Verdict(PropertyId, &'a CheckResult),

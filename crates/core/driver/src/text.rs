@@ -70,7 +70,8 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
 
     let labeled = |label: &str, text: &str| labeled(label, text, style);
     let mut text = wrapped_verdict(result, style);
-    if style.verbose {
+    // The parentheses of an LTL formula show how it was parsed.
+    if style.verbose || result.property.kind == Kind::Ltl {
         text += &labeled("formula", &result.property.formula);
     }
     if result.engines.len() > 1 {
@@ -227,7 +228,6 @@ pub fn with_bounds(components: &str, bounds: &[Bound]) -> String {
 fn assumption(assumption: Assumption) -> &'static str {
     match assumption {
         Assumption::NoOverflow => "assuming that no `int` overflows 64 bits",
-        Assumption::NoLaterError => "up to the first runtime error, if there is one",
         Assumption::InitialState => "except for instances without an initial state",
     }
 }

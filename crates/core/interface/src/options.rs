@@ -25,6 +25,8 @@ pub struct Options<'a> {
     pub bit_order: Option<usize>,
     /// The maximum length of the runs to examine, in steps.
     pub max_steps: Option<usize>,
+    /// Whether another engine has proved that no runtime error is reachable, so that explicit search need not.
+    pub is_fault_free: bool,
     /// The number of random runs to examine instead of the whole state space.
     pub simulate: Option<u64>,
     /// The seed for random runs.
@@ -62,6 +64,7 @@ impl Default for Options<'_> {
             max_work: None,
             bit_order: None,
             max_steps: None,
+            is_fault_free: false,
             simulate: None,
             seed: 0,
             threads: 1,

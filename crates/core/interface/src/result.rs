@@ -42,6 +42,9 @@ pub struct CheckResult {
     /// The input and output of an external verifier, for [`Bug::transcript`](crate::Bug::transcript).
     #[serde(skip)]
     pub transcript: String,
+    /// Whether the verdict is unknown only because runtime errors have not been ruled out.
+    #[serde(skip)]
+    pub holds_unless_faulty: bool,
     /// The engine's internal result, such as a certificate. Only the language that produced it can downcast
     /// it.
     #[serde(skip)]
@@ -62,6 +65,7 @@ impl CheckResult {
             elapsed: Duration::ZERO,
             warnings: Vec::new(),
             transcript: String::new(),
+            holds_unless_faulty: false,
             evidence: None,
         }
     }
@@ -232,8 +236,6 @@ pub enum Assumption {
     NoOverflow,
     /// The instance has an initial state. Some instance in the scope has one, but `init` may exclude others.
     InitialState,
-    /// Every run settles the property before any runtime error, but a later error has not been ruled out.
-    NoLaterError,
 }
 
 impl Scope {
@@ -336,6 +338,12 @@ impl Unknown {
     /// Creates the result for a property that is not proved because a runtime error is reachable.
     pub fn runtime_error() -> Self {
         Unknown::new(Reason::RuntimeError, "the model has a runtime error")
+    }
+
+    /// Creates the result for a property that holds, if the `search` for runtime errors has ended without a verdict.
+    pub fn unless_faulty(search: &Unknown) -> Self {
+        let claim = "holds unless the model has a runtime error, which could not be ruled out";
+        Unknown::new(search.reason, format!("{claim}: {}", search.text))
     }
 
     /// Creates the result of a search that stopped at its limit of `limit` states.

@@ -23,7 +23,7 @@ pub use program::program;
 
 use crate::{
     Declined, Finding, Limits, Proof, Risk, Sampler, Searched, Size, Space, Status, Translation, incomplete,
-    needs_all_runs, within_bound,
+    needs_all_runs, no_value, within_bound,
 };
 
 /// The number of initial states that are listed whatever the limit on states. Symmetry may merge them.
@@ -67,7 +67,7 @@ impl<V> Space<V> for Interpreted<'_, V> {
     fn risk(&self) -> Risk {
         match self.system.program.may_fail() {
             false => Risk::None,
-            true if self.translation.may_only_overflow() => Risk::Overflow,
+            true if self.translation.only_overflows_late() => Risk::LateOverflow,
             true => Risk::Any,
         }
     }
@@ -206,8 +206,4 @@ fn no_start(reason: NoStart) -> Declined {
         }
         NoStart::Stopped(stop) => stop.into(),
     }
-}
-
-fn no_value() -> Unknown {
-    Unknown::new(Reason::RuntimeError, "a condition or observation in the property causes a runtime error")
 }

@@ -65,6 +65,7 @@ pub fn to_result<V>(
     let Finding {
         status,
         assumption: _,
+        holds_unless_faulty,
         states,
         by_symmetry,
         is_alone,
@@ -83,7 +84,7 @@ pub fn to_result<V>(
     details.extend(is_alone.then(Detail::not_distributed));
     let result = CheckResult::new(property.clone(), scope, status);
     let warnings = Vec::from_iter(warning);
-    Ok(CheckResult { remarks, details, elapsed, warnings, transcript, ..result })
+    Ok(CheckResult { remarks, details, elapsed, warnings, transcript, holds_unless_faulty, ..result })
 }
 
 /// The remark that gives the line of a runtime error. Traces contain no line numbers, so that they stay valid

@@ -57,6 +57,8 @@ pub struct Finding<V> {
     pub status: Rechecked<V>,
     /// The unverified assumption on which the verdict depends if it is a proof.
     pub assumption: Option<Assumption>,
+    /// Whether the verdict is unknown only because runtime errors have not been ruled out.
+    pub holds_unless_faulty: bool,
     /// The number of states that the search has visited.
     pub states: usize,
     /// Whether symmetric states were counted once.
@@ -112,6 +114,7 @@ impl<V> Finding<V> {
         Finding {
             status,
             assumption: None,
+            holds_unless_faulty: false,
             states: 0,
             by_symmetry: false,
             is_alone: false,
@@ -143,6 +146,7 @@ impl<V> Finding<V> {
         Finding {
             status: self.status.and_then(|status| status.try_map(convert)),
             assumption: self.assumption,
+            holds_unless_faulty: self.holds_unless_faulty,
             states: self.states,
             by_symmetry: self.by_symmetry,
             is_alone: self.is_alone,
@@ -162,6 +166,11 @@ impl<V> Finding<V> {
     /// The reason, if the verdict is unknown.
     pub fn reason(&self) -> Option<Reason> {
         if let Ok(Status::Unknown(why)) = &self.status { Some(why.reason) } else { None }
+    }
+
+    /// Whether the verdict is unknown because of a runtime error in the property itself.
+    pub(crate) fn has_no_value(&self) -> bool {
+        matches!(&self.status, Ok(Status::Unknown(why)) if *why == no_value())
     }
 
     /// Records the verdict, unless it has an assumption, which the record would omit; see [`Status::record`].
@@ -186,10 +195,10 @@ impl<V> Finding<V> {
             Ok(Status::Proved(_)) => {
                 return Finding { assumption: self.assumption.or(faults.assumption), ..self };
             }
-            Ok(Status::Unknown(Unknown { reason, text })) => Unknown::new(
-                *reason,
-                format!("holds unless the model has a runtime error, which could not be ruled out: {text}"),
-            ),
+            Ok(Status::Unknown(why)) => {
+                let status = Ok(Status::Unknown(Unknown::unless_faulty(why)));
+                return Finding { status, holds_unless_faulty: true, ..self };
+            }
             Ok(Status::Violated(_)) => Unknown::runtime_error(),
             Err(bug) => return Finding { status: Err(bug.clone()), ..self },
         };
@@ -232,7 +241,15 @@ pub fn within_bound(max_steps: usize) -> Unknown {
 
 /// The result for a property that has no meaning on bounded runs.
 pub fn needs_all_runs() -> Unknown {
-    Unknown::new(Reason::Unsupported, "this property concerns runs of any length; omit --max-steps")
+    Unknown::new(
+        Reason::Unsupported,
+        "this property concerns runs of any length; omit --max-steps and --simulate",
+    )
+}
+
+/// The result for a property that cannot be evaluated in a reachable state or step.
+pub fn no_value() -> Unknown {
+    Unknown::new(Reason::RuntimeError, "a condition or observation in the property causes a runtime error")
 }
 
 /// The result for a model that has no triples.

@@ -10,6 +10,8 @@ pub use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, Detail, Failure, Model, Options, PropertyId, Reason, Trace, Unknown};
 use paramcheck_program::Structure;
 use paramcheck_program::command::{Commands, Names, Path, Symmetry};
+use paramcheck_program::expression::Expression;
+use paramcheck_program::expression::terms::FALSE;
 use paramcheck_program::goal::{Goal, Part};
 use paramcheck_program::query::Query;
 use paramcheck_program::replay::Replayed;
@@ -51,6 +53,7 @@ pub trait Finite: Model {
     }
 
     /// Builds the program that reaches a runtime error in the formula of a property, if [`Finite::program`] disregards those.
+    /// Its decoder turns every counterexample into the result [`no_value`](crate::no_value).
     ///
     /// # Errors
     /// See [`Finite::program`].
@@ -138,9 +141,17 @@ pub trait Translation<V = Trace>: Names + Sync {
         Ok(Vec::new())
     }
 
-    /// Whether every fault of the commands is the overflow of an integer that the language does not bound.
-    fn may_only_overflow(&self) -> bool {
+    /// Whether static analysis shows that the only risk is a [`Risk::LateOverflow`].
+    fn only_overflows_late(&self) -> bool {
         false
+    }
+
+    /// Returns the condition that the model may have a step that the commands lack, because they bound an infinite type.
+    ///
+    /// # Errors
+    /// See [`Translation::goal`].
+    fn is_at_bound(&self, _budget: &Budget) -> Result<Expression, Declined> {
+        Ok(FALSE)
     }
 
     /// Returns the action of a command. Steps with the same source, action and target count as one transition.
@@ -317,10 +328,8 @@ pub trait Space<V = Trace> {
 pub enum Risk {
     /// There are none.
     None,
-    /// An integer that the language does not bound may overflow 64 bits.
-    Overflow,
-    /// A variable may grow until it overflows, so that no search can expect to see all states. There are no other errors.
-    Growth,
+    /// An integer that the language does not bound may overflow 64 bits, but only after more steps than any search can take.
+    LateOverflow,
     /// There may be others.
     Any,
 }
@@ -354,6 +363,11 @@ pub trait Sampler<V = Trace>: Sync {
     /// Returns the reason why random runs cannot judge a property, if they cannot.
     fn rejection(&self, property: PropertyId) -> Option<Unknown>;
 
+    /// Whether the language defines the probability of a run, so that a frequency has a confidence interval.
+    fn has_distribution(&self) -> bool {
+        false
+    }
+
     /// Generates a run, and evaluates the properties on it.
     ///
     /// # Errors
@@ -376,6 +390,8 @@ pub struct Judged {
     pub violated: Vec<PropertyId>,
     /// The properties that cannot be evaluated on it, each with the reason.
     pub undecided: Vec<(PropertyId, Unknown)>,
-    /// Whether it has a runtime error.
+    /// Whether one of its steps has a runtime error.
     pub is_faulty: bool,
+    /// Whether [a bound](Translation::is_at_bound) may have kept it from taking some step.
+    pub is_cut: bool,
 }

@@ -20,7 +20,9 @@ pub mod verdict;
 pub mod verifiers;
 
 pub use export::emit;
-pub use finding::{Finding, Proof, Rechecked, Status, incomplete, needs_all_runs, not_encoded, within_bound};
+pub use finding::{
+    Finding, Proof, Rechecked, Status, incomplete, needs_all_runs, no_value, not_encoded, within_bound,
+};
 pub use language::{
     Confirmed, Declined, Decoder, Finite, Integers, Judged, Limits, Probe, Rechecker, Request, Risk, Sampler,
     Searched, Sequential, Size, Space, Translation, rechecker,

@@ -4,7 +4,10 @@
 //!
 //! A runtime error hides the runs that go on after it. So nothing is proved until all such errors are excluded, and one that
 //! is found is reported as a violation of [`Finite::fault`]. Counterexamples stand regardless. The one exception is the overflow
-//! of an integer that grows without bound: a proof that does not depend on it states that assumption.
+//! of an integer that the language does not bound, if it is [out of reach](crate::Risk::LateOverflow) or the engine computes
+//! with mathematical integers. The proof then states that assumption.
+//!
+//! A runtime error in a property prevents only the proof of that property. It does not violate [`Finite::fault`].
 //!
 //! Properties are decided one after the other, each with the whole budget. The driver divides the time.
 
@@ -21,6 +24,9 @@ use paramcheck_interface::{
 use crate::concrete::{relevant_scope, to_result, verifier};
 use crate::verifiers::Verifier;
 use crate::{Declined, Finding, Finite, Limits, Size, cluster, counting, reference};
+
+/// The receiver of a property that holds unless there is a runtime error, while the search for that error goes on.
+type Announce<'a> = &'a mut dyn FnMut(PropertyId);
 
 /// An engine, applied to a model.
 struct Engine<'a> {
@@ -47,8 +53,27 @@ pub fn checker<'a>(
 
 impl Checker for Engine<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        self.decide_and_report(properties, budget, &mut |_, _| {})
+    }
+
+    fn decide_and_report(
+        &mut self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        report: &mut dyn FnMut(PropertyId, CheckResult),
+    ) -> Result<Vec<Decided>, Failure> {
         let Engine { model, ref options, ref verifier } = *self;
-        let findings = properties.iter().zip(decide(model, verifier.as_ref(), properties, options, budget)?);
+        let announce = &mut |id: PropertyId| {
+            let text = "holds unless the model has a runtime error; searching for one";
+            let status = Unknown::new(Reason::Interrupted, text).into();
+            report(
+                id,
+                CheckResult::new(model.properties()[id.index()].clone(), model.summary().scope, status),
+            );
+        };
+
+        let findings = decide_and_announce(model, verifier.as_ref(), properties, options, budget, announce)?;
+        let findings = properties.iter().zip(findings);
         Ok(findings.map(|(id, finding)| result(model, *id, finding, options, budget)).collect())
     }
 }
@@ -94,12 +119,23 @@ pub fn decide(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Vec<Finding<Trace>>, Failure> {
+    decide_and_announce(model, verifier, properties, options, budget, &mut |_| {})
+}
+
+fn decide_and_announce(
+    model: &dyn Finite,
+    verifier: Option<&Verifier<'_>>,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
+    announce: Announce<'_>,
+) -> Result<Vec<Finding<Trace>>, Failure> {
     let findings = match verifier {
-        Some(verifier) => programs::decide(model, verifier, properties, options.max_steps, budget),
+        Some(verifier) => programs::decide(model, verifier, properties, options.max_steps, budget, announce),
         None if options.simulate.is_some() => model
             .space(options, budget)
             .and_then(|space| simulation::simulate(&*space, properties, model.fault(), options, budget)),
-        None => search::decide(model, properties, options, budget),
+        None => search::decide(model, properties, options, budget, announce),
     };
     findings.or_else(|declined| Ok(vec![declined.finding()?; properties.len()]))
 }

@@ -41,7 +41,7 @@ impl<'a> Engines<'a> {
     ) -> Result<Self, Failure> {
         if model.family().is_some() && (options.max_steps.is_some() || options.simulate.is_some()) {
             let help = "select one, as in `--size 4`";
-            return Err(Failure::invalid("--max-steps and --simulate apply to fixed sizes", help));
+            return Err(Failure::invalid("--max-steps applies to fixed sizes", help));
         }
 
         let available = model.engines();
@@ -84,7 +84,7 @@ impl<'a> Engines<'a> {
     ) -> Result<Vec<Decided>, Failure> {
         let mut results = self.run(model, group, budget, &mut |id, result| {
             // A conditional proof may still be withdrawn.
-            if !result.scope.assumption.is_some_and(is_about_runtime_errors) {
+            if result.scope.assumption != Some(Assumption::NoOverflow) {
                 report(id, result);
             }
         })?;
@@ -104,14 +104,9 @@ impl<'a> Engines<'a> {
     ) -> Result<Vec<Decided>, Failure> {
         let Engines { first, others, options, has_strategy, .. } = self;
         if *has_strategy {
-            return strategy::decide(model, group, options, report, |method, options, open| {
+            return strategy::decide(model, group, options, report, |method, options, open, interim| {
                 let name = method.name();
-                Engine { name, checker: model.checker(name, options)? }.decide(
-                    model,
-                    open,
-                    budget,
-                    &mut |_, _| {},
-                )
+                Engine { name, checker: model.checker(name, options)? }.decide(model, open, budget, interim)
             });
         }
         if others.is_empty() {
@@ -208,16 +203,9 @@ fn is_fault(result: &CheckResult) -> bool {
     result.property.inclusion == Inclusion::IfViolated && result.trace().is_some()
 }
 
-fn is_about_runtime_errors(assumption: Assumption) -> bool {
-    match assumption {
-        Assumption::NoOverflow | Assumption::NoLaterError => true,
-        Assumption::InitialState => false,
-    }
-}
-
-/// Makes `result` unknown if it is a proof that disregards a kind of runtime error.
+/// Makes `result` unknown if it is a proof that disregards overflows.
 fn withdraw_conditional_proof(result: &mut CheckResult) {
-    if result.scope.assumption.take_if(|assumption| is_about_runtime_errors(*assumption)).is_none() {
+    if result.scope.assumption.take_if(|assumption| *assumption == Assumption::NoOverflow).is_none() {
         return;
     }
     result.status = Unknown::runtime_error().into();

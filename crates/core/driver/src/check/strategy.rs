@@ -2,13 +2,18 @@
 //!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample.
+//!
+//! If the open properties are known to hold unless there is a runtime error, only the search for that error remains. It gets
+//! [`FAULT_TURNS`], since a variable that grows would exhaust every engine.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Stop;
 use paramcheck_interface::{
-    Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status,
+    Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status, Unknown,
+    Verdict,
 };
 
 use super::Report;
@@ -29,6 +34,15 @@ const TURNS: [Turn<Method>; 13] = [
     Turn::full(Method::Explicit),
     Turn::limited(Method::Diagrams, 1 << 27),
     Turn::limited(Method::Ic3, 1 << 28),
+];
+
+/// The turns for runtime errors, once they are the only obstacle to a proof.
+const FAULT_TURNS: [Turn<Method>; 5] = [
+    Turn::limited(Method::Random, 100_000),
+    Turn::limited(Method::Diagrams, 1 << 19),
+    Turn::limited(Method::Ic3, 1 << 21),
+    Turn::limited(Method::Explicit, 1_000_000),
+    Turn::limited(Method::Diagrams, 1 << 22),
 ];
 
 /// The turns for a comparison of two systems, which the symbolic engines do not support.
@@ -71,6 +85,26 @@ impl Task {
         self.result.as_ref().is_none_or(is_limited)
     }
 
+    /// Whether a limit has prevented nothing but the proof that there is no runtime error.
+    fn awaits_faults(&self) -> bool {
+        self.is_open() && matches!(&self.result, Some(Ok(result)) if result.holds_unless_faulty)
+    }
+
+    fn verdict(&self) -> Verdict {
+        if let Some(Ok(result)) = &self.result { result.verdict() } else { Verdict::Unknown }
+    }
+
+    /// Replaces the reason why the result is unknown.
+    fn give_up(&mut self, why: Unknown) {
+        let Some(Ok(result)) = &mut self.result else { return };
+        assert_eq!(result.verdict(), Verdict::Unknown, "a verdict is final");
+        for run in &mut result.engines {
+            run.unknown = Some(why.clone());
+        }
+        result.status = why.into();
+        result.elapsed = self.elapsed;
+    }
+
     /// Records the result of a turn.
     fn update(&mut self, Turn { method, work }: Turn<Method>, mut new: Decided) {
         let why = reason(&new);
@@ -93,8 +127,14 @@ impl Task {
             Some(Reason::RuntimeError | Reason::Bounded) => self.is_open() && method != Method::Random,
             Some(_) => self.is_open() && method == Method::Explicit,
         };
-        if is_better {
-            self.result = Some(new);
+        if !is_better {
+            return;
+        }
+
+        match why.and_then(Reason::stop) {
+            // The turn may have been stopped before it could repeat the proof.
+            Some(stop) if self.awaits_faults() => self.give_up(Unknown::unless_faulty(&stop.into())),
+            _ => self.result = Some(new),
         }
     }
 
@@ -114,13 +154,13 @@ impl Task {
 }
 
 /// Returns one result for each property of `group`. `run` runs one engine on some of them. Verdicts go to `report`
-/// before the next turn begins.
+/// before the next turn begins, and interim results at once.
 pub(super) fn decide(
     model: &dyn Model,
     group: &[PropertyId],
     options: &Options<'_>,
     report: Report<'_>,
-    run: impl Fn(Method, &Options<'_>, &[PropertyId]) -> Result<Vec<Decided>, Failure>,
+    run: impl Fn(Method, &Options<'_>, &[PropertyId], Report<'_>) -> Result<Vec<Decided>, Failure>,
 ) -> Result<Vec<Decided>, Failure> {
     let mut table = &TURNS[..];
     let mut tasks = Vec::new();
@@ -143,7 +183,11 @@ pub(super) fn decide(
         // Every engine must get the chance to report a runtime error.
         let mut due = tasks.iter_mut().filter(|task| task.is_open() || task.is_about_faults).collect_vec();
         let ids = due.iter().map(|task| task.id).collect_vec();
-        let found = run(turn.method, &turn.options(options, model.agents()), &ids)?;
+        let found = run(turn.method, &turn.options(options, model.agents()), &ids, &mut |id, result| {
+            if result.stop().is_some() {
+                report(id, result);
+            }
+        })?;
 
         if turn.method == Method::Diagrams {
             let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
@@ -164,15 +208,63 @@ pub(super) fn decide(
                 report(task.id, result.clone());
             }
         }
-        Ok(ControlFlow::Continue(()))
+
+        settle_faults(&mut tasks, options, |turn, options, id| {
+            let mut found = run(turn.method, &turn.options(options, model.agents()), &[id], &mut |_, _| {})?;
+            Ok(found.remove(0))
+        })
     })?;
     Ok(tasks.into_iter().map(Task::finish).collect())
+}
+
+/// Searches for runtime errors if all open properties await that, and then ends the strategy.
+/// `run` takes one turn on one property.
+fn settle_faults(
+    tasks: &mut [Task],
+    options: &Options<'_>,
+    run: impl Fn(Turn<Method>, &Options<'_>, PropertyId) -> Result<Decided, Failure>,
+) -> Result<ControlFlow<()>, Failure> {
+    let (mut faults, mut open): (Vec<_>, Vec<_>) = tasks.iter_mut().partition(|task| task.is_about_faults);
+    open.retain(|task| task.is_open());
+    let is_due = !open.is_empty() && open.iter().all(|task| task.awaits_faults());
+    let Some(fault) = faults.pop().filter(|_| is_due) else { return Ok(ControlFlow::Continue(())) };
+
+    let earlier = fault.elapsed;
+    let text = "the default limit of work was reached; --max-states or --engine searches further";
+    let mut limit = Unknown::new(Reason::WorkLimit, text);
+    for turn in FAULT_TURNS {
+        if fault.verdict() != Verdict::Unknown {
+            break;
+        }
+        let found = run(turn, options, fault.id)?;
+        if let Some(stop @ (Stop::Time | Stop::Interrupted)) = reason(&found).and_then(Reason::stop) {
+            limit = stop.into();
+            break;
+        }
+        fault.update(turn, found);
+    }
+
+    for task in open {
+        task.elapsed += fault.elapsed - earlier;
+        match fault.verdict() {
+            Verdict::Proved => {
+                let turn = Turn::full(Method::Explicit);
+                task.update(turn, run(turn, &Options { is_fault_free: true, ..*options }, task.id)?);
+            }
+            Verdict::Violated => task.give_up(Unknown::runtime_error()),
+            Verdict::Unknown => task.give_up(Unknown::unless_faulty(&limit)),
+        }
+    }
+    if fault.verdict() == Verdict::Unknown {
+        fault.give_up(limit);
+    }
+    Ok(ControlFlow::Break(()))
 }
 
 #[cfg(test)]
 mod tests {
     use paramcheck_base::index::Idx;
-    use paramcheck_interface::{CheckResult, Extent, Property, Scope, Settings, Unknown, Verdict};
+    use paramcheck_interface::{CheckResult, Extent, Property, Scope, Settings};
 
     use super::*;
 

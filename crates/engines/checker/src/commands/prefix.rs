@@ -12,8 +12,7 @@ use paramcheck_temporal::formula::{Atom as AtomId, Formula};
 use paramcheck_temporal::letter::Letter;
 use paramcheck_temporal::system::{End, Run};
 
-use super::no_value;
-use crate::incomplete;
+use crate::{incomplete, no_value};
 
 /// The evaluator of one claim.
 pub(super) struct Evaluator<'a> {
@@ -42,7 +41,7 @@ impl<'a> Evaluator<'a> {
     /// Returns the shortest prefix of a finite run that violates the claim, if the run does.
     pub(super) fn bad_prefix(&self, run: &Fired) -> Result<Option<Fired>, Unknown> {
         let word = self.word(run)?;
-        let lengths = (0..run.positions.len()).collect_vec();
+        let lengths = (0..word.positions.len()).collect_vec();
         let steps = lengths.partition_point(|steps| !self.refutes(&prefix(&word, *steps)));
         if steps < lengths.len() {
             return Ok(Some(prefix(run, steps)));
@@ -54,21 +53,32 @@ impl<'a> Evaluator<'a> {
         self.alphabet.value(&self.formula, word) == Some(false)
     }
 
+    /// Returns the letters of a run. If an atom has no value, they end before it, and must suffice to decide the claim.
     fn word(&self, run: &Fired) -> Result<Run<Letter, Letter>, Unknown> {
         let mut buffers = Buffers::default();
         let mut pace = self.system.budget.pace();
         let mut positions = Vec::new();
         for (state, step) in &run.positions {
             pace()?;
-            positions.push(self.runs.letters(state, step.as_ref(), &mut buffers).map_err(
-                |halt| match halt {
-                    Halt::Fault(..) => no_value(),
-                    Halt::Stopped(stop) => stop.into(),
-                    Halt::TooManySteps | Halt::NoRoom => incomplete(Incomplete::Steps, 0),
-                },
-            )?);
+            match self.runs.letters(state, step.as_ref(), &mut buffers) {
+                Ok(letters) => positions.push(letters),
+                Err(Halt::Fault(..)) => {
+                    // The state still counts if the atom is about its step.
+                    positions.extend(self.runs.letters(state, None, &mut buffers).ok());
+                    return self.if_decisive(positions).ok_or_else(no_value);
+                }
+                Err(Halt::Stopped(stop)) => return Err(stop.into()),
+                Err(Halt::TooManySteps | Halt::NoRoom) => return Err(incomplete(Incomplete::Steps, 0)),
+            }
         }
         Ok(Run { positions, end: run.end })
+    }
+
+    /// Returns the word that ends in the last state of `positions`, if it decides the claim.
+    fn if_decisive(&self, mut positions: Vec<(Letter, Option<Letter>)>) -> Option<Run<Letter, Letter>> {
+        positions.last_mut()?.1 = None;
+        let word = Run { positions, end: End::Open };
+        self.alphabet.value(&self.formula, &word).map(|_| word)
     }
 }
 

@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use paramcheck_base::random::Random;
 use paramcheck_explicit::interpreter::decide::is_about_prefixes;
 use paramcheck_explicit::interpreter::{Interpreter, Walk, Walker};
+use paramcheck_explicit::system::Packed;
 use paramcheck_interface::{PropertyId, Unknown};
+use paramcheck_program::expression::Expression;
+use paramcheck_program::expression::terms::FALSE;
 use paramcheck_program::goal::Goal;
 use paramcheck_temporal::system::End;
 
@@ -21,6 +24,8 @@ pub(super) struct Walks<'a, V> {
     steps: usize,
     seed: u64,
     walker: Walker<'a>,
+    /// See [`Translation::is_at_bound`].
+    is_at_bound: Expression,
 }
 
 /// The way in which a run is tested for a property.
@@ -52,14 +57,26 @@ impl<'a, V> Walks<'a, V> {
             };
             tests.insert(property, test);
         }
-        Ok(Walks { translation, system, tests, steps, seed, walker: Walker::new(system) })
+
+        let is_at_bound = translation.is_at_bound(&system.budget)?;
+        Ok(Walks { translation, system, tests, steps, seed, walker: Walker::new(system), is_at_bound })
     }
 
     fn walk(&self, number: u64) -> Result<Walk, Declined> {
         // Hashing keeps the runs of neighboring seeds apart.
         let mut random = Random::new(Random::new(self.seed).number() ^ number);
         let start = self.walker.start(&mut random).map_err(no_start)?;
-        Ok(self.walker.walk(start, self.steps, &mut random)?)
+        let mut walk = self.walker.walk(start, self.steps, &mut random)?;
+
+        // The model itself need not stop at a bound.
+        if walk.run.positions.last().is_some_and(|(last, _)| self.is_at_bound(last)) {
+            walk.run.end = End::Open;
+        }
+        Ok(walk)
+    }
+
+    fn is_at_bound(&self, state: &Packed) -> bool {
+        self.is_at_bound != FALSE && self.system.holds(&self.is_at_bound, state)
     }
 }
 
@@ -72,6 +89,7 @@ impl<V> Sampler<V> for Walks<'_, V> {
         let Walk { run, is_faulty } = self.walk(number)?;
         let steps = run.positions.len() - 1;
         let (last, _) = &run.positions[steps];
+        let is_cut = run.positions.iter().take(self.steps).any(|(state, _)| self.is_at_bound(state));
 
         let mut violated = Vec::new();
         let mut undecided = Vec::new();
@@ -91,7 +109,7 @@ impl<V> Sampler<V> for Walks<'_, V> {
             };
             violated.extend(is_violated.then_some(*property));
         }
-        Ok(Judged { steps: steps as u64, violated, undecided, is_faulty })
+        Ok(Judged { steps: steps as u64, violated, undecided, is_faulty, is_cut })
     }
 
     fn confirm(&self, number: u64, property: PropertyId) -> Result<Finding<V>, Declined> {

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Assumption, Failure, PropertyId, Reason, Trace, Unknown};
+use paramcheck_interface::{Assumption, Failure, PropertyId, Reason, Trace};
 use paramcheck_program::expression::terms::FALSE;
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand};
 
-use super::{not_searched, open_overflow};
+use super::{Announce, not_searched, open_overflow};
 use crate::verifiers::Verifier;
 use crate::{Declined, Finding, Finite, Integers, Request, Sequential, Status, within_bound};
 
@@ -30,11 +30,12 @@ pub(super) fn decide(
     properties: &[PropertyId],
     max_steps: Option<usize>,
     budget: &Budget,
+    announce: Announce<'_>,
 ) -> Result<Vec<Finding<Trace>>, Declined> {
     let mut programs = Programs { model, verifier, max_steps, budget, fault: None };
     let mut findings = BTreeMap::new();
     for &id in properties.iter().filter(|id| Some(**id) != model.fault()) {
-        let finding = bounded(programs.property(id)?, max_steps);
+        let finding = bounded(programs.property(id, announce)?, max_steps);
         findings.insert(id, finding.recorded(programs.request(id).name, budget));
     }
 
@@ -45,7 +46,7 @@ pub(super) fn decide(
     let mut ordered = Vec::new();
     for id in properties {
         ordered.push(match findings.get(id) {
-            Some(finding) => programs.fault.iter().fold(finding.clone(), Finding::unless_faulty),
+            Some(finding) => finding.clone(),
             None if is_useless && programs.fault.is_none() => Finding::unknown(not_searched()),
             None => match programs.fault()? {
                 fault if fault.assumption.is_some() => Finding::unknown(open_overflow()),
@@ -68,25 +69,26 @@ impl<'a> Programs<'a> {
     }
 
     /// Decides a property. A proof is complete, but may cover bounded runs only.
-    fn property(&mut self, id: PropertyId) -> Result<Finding<Trace>, Failure> {
+    fn property(&mut self, id: PropertyId, announce: Announce<'_>) -> Result<Finding<Trace>, Failure> {
         let request = self.request(id);
-        let in_formula = self.exclude(self.model.formula_faults(request, self.budget))?;
-        if in_formula.violation().is_some() {
-            if self.fault()?.violation().is_none() {
-                self.fault = Some(in_formula);
-            }
-            return Ok(Finding::unknown(Unknown::runtime_error()));
-        }
-
         let finding = match self.model.program(request, self.budget) {
             Ok(program) => run(self.verifier, self.model.name(), &program, self.budget),
             Err(declined) => declined.finding()?,
         };
-        Ok(if finding.is_proved() || finding.reason() == Some(Reason::Bounded) {
-            finding.unless_faulty(self.fault()?).unless_faulty(&in_formula)
-        } else {
-            finding
-        })
+        if !finding.is_proved() && finding.reason() != Some(Reason::Bounded) {
+            return Ok(finding);
+        }
+
+        let in_formula = self.exclude(self.model.formula_faults(request, self.budget))?;
+        assert!(in_formula.violation().is_none(), "a runtime error in a formula is not a counterexample");
+        if in_formula.has_no_value() || finding.is_proved() && !in_formula.is_proved() {
+            return Ok(in_formula);
+        }
+
+        if finding.is_proved() && self.max_steps.is_none() && self.model.fault().is_some() {
+            announce(id);
+        }
+        Ok(finding.unless_faulty(self.fault()?))
     }
 
     fn fault(&mut self) -> Result<&Finding<Trace>, Failure> {

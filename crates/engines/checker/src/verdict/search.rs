@@ -8,27 +8,25 @@ use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::recheck;
 use paramcheck_interface::{Assumption, Bug, Failure, Options, PropertyId, Reason, Trace};
 
-use super::{not_searched, open_overflow};
+use super::{Announce, not_searched, open_overflow};
 use crate::{Declined, Finding, Finite, Limits, Proof, Rechecker, Risk, Searched, Space, Status, cluster};
 
-/// The least number of states that are searched for an overflow before a proof disregards it.
-const MIN_OVERFLOW_STATES: usize = 200_000;
+/// The default limit on the states that are searched for a runtime error, unless the proof that depends on it is larger.
+const MAX_FAULT_STATES: usize = 1_000_000;
+/// The same limit if an overflow is out of reach. The search then serves only to spare a small system the assumption.
+const MAX_OVERFLOW_STATES: usize = 200_000;
 /// The maximum number of states that are searched for a runtime error on which no verdict depends.
 const MAX_INCIDENTAL_STATES: usize = 20_000;
 /// The maximum work of that search, since a single state can have any number of steps.
 const MAX_INCIDENTAL_WORK: u64 = 1 << 14;
-/// The maximum number of states that are searched for a runtime error if a variable grows. A counter of 16 bits overflows in fewer.
-const MAX_GROWTH_STATES: usize = 40_000;
-/// The length of the runs that are searched even then.
-const EARLY_STEPS: usize = 12;
-/// The maximum number of states of these runs that are searched. A swarm can have this many initial states.
-const MAX_EARLY_STATES: usize = 1_000_000;
 
 /// The searches of one call.
 struct Searches<'a> {
     model: &'a dyn Finite,
     space: Box<dyn Space + 'a>,
     limits: Limits<'a>,
+    /// Whether the limit on states is the default one.
+    has_default_limit: bool,
     rechecker: Rechecker<'a>,
     /// The verdict on runtime errors, once it is known. A proof may assume that there is no overflow.
     fault: Option<Finding<Trace>>,
@@ -40,6 +38,7 @@ pub(super) fn decide(
     properties: &[PropertyId],
     options: &Options<'_>,
     budget: &Budget,
+    announce: Announce<'_>,
 ) -> Result<Vec<Finding<Trace>>, Declined> {
     let brief = &budget.with_work(MAX_INCIDENTAL_WORK);
     let limits = cluster::limits(model, options, budget);
@@ -49,7 +48,10 @@ pub(super) fn decide(
     let (shared, alone): (Vec<PropertyId>, Vec<_>) =
         ordinary.partition(|id| is_cluster && space.is_shared(**id));
 
-    let mut searches = Searches { model, space, limits, rechecker: model.rechecker(), fault: None };
+    let has_default_limit = options.max_states.is_none();
+    let fault = options.is_fault_free.then(|| Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
+    let mut searches =
+        Searches { model, space, limits, has_default_limit, rechecker: model.rechecker(), fault };
     let mut findings = BTreeMap::new();
     for id in shared {
         findings.insert(id, searches.search(id, limits.max_states)?);
@@ -67,19 +69,31 @@ pub(super) fn decide(
     for (id, finding) in &mut findings {
         *finding = searches.conclude(*id, finding.clone())?;
     }
+
+    let mut incomplete = Vec::new();
     for id in alone {
         let finding = match goes_on {
             Ok(()) => Finding { is_alone: is_cluster, ..searches.search(id, limits.max_states)? },
             Err(stop) => Finding::unknown(stop),
         };
-        findings.insert(id, searches.conclude(id, finding)?);
+        if finding.is_proved() && searches.may_fail() {
+            announce(id);
+        }
+        let concluded = searches.conclude(id, finding.clone())?;
+        if concluded.holds_unless_faulty {
+            incomplete.push((id, Finding { elapsed: concluded.elapsed, ..finding }));
+        }
+        findings.insert(id, concluded);
+    }
+    // The search for a later property may have found a runtime error, or visited all states.
+    for (id, proof) in incomplete {
+        findings.insert(id, searches.conclude(id, proof)?);
     }
 
     let mut ordered = Vec::new();
     for id in properties {
         let mut finding = match findings.get(id) {
-            // A later search may have found a runtime error in a formula.
-            Some(finding) => searches.fault.iter().fold(finding.clone(), Finding::unless_faulty),
+            Some(finding) => finding.clone(),
             None => searches.fault_finding(brief)?,
         };
         searches.space.review(*id, &mut finding, budget);
@@ -90,7 +104,11 @@ pub(super) fn decide(
 
 /// Whether a finding is incomplete without the verdict on runtime errors.
 fn needs_fault(finding: &Finding<Trace>) -> bool {
-    finding.is_proved() || matches!(finding.reason(), Some(Reason::RuntimeError | Reason::Bounded))
+    match finding.reason() {
+        Some(Reason::RuntimeError) => !finding.has_no_value(),
+        Some(Reason::Bounded) => true,
+        _ => finding.is_proved(),
+    }
 }
 
 impl<'a> Searches<'a> {
@@ -115,6 +133,14 @@ impl<'a> Searches<'a> {
         Ok(if finding.is_proved() { finding } else { finding.recorded(&property.name, limits.budget) })
     }
 
+    /// Whether runtime errors have been neither found nor ruled out.
+    fn may_fail(&self) -> bool {
+        match &self.fault {
+            Some(fault) => fault.reason().is_some(),
+            None => self.space.risk() == Risk::Any,
+        }
+    }
+
     fn search_for_faults(&mut self, max_states: usize) -> Result<Finding<Trace>, Failure> {
         if self.space.risk() == Risk::None {
             return Ok(Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
@@ -134,20 +160,8 @@ impl<'a> Searches<'a> {
         let begin = Instant::now();
         let fault = match self.fault.take() {
             Some(fault) => fault,
-            None => match self.space.risk() {
-                _ if self.limits.depth.is_some() && !finding.is_proved() => {
-                    self.search_for_faults(self.limits.max_states)?
-                }
-                Risk::Overflow => {
-                    self.search_beyond(MIN_OVERFLOW_STATES.max(2 * finding.states), Assumption::NoOverflow)?
-                }
-                Risk::Growth
-                    if self.limits.depth.is_none() && self.limits.max_states >= MAX_GROWTH_STATES =>
-                {
-                    self.search_beyond(MAX_GROWTH_STATES, Assumption::NoLaterError)?
-                }
-                Risk::None | Risk::Growth | Risk::Any => self.search_for_faults(self.limits.max_states)?,
-            },
+            None if finding.is_proved() => self.rule_out_faults(finding.states)?,
+            None => self.search_for_faults(self.limits.max_states)?,
         };
         finding = finding.unless_faulty(self.fault.insert(fault));
 
@@ -181,44 +195,29 @@ impl<'a> Searches<'a> {
         Ok(is_rechecked)
     }
 
-    /// Searches a system whose variables grow. If that finds neither a runtime error nor the last state, it makes an assumption.
-    fn search_beyond(
-        &mut self,
-        max_states: usize,
-        assumption: Assumption,
-    ) -> Result<Finding<Trace>, Failure> {
-        let finding = self.search_for_faults(max_states)?;
-        if finding.reason() != Some(Reason::StateLimit) {
-            return Ok(finding);
-        }
+    /// Decides whether there is a runtime error, for a proof that has visited this many `states`.
+    fn rule_out_faults(&mut self, states: usize) -> Result<Finding<Trace>, Failure> {
+        let is_out_of_reach = self.space.risk() == Risk::LateOverflow;
+        let max_states = if is_out_of_reach {
+            MAX_OVERFLOW_STATES.max(2 * states)
+        } else if self.has_default_limit {
+            MAX_FAULT_STATES.max(2 * states)
+        } else {
+            usize::MAX
+        };
 
-        // In a wide state space, the limit can be reached within a few steps, before anything has grown.
-        if assumption == Assumption::NoLaterError {
-            assert!(self.limits.depth.is_none(), "bounded runs are searched completely");
-            self.limits.depth = Some(EARLY_STEPS);
-            let early = self.search_for_faults(self.limits.max_states.min(MAX_EARLY_STATES));
-            self.limits.depth = None;
-
-            let early = early?;
-            let is_finished = match early.reason() {
-                Some(Reason::Bounded) => true,
-                Some(Reason::StateLimit) => self.limits.max_states >= MAX_EARLY_STATES,
-                _ => false,
-            };
-            if !is_finished {
-                return Ok(early);
-            }
+        let mut finding = self.search_for_faults(max_states.min(self.limits.max_states))?;
+        if is_out_of_reach && finding.reason() == Some(Reason::StateLimit) {
+            finding.status = Ok(Status::Proved(Proof::NoFailingStep));
+            finding.assumption = Some(Assumption::NoOverflow);
         }
-        Ok(Finding { status: Ok(Status::Proved(Proof::Explored)), assumption: Some(assumption), ..finding })
+        Ok(finding)
     }
 
     /// Returns the finding for the property about runtime errors.
     /// If they have not been searched for, it does so within the `brief` budget.
     fn fault_finding(&mut self, brief: &'a Budget) -> Result<Finding<Trace>, Failure> {
         Ok(match &self.fault {
-            Some(fault) if fault.assumption == Some(Assumption::NoLaterError) => {
-                Finding::unknown(not_searched())
-            }
             Some(fault) if fault.assumption.is_some() => Finding::unknown(open_overflow()),
             Some(fault) => fault.clone(),
             None => {

@@ -24,8 +24,10 @@ const MAX_BATCH: u64 = 1 << 12;
 /// The runs so far, for one property.
 struct Tally<V> {
     property: PropertyId,
-    /// The number of runs without a violation or a runtime error.
+    /// The number of runs without a violation or a runtime error, except for those that are `cut`.
     held: usize,
+    /// The number of runs that show nothing, because a bound has cut them.
+    cut: usize,
     /// The first counterexample.
     found: Option<Finding<V>>,
     /// The reason why the property could not be evaluated on some run.
@@ -50,7 +52,7 @@ pub fn simulate<V>(
     let sampler = &*space.sampler(&ordinary, steps, options.seed)?;
     let mut tallies = properties
         .iter()
-        .map(|&property| Tally { property, held: 0, found: None, undecided: None })
+        .map(|&property| Tally { property, held: 0, cut: 0, found: None, undecided: None })
         .collect_vec();
 
     budget.progress.enter(Phase::Exploring);
@@ -81,16 +83,21 @@ pub fn simulate<V>(
     let open =
         stopped.unwrap_or_else(|| Unknown::new(Reason::Bounded, "no counterexample among the random runs"));
     let mut findings = Vec::new();
-    for Tally { property, held, found, undecided } in tallies {
-        if Some(property) != fault
-            && let Some(why) = sampler.rejection(property)
+    for tally in tallies {
+        if Some(tally.property) != fault
+            && let Some(why) = sampler.rejection(tally.property)
         {
             findings.push(Finding::unknown(why));
             continue;
         }
-        let why = if held < runs as usize { Unknown::runtime_error() } else { open.clone() };
-        let mut finding = found.unwrap_or_else(|| Finding::unknown(undecided.unwrap_or(why)));
-        finding.details.push(frequency(held, runs as usize, options.seed));
+
+        let mut frequency = tally.frequency(runs as usize, options.seed);
+        if sampler.has_distribution() {
+            add_interval(&mut frequency, tally.held, runs as usize);
+        }
+        let why = tally.undecided.unwrap_or_else(|| open.clone());
+        let mut finding = tally.found.unwrap_or_else(|| Finding::unknown(why));
+        finding.details.push(frequency);
         findings.push(finding);
     }
     Ok(findings)
@@ -108,13 +115,38 @@ impl<V> Tally<V> {
             self.undecided = Some(why.clone());
             return Ok(());
         }
-        let is_violated =
+
+        let mut is_violated =
             if Some(self.property) == fault { run.is_faulty } else { run.violated.contains(&self.property) };
-        self.held += usize::from(!is_violated && !run.is_faulty);
+        // At a bound, a step may only seem to be disabled.
         if is_violated && self.found.is_none() {
-            self.found = Some(sampler.confirm(number, self.property).or_else(Declined::finding)?);
+            let finding = sampler.confirm(number, self.property).or_else(Declined::finding)?;
+            is_violated = !run.is_cut || finding.reason().is_none();
+            self.found = is_violated.then_some(finding);
+        }
+
+        if is_violated {
+            return Ok(());
+        }
+        if run.is_faulty {
+            self.undecided.get_or_insert_with(Unknown::runtime_error);
+        } else if run.is_cut {
+            self.cut += 1;
+        } else {
+            self.held += 1;
         }
         Ok(())
+    }
+
+    /// Reports in how many of the `runs` the property holds.
+    fn frequency(&self, runs: usize, seed: u64) -> Detail {
+        let Tally { held, cut, .. } = *self;
+        let mut text = format!("held in {} of {} with seed {seed}", grouped(held), plural(runs, "run"));
+        if cut > 0 {
+            text += &format!("; {} reached a bound (--bound) without a violation", plural(cut, "run"));
+        }
+        Detail::new("simulation", text)
+            .with_value(json!({ "runs": runs, "held": held, "cut": cut, "seed": seed }))
     }
 }
 
@@ -154,8 +186,8 @@ fn judge_all<V>(
     runs.into_iter().map(|(_, judged)| judged).collect()
 }
 
-/// The fraction of runs in which a property holds, with its Wilson score interval.
-fn frequency(held: usize, runs: usize, seed: u64) -> Detail {
+/// Adds the Wilson score interval to a frequency.
+fn add_interval(frequency: &mut Detail, held: usize, runs: usize) {
     let (low, high) = if runs == 0 {
         (0.0, 1.0)
     } else {
@@ -167,13 +199,8 @@ fn frequency(held: usize, runs: usize, seed: u64) -> Detail {
         let scale = 1.0 + square / n;
         (((middle - half) / scale).max(0.0), ((middle + half) / scale).min(1.0))
     };
-    let text = format!(
-        "held in {} of {} with seed {seed} (95 % confidence interval: {:.1} % to {:.1} %)",
-        grouped(held),
-        plural(runs, "run"),
-        low * 100.0,
-        high * 100.0
-    );
-    let value = json!({ "runs": runs, "held": held, "seed": seed, "low": low, "high": high });
-    Detail::new("simulation", text).with_value(value)
+
+    frequency.text += &format!(" (95 % confidence interval: {:.1} % to {:.1} %)", low * 100.0, high * 100.0);
+    frequency.value["low"] = low.into();
+    frequency.value["high"] = high.into();
 }

@@ -12,9 +12,10 @@ use crate::semantics::initial::initial_values;
 use crate::semantics::judge::{Judgment, is_fair, judge};
 use crate::semantics::step::{Label, Outcome, State, Stepper};
 use crate::syntax::model::{Initial, Modality, Property, System};
-pub(super) use evidence::{Culprit, too_long};
+pub(super) use evidence::too_long;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_checker::no_value;
 use paramcheck_interface::{
     Change, Enabled, End, Event, Halt, PropertyId, Run, Semantics, Start, Step, Trace, Truth, Value,
 };
@@ -22,7 +23,7 @@ use paramcheck_temporal::system as temporal;
 use paramcheck_text::source::Span;
 
 use super::pictures::Atlas;
-use super::trace::{Recorder, Slot, formula_fault};
+use super::trace::{Recorder, Slot};
 use super::{LabsModel, Meaning};
 
 /// The maximum number of outcomes that a replay tries for one agent in one state.
@@ -63,8 +64,8 @@ pub(super) struct Reference<'a> {
     cached: Option<Rc<Successors>>,
     /// The size of the closed set in which the run that was judged last ends.
     closed: Option<usize>,
-    /// The runtime error that is being confirmed.
-    culprit: Option<Culprit>,
+    /// The step whose runtime error is being confirmed.
+    failing_step: Option<Label>,
     atlas: OnceCell<Atlas>,
     budget: Budget,
 }
@@ -78,7 +79,7 @@ impl<'a> Reference<'a> {
             stepper,
             cached: None,
             closed: None,
-            culprit: None,
+            failing_step: None,
             atlas: OnceCell::new(),
             budget: budget.clone(),
         }
@@ -159,15 +160,6 @@ impl<'a> Reference<'a> {
         self.model.get(property).map(|(_, meaning)| meaning).map_err(|bug| Halt::Rejected(bug.message))
     }
 
-    /// Describes the first runtime error that the formulas of `property` cause in `state`.
-    fn fault_of(&self, property: &Property, state: &State) -> Option<String> {
-        let LabsModel { system, rules, .. } = self.model;
-        let Err(evaluate::Halt::Fault(fault)) = property.letter(system, &state.store, rules) else {
-            return None;
-        };
-        Some(formula_fault(fault, &property.name))
-    }
-
     fn judge_written(
         &mut self,
         property: &Property,
@@ -207,7 +199,7 @@ impl<'a> Reference<'a> {
             }
             Ok(Judgment::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
             Ok(Judgment::TooMuch) => too_expensive(),
-            Err(_) => Truth::NotViolated("the formula causes a runtime error".to_owned()),
+            Err(_) => Truth::Undecided(no_value().text),
         })
     }
 }
@@ -306,15 +298,6 @@ impl Semantics for Reference<'_> {
     }
 
     fn has_fault(&mut self, state: &State, message: &str) -> Result<bool, Halt> {
-        let is_in_formula = |meaning: &Meaning| match meaning {
-            Meaning::Written(property) => {
-                self.fault_of(property, state).is_some_and(|found| found == message)
-            }
-            Meaning::Fault | Meaning::Deadlock => false,
-        };
-        if self.model.meanings.iter().any(is_in_formula) {
-            return Ok(true);
-        }
         let mut failing = self.steps(state, MAX_OUTCOMES, |_, step| step.outcome.is_err())?;
         failing.dedup_by(|step, other| (&step.label, &step.outcome) == (&other.label, &other.outcome));
         Ok(failing.iter().any(|step| self.apply(state, step) == Err(Halt::Fault(message.to_owned()))))

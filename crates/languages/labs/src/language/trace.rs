@@ -179,11 +179,6 @@ impl LabsModel {
     }
 }
 
-/// Describes a runtime error in a formula of the property `name`.
-pub(super) fn formula_fault(fault: Fault, name: &str) -> String {
-    format!("{} in the property `{name}`", fault_name(fault))
-}
-
 pub(super) fn fault_name(fault: Fault) -> &'static str {
     match fault {
         Fault::Overflow => "overflow",

@@ -27,14 +27,6 @@ const ROUNDS: usize = 12;
 /// The maximum number of narrowing rounds.
 const NARROWING_ROUNDS: usize = 4;
 
-/// The result of [`analyze`].
-pub struct Analysis {
-    /// The possible values of each cell.
-    pub values: Vec<Values>,
-    /// Whether some variable has kept growing, and no guard bounds it.
-    pub has_growth: bool,
-}
-
 /// Computes the possible values of each cell of `system`.
 ///
 /// # Errors
@@ -44,22 +36,20 @@ pub fn analyze(
     triples: &IndexVec<KindId, Structure>,
     width: Width,
     budget: &Budget,
-) -> Result<Analysis, Stop> {
+) -> Result<Vec<Values>, Stop> {
     let variables = Variables::new(system, width);
     let initial = initial_values(&variables);
     let mut values = initial.clone();
     let round = |values: &[Values]| run::round(&variables, triples, values, budget);
-    let mut widened = Vec::new();
     for number in 0.. {
         let made = round(&values)?;
         let mut is_new = false;
-        for (variable, (known, made)) in values.iter_mut().zip(&made).enumerate() {
+        for (known, made) in values.iter_mut().zip(&made) {
             let before = known.clone();
             if known.join(made) {
                 is_new = true;
                 if number >= ROUNDS {
                     widen(known, &before, width);
-                    widened.push(variable);
                 }
             }
         }
@@ -78,10 +68,6 @@ pub fn analyze(
         values = made;
     }
 
-    let (least, greatest) = width.bounds();
-    let mut bounds = widened.iter().filter_map(|variable| values[*variable].bounds());
-    let has_growth = bounds.any(|(low, high)| low == least || high == greatest);
-
     let may_change = run::may_change(&variables, triples);
     let of_cell = |(var, start): (&usize, &Initial)| {
         if may_change[*var] || values[*var] != initial[*var] {
@@ -91,7 +77,7 @@ pub fn analyze(
         let possible = initial_of(start);
         possible.meet(&values[*var]).or_undefined(possible.is_undefined)
     };
-    Ok(Analysis { values: variables.cells.iter().zip(&system.initial).map(of_cell).collect(), has_growth })
+    Ok(variables.cells.iter().zip(&system.initial).map(of_cell).collect())
 }
 
 /// Widens each bound that has moved since `before` to the corresponding bound of `width`.

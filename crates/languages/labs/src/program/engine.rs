@@ -56,7 +56,6 @@ pub enum Outcome {
 pub struct Engine<'a> {
     triples: IndexVec<KindId, Structure>,
     values: Vec<Values>,
-    has_growth: bool,
     machine: Machine<'a>,
     /// The budget for compiling formulas and additional machines.
     budget: Budget,
@@ -69,10 +68,9 @@ impl<'a> Engine<'a> {
     /// The system is too large or calls a C function, or the budget is exhausted.
     pub fn new(system: &'a System, rules: Rules, budget: &Budget) -> Result<Engine<'a>, Unsupported> {
         let triples = encode(system, budget)?;
-        let analysis::Analysis { values, has_growth } =
-            analysis::analyze(system, &triples, rules.width, budget)?;
+        let values = analysis::analyze(system, &triples, rules.width, budget)?;
         let machine = Machine::new(system, rules, &triples, &values, None, budget)?;
-        Ok(Engine { triples, values, has_growth, machine, budget: budget.clone() })
+        Ok(Engine { triples, values, machine, budget: budget.clone() })
     }
 
     /// The triples of each kind of agent.
@@ -135,11 +133,6 @@ impl<'a> Engine<'a> {
         limits: &Limits<'_>,
     ) -> Result<Outcome, Unsupported> {
         self.reduced(None, reductions, limits)
-    }
-
-    /// Whether the value analysis finds no bound for some variable, and integers do not wrap around.
-    pub(crate) fn may_grow(&self) -> bool {
-        self.has_growth && !self.machine.width().wraps()
     }
 
     /// Decides a property, or else the absence of deadlocks.

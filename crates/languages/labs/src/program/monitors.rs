@@ -10,9 +10,6 @@ use crate::syntax::model::Within;
 /// The atom that holds in states without steps. It is computed only to check the end of a bounded run.
 pub(crate) const DEAD: Atom = Atom(4);
 
-/// The atom that holds in states where a condition causes a runtime error. A search that observes it ends there.
-pub(crate) const FAULTY: Atom = Atom(5);
-
 /// The state of a run with respect to scopes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
@@ -74,14 +71,14 @@ impl Monitor for Scope<'_> {
     }
 
     fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
-        if let Some(phase) = self.next(PHASES[at as usize], letter).filter(|_| !holds(letter, FAULTY)) {
+        if let Some(phase) = self.next(PHASES[at as usize], letter) {
             each(phase as u32, 0);
         }
     }
 
     fn is_violated(&self, at: u32, letter: &[u64]) -> bool {
         let is_starved = |phase| phase == Phase::Unsatisfied && holds(letter, DEAD);
-        holds(letter, FAULTY) || self.next(PHASES[at as usize], letter).is_none_or(is_starved)
+        self.next(PHASES[at as usize], letter).is_none_or(is_starved)
     }
 
     fn is_history(&self) -> bool {
@@ -89,7 +86,7 @@ impl Monitor for Scope<'_> {
     }
 }
 
-/// The monitor of `always` on bounded runs.
+/// The monitor of `always`.
 pub(crate) struct Invariant;
 
 impl Monitor for Invariant {

@@ -50,9 +50,8 @@ pub struct Judged {
     pub is_deadlock: bool,
     /// For each property, the number of steps after which it is known to be violated, if it is.
     pub violated: Vec<Option<u64>>,
-    /// The first runtime error in a formula: the number of steps, the position of the property, and the
-    /// error.
-    pub without_value: Option<(u64, usize, Fault)>,
+    /// The positions of the properties that cause a runtime error before they are settled.
+    pub without_value: Vec<usize>,
 }
 
 /// The end of a generated run.
@@ -116,9 +115,11 @@ impl Judge {
         let open = Standing::Open(phase);
         let violated = Standing::Violated(step);
         Ok(match (&self.modality, end) {
-            (Modality::Ltl(_), None) => {
+            (Modality::Ltl(temporal), None) => {
                 let mut letter = vec![0; words(self.atoms.codes.len())];
-                self.atoms.evaluate(fields, &mut letter)?;
+                if let Err(fault) = self.atoms.evaluate(fields, &mut letter) {
+                    return bad_prefix(&temporal.formula, word, false).map(Standing::Violated).ok_or(fault);
+                }
                 word.push(letter);
                 open
             }
@@ -146,7 +147,7 @@ impl Judge {
 
 /// Returns the least number of steps after which a run with the letters `word` is known to violate `formula`.
 fn bad_prefix(formula: &Formula<Atom>, word: &[Letter], is_stuck: bool) -> Option<u64> {
-    let last = word.len() - 1;
+    let last = word.len().checked_sub(1)?;
     let is_lost = |steps: usize| {
         let prefix = Prefix { letters: word[..=steps].to_vec(), step_atoms: vec![0; word[0].len()] };
         prefix.value(formula) == Some(false)
@@ -219,15 +220,14 @@ impl Simulator<'_, '_> {
         let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
         let mut words = vec![Vec::new(); self.judges.len()];
         let mut steps = 0;
-        let mut without_value = None;
+        let mut without_value = Vec::new();
         let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
             for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
                 let Standing::Open(phase) = *standing else { continue };
-                *standing =
-                    judge.next(phase, step, end, fields, &mut words[property]).unwrap_or_else(|fault| {
-                        without_value.get_or_insert((step, property, fault));
-                        Standing::Settled
-                    });
+                *standing = judge.next(phase, step, end, fields, &mut words[property]).unwrap_or_else(|_| {
+                    without_value.push(property);
+                    Standing::Settled
+                });
             }
         };
         let Walked { end, last, beyond } =

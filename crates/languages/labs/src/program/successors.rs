@@ -9,14 +9,13 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
-use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
 
 use super::Unsupported;
 use super::atoms::{Atoms, PackedCells};
 use super::code::Code;
 use super::machine::{Machine, Message, Pending};
-use super::monitors::{DEAD, FAULTY};
+use super::monitors::DEAD;
 use super::reduce::messages::Messages;
 use super::step::{Blocked, Fired, Scratch};
 use super::word::is_true;
@@ -53,8 +52,8 @@ pub(crate) struct Space<'a> {
     pub(crate) ends: Option<&'a Code>,
     atoms: Atoms,
     kinds: Vec<AtomKind>,
-    /// [`DEAD`] or [`FAULTY`], if it is computed in addition to the conditions.
-    observed: Option<Atom>,
+    /// Whether [`DEAD`] is computed in addition to the conditions.
+    observes_dead: bool,
     /// Bounds the work in one state, whose steps may have very many choices.
     pub(crate) budget: &'a Budget,
 }
@@ -69,15 +68,15 @@ impl<'a> Space<'a> {
             ends: None,
             kinds: vec![AtomKind::State; atoms.codes.len()],
             atoms,
-            observed: None,
+            observes_dead: false,
             budget,
         }
     }
 
-    /// Adds the atom [`DEAD`] or [`FAULTY`].
-    pub(crate) fn observe(&mut self, atom: Atom) {
-        self.kinds.resize(atom.0 as usize + 1, AtomKind::State);
-        self.observed = Some(atom);
+    /// Adds the atom [`DEAD`].
+    pub(crate) fn observe_dead(&mut self) {
+        self.kinds.resize(DEAD.0 as usize + 1, AtomKind::State);
+        self.observes_dead = true;
     }
 
     /// Replaces each state by its representative.
@@ -340,9 +339,8 @@ impl Labeled for Space<'_> {
     fn state_atoms(&self, state: &Packed, scratch: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
         self.machine.check_if_large(self.budget).map_err(Halt::Stopped)?;
         match self.evaluate(state, letter) {
-            Err(_) if self.observed == Some(FAULTY) => set(letter, FAULTY),
             Err(fault) => return Err(Halt::Fault(None, id_of(fault))),
-            Ok(()) if self.observed == Some(DEAD) && self.is_dead(state, scratch)? => set(letter, DEAD),
+            Ok(()) if self.observes_dead && self.is_dead(state, scratch)? => set(letter, DEAD),
             Ok(()) => {}
         }
         Ok(())

@@ -32,7 +32,7 @@ fn system(text: &str) -> System {
 fn values_of(text: &str) -> Vec<(Vec<(i64, i64)>, bool)> {
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit").values;
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
     values.iter().map(|set| (set.intervals().to_vec(), set.is_undefined)).collect()
 }
 
@@ -173,7 +173,7 @@ fn tables_have_the_words_of_their_expressions() {
         check { P = always forall A a, exists A b, x of a / y of b >= 1 or y of a = 3 }";
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit").values;
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
     let code = Compiler::new(&system, Width::default()).formula(&system.properties[0].formula);
     let tabulated = Tabulator::new(&values, Width::default()).tabulated(code.clone());
     assert!(matches!(tabulated, Code::Table(..)));
@@ -383,11 +383,11 @@ fn the_state_limit_does_not_hide_a_runtime_error() {
 }
 
 #[test]
-fn a_nearer_error_in_a_condition_precedes_only_violations_of_unbounded_invariants_and_scopes() {
+fn a_nearer_error_in_a_condition_hides_no_violation() {
     let behavior = "(e <-- 0; Behavior) ++ (x <- (x + 1) % 50; Behavior)";
     let traces = |properties, depth| traces(&outcomes(1, behavior, properties, depth, usize::MAX));
     let properties = "P = from (e = 1) until (e = 2), always x of 0 / e < 3  Q = always x of 0 / e < 3";
-    assert_eq!(traces(properties, None), [("fault", 1); 2]);
+    assert_eq!(traces(properties, None), [("violated", 3); 2]);
     assert_eq!(traces(properties, Some(5)), [("violated", 3); 2]);
     assert_eq!(traces("P = ltl G x of 0 / e < 3  Q = ltl G !(x of 0 / e >= 3)", None), [("violated", 3); 2]);
     let property = "P = from (e = 1) until (e = 2), always x of 0 + 0 / (3 - x of 0) < 1";

@@ -21,8 +21,7 @@ use super::initial::initial_values;
 use super::step::{Rules, Stepper};
 use super::store::Store;
 use crate::syntax::ast::Operator;
-use crate::syntax::model::{AgentId, AgentRef, Expr, KindId, Statement, System, Target};
-use crate::syntax::number::Fault;
+use crate::syntax::model::{AgentId, AgentRef, Expr, KindId, Statement, System};
 
 /// The maximum number of value combinations on which actions, link predicates and formulas are evaluated.
 const MAX_CASES: u64 = 1 << 18;
@@ -76,79 +75,6 @@ pub fn implies(
     check.begins()?;
     check.steps()?;
     check.messages()
-}
-
-/// Checks that no step from values in `sets` causes a runtime error other than an overflow. Here, the sets are trusted.
-///
-/// # Errors
-/// The reason why the check failed.
-pub(crate) fn only_overflows(
-    system: &System,
-    rules: Rules,
-    sets: Vec<Domain>,
-    budget: &Budget,
-) -> Result<(), Rejection> {
-    if system.stigmergies.iter().any(|stigmergy| is_partial(&stigmergy.link)) {
-        return Err(Rejection::Fault);
-    }
-
-    let mut check = Check {
-        system,
-        rules,
-        sets: sets.into(),
-        classes: Vec::new(),
-        budget,
-        left: MAX_CASES,
-        parts: MAX_PARTS,
-    };
-    let mut stepper = Stepper::new(system, rules);
-    let state = stepper.initial(vec![None; system.initial.len()]);
-    for (kind, _) in system.kinds.enumerate() {
-        for edge in edges(Control::new(system, budget), kind)?
-            .into_iter()
-            .filter_map(|edge| partial_step(system, edge))
-        {
-            for agent in system.agents_of(kind) {
-                let size = size_of(system, &edge).saturating_add(Store::size(system) as u64 / 8);
-                check.each(size, |choices| match stepper.act(&state, agent, &edge, choices) {
-                    Ok(_) | Err(Halt::NoChoice | Halt::Fault(Fault::Overflow)) => Ok(()),
-                    Err(Halt::Fault(_) | Halt::Foreign) => Err(Rejection::Fault),
-                })?;
-            }
-        }
-    }
-    Ok(())
-}
-
-/// Whether `expr` has an operation that can fail other than by an overflow.
-fn is_partial(expr: &Expr) -> bool {
-    let is_own = match expr {
-        Expr::Binary(Operator::Divide | Operator::RoundDivide | Operator::Modulo, operands) => {
-            !matches!(operands[1], Expr::Number(1..))
-        }
-        Expr::Of(AgentRef::Agent(_), ..)
-        | Expr::Id(AgentRef::Agent(_))
-        | Expr::Picked(..)
-        | Expr::Foreign(..) => true,
-        Expr::Environment(_, indices) | Expr::Of(_, _, indices) => !indices.is_empty(),
-        _ => false,
-    };
-    is_own || expr.parts().into_iter().any(is_partial)
-}
-
-/// Returns `edge` if it has such an operation. If only its action does, it keeps just the innermost guard, to read fewer cells.
-fn partial_step(system: &System, mut edge: Edge) -> Option<Edge> {
-    if edge.guards.iter().any(|(guard, _)| is_partial(&system.guards[*guard].condition)) {
-        return Some(edge);
-    }
-
-    let is_element = |target: &Target| matches!(target, Target::Environment(_, indices) | Target::Own(_, indices) if !indices.is_empty());
-    let may_fail = system.actions[edge.action?].statements.iter().any(|statement| match statement {
-        Statement::Assign(all) => all.iter().any(|(target, value)| is_element(target) || is_partial(value)),
-        Statement::Pick { .. } => true,
-    });
-    edge.guards = Vec::from_iter(edge.guards.pop());
-    may_fail.then_some(edge)
 }
 
 struct Check<'a> {

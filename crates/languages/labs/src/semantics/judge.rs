@@ -37,7 +37,7 @@ pub enum Judgment {
 /// at most that many steps. `budget` limits the search from the end of the run.
 ///
 /// # Errors
-/// Evaluating a formula fails in some state of the run.
+/// Evaluating a formula fails in some state of the run, or of that search.
 pub fn judge(
     stepper: &mut Stepper<'_>,
     property: &Property,
@@ -77,7 +77,7 @@ pub fn judge(
         }
         Modality::Fairly if !never => Judgment::Nothing(met),
         Modality::Fairly | Modality::FairlyInfinite => {
-            closure(stepper, states[states.len() - 1], &property.formula, budget)
+            closure(stepper, states[states.len() - 1], &property.formula, budget)?
         }
         Modality::Ltl(temporal) => {
             let alphabet = property.alphabet();
@@ -137,26 +137,31 @@ pub(crate) fn is_fair(stepper: &mut Stepper<'_>, run: &Run<&State, &Label>) -> R
 }
 
 /// Judges the claim that `formula` is false in all states that are reachable from `from`.
-fn closure(stepper: &mut Stepper<'_>, from: &State, formula: &Expr, budget: &Budget) -> Judgment {
+fn closure(
+    stepper: &mut Stepper<'_>,
+    from: &State,
+    formula: &Expr,
+    budget: &Budget,
+) -> Result<Judgment, Halt> {
     let system = stepper.system();
     let rules = stepper.rules();
     let limit = MAX_CLOSURE_STATES.min(MAX_CLOSURE_SIZE / Store::size(system).max(1));
 
+    // The search ends early with the result of this function.
     let mut pace = budget.pace();
     let graph = Graph::explore([from.clone()], limit, |state, each| {
-        if holds_in(system, formula, &state.store.cells, &rules) != Ok(false) {
-            return Err(Judgment::Nothing(
-                "a state that satisfies the formula is reachable from the end of the run",
-            ));
+        if holds_in(system, formula, &state.store.cells, &rules).map_err(Err)? {
+            let reason = "a state that satisfies the formula is reachable from the end of the run";
+            return Err(Ok(Judgment::Nothing(reason)));
         }
         for next in stepper.successors(state).into_iter().filter_map(|(_, outcome)| outcome.ok()) {
             each((), next);
         }
-        pace().and(stepper.check_complete()).map_err(|_| Judgment::TooMuch)
+        pace().and(stepper.check_complete()).map_err(|_| Ok(Judgment::TooMuch))
     });
     graph.map_or_else(
-        |cut| cut.into_error(Judgment::TooMuch),
-        |graph| Judgment::Violated(Some(graph.states.len())),
+        |cut| cut.into_error(Ok(Judgment::TooMuch)),
+        |graph| Ok(Judgment::Violated(Some(graph.states.len()))),
     )
 }
 

@@ -183,7 +183,7 @@ fn compare_bounded_runs(backend: &'static dyn Backend) {
                 match own.results[position].status {
                     Status::Violated { .. } => Some(false),
                     Status::Proved { .. } => Some(true),
-                    Status::Unknown { .. } if own.fault.is_none() => Some(true),
+                    Status::Unknown { ref unknown } if unknown.reason != Reason::RuntimeError => Some(true),
                     Status::Unknown { .. } => None,
                 }
             };

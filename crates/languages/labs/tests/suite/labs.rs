@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_driver::{CheckEvent, Plan, check, defaults};
 use paramcheck_interface::{CheckResult, End, Options, Reason, Verdict};
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs::syntax::number::Width;
@@ -39,11 +40,13 @@ fn a_runtime_error_prevents_proofs() {
     assert_eq!(reason(fine), Some(Reason::RuntimeError));
     assert_eq!(steps(wrong), Some(1));
     assert_eq!(reason(other), Some(Reason::RuntimeError));
-    // A formula that cannot be evaluated is also a runtime error.
+    // A formula that cannot be evaluated affects only its own property.
     let system = Specimen::new(&text.replace("x <- x / y; ", ""));
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
-    assert_eq!(fault(&decision.fault.unwrap()), (2, "division by zero in the property `Other`"));
-    assert_eq!(reason(&decision.results[0]), Some(Reason::RuntimeError));
+    assert!(decision.fault.is_none());
+    assert_eq!(decision.results[0].verdict(), Verdict::Proved);
+    assert_eq!(reason(&decision.results[2]), Some(Reason::RuntimeError));
+    assert_eq!(decision.results[2].remarks, ["division by zero after 2 steps"]);
 }
 
 #[test]
@@ -332,12 +335,10 @@ fn the_seed_determines_a_simulation() {
 }
 
 #[test]
-fn a_proof_disregards_only_a_distant_overflow() {
-    for (step, max_states, is_proved) in [
-        ("y = 0 -> y <- 1 / (1 - y)", 40_000, true),
-        ("y <- 1 / (2000 - x)", 40_000, false),
-        ("y <- 0", 500, false),
-    ] {
+fn a_search_for_runtime_errors_that_gives_up_proves_nothing() {
+    for (step, max_states) in
+        [("y = 0 -> y <- 1 / (1 - y)", 40_000), ("y <- 1 / (2000 - x)", 40_000), ("y <- 0", 500)]
+    {
         let system = Specimen::new(&format!(
             "system {{ spawn = A: 2 }}
             agent A {{ interface = x: 0; y: 0  Behavior = (x <- x + 1; Behavior) ++ ({step}; Behavior) }}
@@ -345,10 +346,23 @@ fn a_proof_disregards_only_a_distant_overflow() {
         ));
         let options = Options { max_states: Some(max_states), ..Options::default() };
         let result = decide(&system, Rules::default(), &options).unwrap().results.remove(0);
-        assert_eq!(
-            (reason(&result).is_none(), result.scope.assumption.is_some()),
-            (is_proved, is_proved),
-            "{step}"
-        );
+        assert_eq!(reason(&result), Some(Reason::StateLimit), "{step}");
+        assert!(result.holds_unless_faulty, "{step}");
     }
+}
+
+#[test]
+fn a_property_that_holds_is_announced_before_the_search_for_runtime_errors() {
+    let system = Specimen::new(&counting("x <- 2 * x + 1; Behavior", "finally x of 0 = 1"));
+    let model = system.model(Rules::default());
+    let budget = Budget::unlimited();
+
+    let mut verdicts = Vec::new();
+    let mut receive = |event: CheckEvent<'_>| match event {
+        CheckEvent::Interim(_) => budget.switch.stop(Stop::Interrupted),
+        CheckEvent::Verdict(_, result) => verdicts.push((reason(result), result.holds_unless_faulty)),
+        _ => {}
+    };
+    check(&model, &defaults(&model), &Plan::default(), &Options::default(), &budget, &mut receive).unwrap();
+    assert_eq!(verdicts, [(Some(Reason::Interrupted), true)]);
 }

@@ -110,10 +110,9 @@ impl Translation for Translated<'_> {
         let mut warning = None;
         if matches!(model.goals[property], Goal::Fault) {
             outline.ending = Ending::Fault;
-            match steps(&model.system, &program.state(&path.positions[outline.steps.len()].0)) {
-                Err(Halt::Fault(fault)) => warning = dialect::fault_warning(&fault),
-                Err(halt @ Halt::TooMany) => return Ok(Finding::unsupported(halt)),
-                Ok(_) => {}
+            let last = program.state(&path.positions[outline.steps.len()].0);
+            if let Err(Halt::Fault(fault)) = steps(&model.system, &last) {
+                warning = dialect::fault_warning(&fault);
             }
         }
 
@@ -141,8 +140,8 @@ impl Translation for Translated<'_> {
         Ok(self.program.parts(formula, observations, budget)?)
     }
 
-    fn may_only_overflow(&self) -> bool {
-        self.program.may_only_overflow
+    fn only_overflows_late(&self) -> bool {
+        self.program.only_overflows_late
     }
 
     /// A transition is a pair of states.

@@ -78,8 +78,8 @@ pub(super) struct Role {
 pub(crate) struct Program<'a> {
     /// The commands.
     pub commands: Arc<Commands>,
-    /// Whether every fault is an overflow of 64 bits.
-    pub may_only_overflow: bool,
+    /// Whether every fault is an overflow of 64 bits, which takes billions of additions.
+    pub only_overflows_late: bool,
     pub(super) system: &'a System,
     pub(super) machine: Machine,
     /// The meaning of each command.
@@ -117,7 +117,7 @@ impl<'a> Program<'a> {
             commands: Vec::new(),
             steps: Vec::new(),
             faults: Vec::new(),
-            may_only_overflow: true,
+            only_overflows_late: true,
             size: 0,
         };
 
@@ -137,7 +137,8 @@ impl<'a> Program<'a> {
             members[id].commands = first..builder.commands.len();
         }
 
-        let Builder { definitions, fields, slots, commands, steps, faults, may_only_overflow, .. } = builder;
+        let Builder { definitions, fields, slots, commands, steps, faults, only_overflows_late, .. } =
+            builder;
         let declarations = definitions.structure;
         let starts = declarations
             .variables
@@ -152,7 +153,7 @@ impl<'a> Program<'a> {
         let classes = Classes::new(system, initial);
         Ok(Program {
             commands,
-            may_only_overflow,
+            only_overflows_late,
             system,
             machine,
             steps,
@@ -225,7 +226,7 @@ struct Builder<'e> {
     steps: Vec<Step>,
     /// The conditions under which a state has a runtime error.
     faults: Vec<Expression>,
-    may_only_overflow: bool,
+    only_overflows_late: bool,
     /// The number of roles in all steps.
     size: usize,
 }

@@ -505,8 +505,17 @@ pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
 /// Like [`steps`], but all steps together may have at most `max_values` values of 8 bytes.
 ///
 /// # Errors
-/// A runtime error occurs, or there are too many steps.
+/// A runtime error occurs, or else there are too many steps.
 pub fn steps_within(system: &System, state: &State, max_values: usize) -> Result<Vec<Step>, Halt> {
+    let listed = list_steps(system, state, max_values);
+    if listed == Err(Halt::TooMany) {
+        // One of the remaining steps may have a runtime error.
+        enabled_instances(system, state)?;
+    }
+    listed
+}
+
+fn list_steps(system: &System, state: &State, max_values: usize) -> Result<Vec<Step>, Halt> {
     let now = Now { system, state };
     let size: usize = state.locals.iter().map(|locals| locals.len() + INSTANCE_VALUES).sum();
     let mut steps = Vec::new();

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::grouped;
-use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Unknown};
+use paramcheck_interface::{
+    Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Reason, Unknown,
+};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::problem::{Problem, Storage};
 use paramcheck_rewriting_strategy::schedule::solve;
@@ -125,7 +127,8 @@ impl AllSizes<'_> {
 
     /// Words the counterexample to induction of an open task.
     fn interim(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> CheckResult {
-        let mut result = self.model.result(task.property, task.goal, Unknown::from(Stop::Interrupted).into());
+        let activity = Unknown::new(Reason::Interrupted, "searching for the missing invariants");
+        let mut result = self.model.result(task.property, task.goal, activity.into());
         if let Some((view, found)) = problem.translated().zip(task.counterexample_to_induction()) {
             let claim = &view.claims[found.property];
             result.details.extend(induction::detail(

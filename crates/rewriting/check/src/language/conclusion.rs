@@ -370,6 +370,9 @@ impl Call<'_> {
         if is_bounded && self.fault.as_ref().is_some_and(|fault| fault.result.trace().is_some()) {
             result = withdrawn(result, Unknown::runtime_error());
         }
+        if options.max_steps.is_some() {
+            default_bounds::qualify_bounded_runs(model, &mut result);
+        }
         if result.verdict() == Verdict::Proved && model.has_default_bound {
             result = self.without_bounds(id, result)?;
         }

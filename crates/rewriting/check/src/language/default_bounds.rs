@@ -2,8 +2,8 @@
 
 use paramcheck_base::limits::{Budget, Progress};
 use paramcheck_interface::{
-    Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId, Reason,
-    Selection, Unknown, Verdict,
+    Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId,
+    Reason, Selection, Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::system::System;
@@ -11,6 +11,7 @@ use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_rewriting_unfolding::term::WITH;
 
 use super::conclusion::Concluder;
+use super::model::RewritingModel;
 
 /// The name of the error condition that the bounds may hide a step. No property can have it.
 const OPEN: &str = "a step beyond the bounds";
@@ -48,6 +49,20 @@ pub(super) fn hidden_step(checker: &Concluder<'_>, budget: &Budget) -> Result<Op
         return Ok(Some(Unknown::new(unknown.reason, text)));
     }
     Ok((!result.has_proof()).then(|| Unknown::new(Reason::Bounded, "runs may exceed them")))
+}
+
+/// Points out the default bounds in the `result` that bounded or random runs have no counterexample.
+pub(super) fn qualify_bounded_runs(model: &RewritingModel, result: &mut CheckResult) {
+    let passive = &model.protocol.passive;
+    let may_exceed = model.has_default_bound && (passive.open.is_some() || passive.has_free_start);
+    if may_exceed
+        && let Status::Unknown { unknown } = &mut result.status
+        && unknown.reason == Reason::Bounded
+    {
+        unknown.text += ", but runs may exceed the default bounds";
+        let text = "raise these bounds with --bound to search further".to_owned();
+        result.advice.push(Advice { text, command: Vec::new() });
+    }
 }
 
 /// Replaces an unknown `result` for all sizes by a verdict from the default bounds, if the sizes are finitely many.

@@ -150,6 +150,15 @@ pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Express
     Ok(any(reasons))
 }
 
+/// Returns the condition that the bounds may hide a step.
+///
+/// # Errors
+/// The condition is too large, or the budget is exhausted.
+pub fn is_at_bound(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
+    let Some(open) = &instance.protocol.passive.open else { return Ok(FALSE) };
+    Ok(Grounder::new(instance, budget).term(open)?.value)
+}
+
 /// Returns the condition that every component is in a final state.
 pub fn is_final(instance: &Instance<'_>) -> Expression {
     all(instance.net.components().indices().map(|component| {

@@ -12,7 +12,7 @@ use paramcheck_explicit::result;
 use paramcheck_explicit::system::Action;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_program::command::{Commands, Names, Path, SlotName};
-use paramcheck_program::expression::VariableId;
+use paramcheck_program::expression::{Expression, VariableId};
 use paramcheck_program::goal::{Assumptions, Atom, Claim, Goal, Modality};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -113,6 +113,10 @@ impl Translation<Violated> for &Ground<'_> {
                 ));
             }
         })
+    }
+
+    fn is_at_bound(&self, budget: &Budget) -> Result<Expression, Declined> {
+        Ok(ground::is_at_bound(self.instance, budget).map_err(not_built)?)
     }
 
     fn confirm(&self, property: PropertyId, path: &Path, budget: &Budget) -> Confirmed<Violated> {

@@ -24,7 +24,7 @@ const TRUE_SCOPE: &str = "from (x of 0 = 2) until (false), always x of 0 > 1";
 const CASES: [(&str, &str, Option<usize>, &str); 16] = [
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "Bounded"),
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(7), "violated in 7"),
-    (COUNTERS, "always 9 / (6 - x of 0 - x of 1) > 0", Some(8), "fault in 6"),
+    (COUNTERS, "always 9 / (6 - x of 0 - x of 1) > 0", Some(8), "RuntimeError"),
     (COUNTERS, TRUE_SCOPE, Some(8), "Bounded"),
     (COUNTERS, TRUE_SCOPE, Some(9), "proved, 25 states"),
     (COUNTERS, OPEN_SCOPE, Some(7), "Bounded"),
@@ -35,7 +35,7 @@ const CASES: [(&str, &str, Option<usize>, &str); 16] = [
     (COUNTERS, "ltl G x of 0 + x of 1 < 7", None, "violated in 7"),
     (COUNTERS, "ltl G (x of 0 = 2 -> X x of 0 > 1)", None, "proved, 25 states"),
     (COUNTERS, "ltl G (x of 0 + x of 1 = 8 -> X X x of 0 = 0)", None, "violated in 8"),
-    (COUNTERS, "ltl G !(9 / (6 - x of 0 - x of 1) < 0)", None, "fault in 6"),
+    (COUNTERS, "ltl G !(9 / (6 - x of 0 - x of 1) < 0)", None, "RuntimeError"),
     (FAULTY_LABS, "ltl G y of 0 < 200", None, "fault"),
     (FAULTY_LABS, "ltl G (x of 0 = 2 -> G !(y of 0 = 200))", None, "fault"),
 ];

@@ -119,6 +119,6 @@ impl Translation for Translated<'_> {
             evidence.steps.push(Step { label, store });
             label = firing.as_ref().map(|firing| self.labels[firing.command].clone());
         }
-        self.model.confirm_triples(id, evidence, None, budget)
+        self.model.confirm(id, evidence, None, budget)
     }
 }

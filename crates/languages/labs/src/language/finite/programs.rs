@@ -1,19 +1,19 @@
 //! LAbS systems as sequential programs, and the way from their counterexamples back to the system.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Confirmed, Declined, Decoder, Request, Sequential, needs_all_runs};
-use paramcheck_interface::{Bug, Failure, PropertyId, Reason, Unknown};
+use paramcheck_checker::{
+    Confirmed, Declined, Decoder, Finding, Request, Sequential, needs_all_runs, no_value,
+};
+use paramcheck_interface::{Bug, PropertyId, Reason, Unknown};
 use paramcheck_program::Structure;
 use paramcheck_program::replay::Replayed;
 use paramcheck_reference::Schedule;
 
 use super::{commands, fault, with_failing_step};
 use crate::language::load::NoStart;
-use crate::language::semantics::Culprit;
 use crate::language::{LabsModel, Meaning};
 use crate::program::Unsupported;
 use crate::program::emulation::{AgentProgram, Goal, program};
-use crate::program::engine::Evidence;
 use crate::semantics::initial::{NoValues, initial_values};
 use crate::semantics::step::Fairness;
 use crate::syntax::model::{Modality, Property, Within};
@@ -31,7 +31,7 @@ struct Origin<'a> {
     max_steps: Option<usize>,
 }
 
-/// Builds the program for a property.
+/// Builds the program for a property. In it, a formula that causes a runtime error counts as false.
 pub(super) fn of_property<'a>(
     model: &'a LabsModel,
     request: Request<'_>,
@@ -99,15 +99,16 @@ impl<'a> Origin<'a> {
 
 impl Decoder for Origin<'_> {
     fn confirm(&self, _: &Structure, run: &Replayed, budget: &Budget) -> Confirmed {
+        if self.is_about_formulas {
+            return Ok(Finding::unknown(no_value()));
+        }
+
         let Origin { model, property, max_steps, .. } = *self;
         let evidence = self
             .program
             .run(&model.system, run)
             .ok_or_else(|| Bug::new("its steps are not steps of the system"))?;
-        if self.is_about_formulas {
-            return model.confirm(fault(), evidence, Some(Culprit::Formula(property)), max_steps, budget);
-        }
-        model.confirm_triples(property, evidence, max_steps, budget)
+        model.confirm(property, evidence, max_steps, budget)
     }
 }
 
@@ -126,30 +127,6 @@ impl LabsModel {
                 reason => Declined::unsupported(reason),
             }
         })
-    }
-
-    /// Confirms a counterexample of the triples, in which a formula that causes a runtime error counts as false.
-    pub(super) fn confirm_triples(
-        &self,
-        id: PropertyId,
-        evidence: Evidence,
-        max_steps: Option<usize>,
-        budget: &Budget,
-    ) -> Confirmed {
-        // The search for runtime errors in the formulas may have ended without a result.
-        if let Some(written) = self.written(id)
-            && evidence
-                .steps
-                .iter()
-                .any(|step| written.letter(&self.system, &step.store, &self.rules).is_err())
-        {
-            return Err(Failure::unsupported(
-                "a formula of the property causes a runtime error",
-                "use `--engine explicit`",
-            ));
-        }
-        let culprit = evidence.fault.clone().map(Culprit::Step);
-        self.confirm(id, evidence, culprit, max_steps, budget)
     }
 
     /// Rejects a model that a check rejects for its initial states. Another tool would prove anything about it.

@@ -1,12 +1,12 @@
 //! The random runs of a LAbS system.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Declined, Finding, Judged, Sampler};
+use paramcheck_checker::{Declined, Finding, Judged, Sampler, no_value};
 use paramcheck_interface::{PropertyId, Trace, Unknown};
 
 use super::fault;
 use crate::language::LabsModel;
-use crate::language::semantics::{Culprit, too_long};
+use crate::language::semantics::too_long;
 use crate::program::engine::{Engine, needs_all_runs};
 use crate::program::simulate::Simulator;
 
@@ -57,31 +57,33 @@ impl Sampler for Walks<'_> {
         self.model.written(id).is_some_and(needs_all_runs).then(paramcheck_checker::needs_all_runs)
     }
 
+    fn has_distribution(&self) -> bool {
+        true
+    }
+
     fn judge(&self, number: u64) -> Result<Judged, Declined> {
         let run = self.simulator.judge(number).map_err(|reason| self.model.declined(reason))?;
         let violated = self.judged.iter().zip(&run.violated).filter_map(|(id, steps)| steps.map(|_| *id));
         Ok(Judged {
             steps: run.steps,
             violated: violated.chain(self.deadlock.filter(|_| run.is_deadlock)).collect(),
-            undecided: Vec::new(),
-            is_faulty: run.without_value.is_some() || run.failing_step.is_some(),
+            undecided: run
+                .without_value
+                .iter()
+                .map(|position| (self.judged[*position], no_value()))
+                .collect(),
+            is_faulty: run.failing_step.is_some(),
+            is_cut: false,
         })
     }
 
     fn confirm(&self, number: u64, id: PropertyId) -> Result<Finding<Trace>, Declined> {
         let run = self.simulator.judge_again(number).map_err(|reason| self.model.declined(reason))?;
-        let (steps, culprit) = match (run.without_value, run.failing_step) {
-            (Some((steps, position, _)), _) if id == fault() => {
-                (steps, Some(Culprit::Formula(self.judged[position])))
-            }
-            (_, Some(label)) if id == fault() => (run.steps, Some(Culprit::Step(label))),
-            _ => {
-                let position = self.judged.iter().position(|judged| *judged == id);
-                (position.and_then(|position| run.violated[position]).unwrap_or(run.steps), None)
-            }
-        };
+        let position = self.judged.iter().position(|judged| *judged == id);
+        let steps = position.and_then(|position| run.violated[position]).unwrap_or(run.steps);
 
-        let Ok((evidence, _)) = self.simulator.record(number, steps) else { return Ok(too_long()) };
-        Ok(self.model.confirm(id, evidence, culprit, Some(self.steps), self.budget)?)
+        let Ok((mut evidence, _)) = self.simulator.record(number, steps) else { return Ok(too_long()) };
+        evidence.fault = run.failing_step.filter(|_| id == fault());
+        Ok(self.model.confirm(id, evidence, Some(self.steps), self.budget)?)
     }
 }

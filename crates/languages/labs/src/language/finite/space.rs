@@ -4,19 +4,20 @@ use std::cell::OnceCell;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{
-    Declined, Finding, Limits, Proof, Risk, Sampler, Searched, Size, Space, Status, incomplete, within_bound,
+    Declined, Finding, Limits, Proof, Risk, Sampler, Searched, Size, Space, Status, incomplete, no_value,
+    within_bound,
 };
+use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Options, PropertyId, Unknown};
 
 use super::sampler::Walks;
 use super::{always_true, detail, fault, with_failing_step};
-use crate::language::semantics::Culprit;
 use crate::language::trace::fault_name;
 use crate::language::{LabsModel, Meaning};
 use crate::program::engine::{Engine, Outcome, is_reachability};
 use crate::program::reduce::Reductions;
 use crate::semantics::domain::Domain;
-use crate::semantics::inductive::{implies, only_overflows};
+use crate::semantics::inductive::implies;
 use crate::syntax::model::{Expr, Modality};
 
 /// The searches of one call.
@@ -63,17 +64,11 @@ impl<'a> Searches<'a> {
 
 impl Space for Searches<'_> {
     fn risk(&self) -> Risk {
-        *self.risk.get_or_init(|| {
-            if self.is_implied(&always_true().formula) {
-                Risk::None
-            } else if self.engine.may_grow()
-                && only_overflows(&self.model.system, self.model.rules, self.sets(), &self.budget).is_ok()
-            {
-                Risk::Growth
-            } else {
-                Risk::Any
-            }
-        })
+        *self.risk.get_or_init(
+            || {
+                if self.is_implied(&always_true().formula) { Risk::None } else { Risk::Any }
+            },
+        )
     }
 
     fn is_shared(&self, id: PropertyId) -> bool {
@@ -107,10 +102,13 @@ impl Space for Searches<'_> {
             }
             Outcome::Within(_) => Finding::unknown(within_bound(limits.depth.unwrap_or_default())),
             Outcome::Unknown(reason) => Finding::unknown(incomplete(reason, limits.max_states)),
-            Outcome::Violated(evidence) => model.confirm(id, evidence, None, limits.depth, limits.budget)?,
+            Outcome::Violated(evidence) => model.confirm(id, evidence, limits.depth, limits.budget)?,
+            Outcome::Fault(error, evidence) if evidence.fault.is_none() => {
+                let remark = format!("{} after {}", fault_name(error), plural(evidence.len(), "step"));
+                Finding { remarks: vec![remark], ..Finding::unknown(no_value()) }
+            }
             Outcome::Fault(_, evidence) => {
-                let culprit = evidence.fault.clone().map_or(Culprit::Formula(id), Culprit::Step);
-                let found = model.confirm(fault(), evidence, Some(culprit), limits.depth, limits.budget)?;
+                let found = model.confirm(fault(), evidence, limits.depth, limits.budget)?;
                 return Ok(Searched {
                     finding: Finding::unknown(Unknown::runtime_error()),
                     fault: Some(found),

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_checker::Finding;
 use paramcheck_checker::concrete::fault_position;
+use paramcheck_checker::{Finding, no_value};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Ending, Guided, Outline, RuntimeError, confirm};
 use paramcheck_interface::{Detail, Failure, Halt, PropertyId, Reason, Trace, Unknown};
@@ -16,15 +16,6 @@ use crate::language::{LabsModel, Meaning, undefined};
 use crate::program::engine::{Evidence, Step};
 use crate::semantics::step::{Label, Outcome, State};
 
-/// The runtime error that an engine claims at the end of a run.
-#[derive(Clone, Debug)]
-pub(in crate::language) enum Culprit {
-    /// This step causes it.
-    Step(Label),
-    /// A formula of this property causes it.
-    Formula(PropertyId),
-}
-
 impl Guided for Reference<'_> {
     type Clue = Step;
 
@@ -34,21 +25,13 @@ impl Guided for Reference<'_> {
     }
 
     fn runtime_error(&mut self, state: &State) -> Result<Option<RuntimeError>, Halt> {
-        match self.culprit.clone() {
-            None => Ok(None),
-            Some(Culprit::Formula(id)) => {
-                let message = self.model.written(id).and_then(|written| self.fault_of(written, state));
-                Ok(message.map(|message| RuntimeError { message, span: None }))
-            }
-            Some(Culprit::Step(label)) => {
-                let Some(step) = self.wanted(state, &label, &Outcome::is_err)?.into_iter().next() else {
-                    return Ok(None);
-                };
-                let Err(fault) = *step.outcome else { unreachable!("only errors were wanted") };
-                let span = self.span(state, &step);
-                Ok(Some(RuntimeError { message: self.model.step_fault(fault, &label, span), span }))
-            }
-        }
+        let Some(label) = self.failing_step.clone() else { return Ok(None) };
+        let Some(step) = self.wanted(state, &label, &Outcome::is_err)?.into_iter().next() else {
+            return Ok(None);
+        };
+        let Err(fault) = *step.outcome else { unreachable!("only errors were wanted") };
+        let span = self.span(state, &step);
+        Ok(Some(RuntimeError { message: self.model.step_fault(fault, &label, span), span }))
     }
 }
 
@@ -74,7 +57,7 @@ impl Reference<'_> {
 }
 
 impl LabsModel {
-    /// Confirms that `evidence` violates a property. For the property `fault`, it must have a `culprit`.
+    /// Confirms that `evidence` violates a property. For the property `fault`, it must end in a failing step.
     ///
     /// # Errors
     /// A bug if it does not, or the budget is exhausted.
@@ -82,20 +65,22 @@ impl LabsModel {
         &self,
         id: PropertyId,
         evidence: Evidence,
-        culprit: Option<Culprit>,
         max_steps: Option<usize>,
         budget: &Budget,
     ) -> Result<Finding<Trace>, Failure> {
         let budget = &budget.for_evidence();
         let (property, meaning) = self.get(id)?;
-        let Evidence { mut steps, cycle, searched, .. } = evidence;
+        let Evidence { mut steps, cycle, searched, fault: failing_step } = evidence;
         let ending =
-            if culprit.is_some() { Ending::Fault } else { cycle.map_or(Ending::Finite, Ending::Loop) };
-        let mut reference = Reference { culprit, ..Reference::new(self, budget) };
+            if failing_step.is_some() { Ending::Fault } else { cycle.map_or(Ending::Finite, Ending::Loop) };
+        let mut reference = Reference { failing_step, ..Reference::new(self, budget) };
         let initial = reference.stepper.get_mut().initial(steps.remove(0).store.cells);
 
         let outline = Outline { initial, steps, ending, max_steps };
         let confirmed = match confirm(&mut reference, &outline, id, property, budget) {
+            Ok(confirmed) if confirmed.doubt == Some(no_value().text) => {
+                return Ok(Finding::unknown(no_value()));
+            }
             // A closed set that is too large to recheck is reported as the search found it.
             Ok(confirmed) if confirmed.doubt.is_none() || searched.is_some() => confirmed,
             Ok(_) | Err(Failure::Stopped(Stop::Work)) => return Ok(too_long()),

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_checker::no_value;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_interface::{Halt, PropertyId};
 
@@ -66,7 +67,7 @@ impl Observable for Reference<'_> {
         };
         match written.letter(system, &state.store, rules) {
             Ok(letter) => Ok(Letters { state: letter, steps: Vec::new() }),
-            Err(_) => Err(Halt::Fault(self.fault_of(written, state).unwrap_or_default())),
+            Err(_) => Err(Halt::Fault(no_value().text)),
         }
     }
 

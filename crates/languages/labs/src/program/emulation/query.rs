@@ -23,7 +23,8 @@ use crate::syntax::model::{Expr, Modality, Property, Within};
 pub enum Goal<'a> {
     /// Whether a property holds.
     Property(&'a Property),
-    /// Whether a formula of a property causes a runtime error in some reachable state.
+    /// Whether a formula of a property causes a runtime error in some reachable state. For `eventually` and `fairly`,
+    /// the states after the formula has held do not count.
     Formulas(&'a Property),
     /// Nothing. The query only lists the atoms of a property; see [`AgentProgram::atoms`](super::AgentProgram::atoms).
     Atoms(&'a Property),
@@ -66,7 +67,14 @@ impl Needed {
         // For an open scope or a deadlock it matters whether the run ends at the bound, which takes one more step
         // to find out.
         let most = most.map(|most| if is_scope || matches!(goal, Goal::Deadlock) { most + 1 } else { most });
-        let is_seen = steps.is_some() && matches!(modality, Some(Modality::Eventually { is_finally: false }));
+        let is_seen = match goal {
+            Goal::Formulas(property) => match property.modality {
+                Modality::Eventually { is_finally } => !is_finally || steps.is_none(),
+                Modality::Fairly => true,
+                _ => false,
+            },
+            _ => steps.is_some() && matches!(modality, Some(Modality::Eventually { is_finally: false })),
+        };
         Needed {
             steps: most.map(|most| (add("steps", most.max(1)), most)),
             seen: is_seen.then(|| add("seen", 1)),
@@ -143,9 +151,15 @@ impl GoalEncoder<'_, '_> {
         compiler: &mut Compiler<'_>,
         property: &Property,
     ) -> Result<EncodedGoal, Unsupported> {
-        let fails = any(self.values(compiler, property)?.into_iter().map(|value| value.fault));
+        let mut fails = any(self.values(compiler, property)?.into_iter().map(|value| value.fault));
+        let mut assigned = Vec::new();
+        if let Some(seen) = self.needed.seen {
+            assigned.push((seen, or(is_set(seen), self.truth(compiler, &property.formula)?)));
+            fails = and(not(is_set(seen)), fails);
+        }
+
         let demand = Demand::Never(Condition::Holds(and(self.is_state.clone(), fails)));
-        Ok(EncodedGoal { demand, assigned: Vec::new() })
+        Ok(EncodedGoal { demand, assigned })
     }
 
     /// Encodes the absence of deadlocks.

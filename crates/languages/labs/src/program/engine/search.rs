@@ -13,7 +13,7 @@ use paramcheck_temporal::letter::holds;
 use paramcheck_temporal::system::End;
 
 use crate::program::atoms::{Atoms, CONDITION, PackedCells};
-use crate::program::monitors::{DEAD, Deadline, FAULTY, Invariant, Scope, Starves};
+use crate::program::monitors::{Deadline, Invariant, Scope, Starves};
 use crate::program::successors::{Space, id_of};
 use crate::syntax::model::Modality;
 use crate::syntax::number;
@@ -39,14 +39,19 @@ pub(super) fn search(
         (Modality::Ltl(temporal), _) => {
             ltl(&*space, &temporal.formula, &Limits { prefers_faults: true, ..*limits })
         }
-        (Modality::Always, Some(_)) => {
-            bad_prefix(&Product::new(&*space, &Invariant), &Limits { prefers_faults: true, ..*limits })
-        }
+        (Modality::Always, Some(_)) => monitored_invariant(space, limits),
+        (Modality::Always, None) => match of_condition(space, atoms, modality, limits).report {
+            // That search ends at the nearest runtime error in the condition, but another run may violate it.
+            Report { result: SearchResult::Fault(Fault { action: None, .. }), .. } => {
+                monitored_invariant(space, &limits.part("monitor"))
+            }
+            report => report,
+        },
         (Modality::Scope { is_open, within, .. }, _) => {
             scopes(space, Scope { is_open: *is_open, within }, limits)
         }
         (Modality::Eventually { is_finally }, Some(steps)) => {
-            space.observe(DEAD);
+            space.observe_dead();
             let monitor = Deadline { steps, is_finally: *is_finally };
             let report = bad_prefix(&Product::new(&*space, &monitor), limits);
             // A state counts once for each length of the runs that reach it.
@@ -61,11 +66,15 @@ pub(super) fn search(
     Found { report, closed: None }
 }
 
+fn monitored_invariant(space: &Space<'_>, limits: &Limits<'_>) -> Report {
+    bad_prefix(&Product::new(space, &Invariant), &Limits { prefers_faults: true, ..*limits })
+}
+
 fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Report {
     if limits.depth.is_some() {
         // A bounded run cannot stay in a scope forever, but it can end in one.
         if scope.is_liveness() {
-            space.observe(DEAD);
+            space.observe_dead();
         }
         let mut report = bad_prefix(&Product::new(&*space, &scope), limits);
         // Seeing all states within the bound does not rule out a cycle. If there may be one, the bound matters.
@@ -75,10 +84,9 @@ fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Repor
         }
         return report;
     }
-    space.observe(FAULTY);
+
     let report = bad_prefix(&Product::new(&*space, &scope), &Limits { prefers_faults: true, ..*limits });
     let result = match report.result {
-        SearchResult::Violated(run) => refuted(space, run),
         SearchResult::Holds if scope.is_liveness() => starvation(space, scope, limits),
         result => result,
     };

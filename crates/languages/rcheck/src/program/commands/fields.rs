@@ -2,6 +2,9 @@
 //!
 //! A local with only one possible value becomes a constant, and equality with a value that a variable never
 //! takes becomes false. This eliminates most pairs of a send and a receive.
+//!
+//! The translation also finds out whether an overflow is out of reach. That is so if every number is at most [`MAX_START`] in
+//! magnitude, except for the results of adding or subtracting at most [`MAX_INCREMENT`].
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -21,6 +24,11 @@ use crate::syntax::model::{Atom, InstanceId};
 /// The maximum size of the expressions for one piece of code. They can blow up because divisors are
 /// duplicated.
 const MAX_PARTS: usize = 100_000;
+
+/// The maximum magnitude of a number that is far from an overflow.
+const MAX_START: u64 = 1 << 48;
+/// The maximum magnitude of a small increment. From [`MAX_START`], an overflow takes more than 2^42 of them.
+const MAX_INCREMENT: u64 = 1 << 20;
 
 /// Compiled code as a pair of total expressions.
 pub(super) struct Value {
@@ -62,6 +70,7 @@ impl Builder<'_> {
             }
             let starts: Vec<i64> =
                 initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
+            self.only_overflows_late &= starts.iter().all(|start| start.unsigned_abs() <= MAX_START);
             combinations = combinations.saturating_mul(starts.len());
             self.field(declared(name, &variable.name, bounds, starts), few);
         }
@@ -138,6 +147,10 @@ impl Builder<'_> {
                 Value { fails: or(fails, not(within(&value, (*low, *high)))), value }
             }
         };
+
+        if let Code::Constant(value) = made.value {
+            self.only_overflows_late &= value.unsigned_abs() <= MAX_START;
+        }
         if made.value.size() + made.fails.size() > MAX_PARTS { Err(too_large()) } else { Ok(made) }
     }
 
@@ -156,6 +169,12 @@ impl Builder<'_> {
             Operator::GreaterOrEqual => at_most(right.clone(), left.clone()),
             _ => arithmetic(operator, left.clone(), right.clone()),
         };
+
+        let is_increment = matches!(operator, Operator::Add | Operator::Subtract)
+            && (self.is_at_most(&left, MAX_INCREMENT) || self.is_at_most(&right, MAX_INCREMENT));
+        self.only_overflows_late &=
+            operator.is_condition() || is_increment || self.is_at_most(&value, MAX_START);
+
         let structure = &self.definitions.structure;
         if operator.is_condition() || structure.estimate(&value).is_some() {
             return Ok(Value { value, fails });
@@ -170,6 +189,13 @@ impl Builder<'_> {
             return Err(Declined::unsupported("an expression may overflow 64-bit integers"));
         }
         Ok(Value { value, fails })
+    }
+
+    /// Whether the ranges of the variables limit `expression` to this magnitude.
+    fn is_at_most(&self, expression: &Expression, magnitude: u64) -> bool {
+        let Some(estimate) = self.definitions.structure.estimate(expression) else { return false };
+        let (low, high) = estimate.value;
+        low.unsigned_abs().max(high.unsigned_abs()) <= magnitude
     }
 }
 

@@ -111,7 +111,7 @@ impl<'e> Builder<'e> {
     fn evaluate(&mut self, code: &Code<Place>, view: View<'_>, when: &Expression) -> Built<Expression> {
         let made = self.seen(code, view)?;
         if made.fails != FALSE && *when != FALSE {
-            self.may_only_overflow &= code.is_total();
+            self.only_overflows_late &= code.is_total();
             let fault = self.named("fails", and(when.clone(), made.fails))?;
             self.faults.push(fault);
         }
