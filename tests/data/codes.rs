@@ -74,7 +74,7 @@ fn codes_of_example(code: Entry, heading: &str) -> Vec<&'static str> {
 
         "02" => load(&file("rws")).diagnostics,
         "03" | "04" if text.contains('@') => load(&file("chor")).diagnostics,
-        "03" | "04" => load(&file("ccs")).diagnostics,
+        "03" | "04" | "13" => load(&file("ccs")).diagnostics,
         "07" => load(&file("labs")).diagnostics,
         "09" | "10" => load(&file("rcp")).diagnostics,
         "11" => load_and_check(&file("rws")),

@@ -177,6 +177,16 @@ impl<A> Formula<A> {
         atoms
     }
 
+    /// Whether the formula or one of its subformulas satisfies `test`.
+    pub fn contains(&self, test: &impl Fn(&Formula<A>) -> bool) -> bool {
+        test(self) || self.parts().any(|part| part.contains(test))
+    }
+
+    /// Whether the outermost operator is temporal or an observation.
+    pub fn is_temporal(&self) -> bool {
+        matches!(self, Formula::Unary(..) | Formula::Binary(..) | Formula::Observation(..))
+    }
+
     /// Returns the immediate subformulas, in source order.
     pub fn parts(&self) -> impl Iterator<Item = &Formula<A>> {
         let (two, many): ([Option<&Formula<A>>; 2], &[Formula<A>]) = match self {

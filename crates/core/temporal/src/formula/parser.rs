@@ -11,6 +11,7 @@
 
 use std::cell::Cell;
 
+use paramcheck_text::diagnostic::codes::temporal::ONLY_INITIAL_STATE;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{Input, ParseResult, TokenKind, Vocabulary};
@@ -109,6 +110,8 @@ struct Operand<A> {
     bare: Option<Infix>,
     /// If that operator is an arrow, the span of the operand before the first arrow.
     before_arrows: Option<Span>,
+    /// The first atom that is outside all temporal operators, and not in a premise.
+    initial: Option<Span>,
 }
 
 /// Facts about the operands parsed so far.
@@ -123,12 +126,16 @@ struct Seen {
 impl Seen {
     fn operand<A>(&self, formula: Formula<A>, span: Span, depth: usize) -> Operand<A> {
         self.deepest.set(self.deepest.get().max(depth));
-        Operand { formula, span, depth, bare: None, before_arrows: None }
+        Operand { formula, span, depth, bare: None, before_arrows: None, initial: None }
     }
 
     /// Returns a prefix operator that applies `build` to its operand.
     fn prefix<'f, A>(&'f self, build: impl FnOnce(Formula<A>) -> Formula<A> + 'f) -> Start<'f, Operand<A>> {
-        Start::Prefix(Box::new(|inner, span| self.operand(build(inner.formula), span, inner.depth + 1)))
+        Start::Prefix(Box::new(|inner, span| {
+            let formula = build(inner.formula);
+            let initial = inner.initial.filter(|_| !formula.is_temporal());
+            Operand { initial, ..self.operand(formula, span, inner.depth + 1) }
+        }))
     }
 
     /// Applies a binary operator.
@@ -141,6 +148,12 @@ impl Seen {
         // Extending a conjunction or disjunction does not make it deeper.
         let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
         let depth = (right.depth + 1).max(left.depth + usize::from(!is_continued));
+        let initial = match infix {
+            Infix::Temporal(_) => None,
+            Infix::Implies if !matches!(right.formula, Formula::True | Formula::False) => right.initial,
+            Infix::Implies | Infix::Iff | Infix::Or | Infix::And => left.initial.or(right.initial),
+        };
+
         let left = left.formula;
         let right = right.formula;
         let formula = match infix {
@@ -150,11 +163,12 @@ impl Seen {
             Infix::Iff => Formula::Iff(Box::new(left), Box::new(right)),
             Infix::Temporal(binary) => Formula::Binary(binary, Box::new(left), Box::new(right)),
         };
-        Operand { bare: Some(infix), before_arrows, ..self.operand(formula, span, depth) }
+        Operand { bare: Some(infix), before_arrows, initial, ..self.operand(formula, span, depth) }
     }
 }
 
-/// Parses a formula, up to the first token that cannot continue it.
+/// Parses a formula, up to the first token that cannot continue it. Warns if it requires something of the initial
+/// state alone.
 ///
 /// # Errors
 /// The formula has a syntax error, is nested too deeply, or has arrows that need parentheses.
@@ -170,10 +184,16 @@ pub fn formula<N: Notation>(input: Input<'_, N::Language>) -> ParseResult<'_, N:
             Ok((rest, associate(infix.level(), Box::new(join))))
         },
     )?;
-    match seen.ambiguous.get() {
-        Some(spans) => rest.fail(ambiguous_arrows::<N>(input, spans)),
-        None => Ok((rest, whole.formula)),
+    if let Some(spans) = seen.ambiguous.get() {
+        return rest.fail(ambiguous_arrows::<N>(input, spans));
     }
+
+    if let Some(atom) = whole.initial {
+        let message = "this condition is only about the initial state";
+        let warning = Diagnostic::new(&ONLY_INITIAL_STATE, message, atom, "outside all temporal operators");
+        input.report(warning.help("for all states, put it inside the parentheses of `G (…)`"));
+    }
+    Ok((rest, whole.formula))
 }
 
 /// Parses an atom, a prefix operator or a `(`, nested inside `depth` operators and parentheses.
@@ -189,7 +209,8 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
 
     if let (rest, Some(binder)) = N::quantifier(input)? {
         let bind = move |body: Operand<N::Atom>, span| {
-            seen.operand(Formula::Atom(binder(body.formula, body.span)), span, body.depth + 1)
+            let formula = Formula::Atom(binder(body.formula, body.span));
+            Operand { initial: body.initial, ..seen.operand(formula, span, body.depth + 1) }
         };
         return Ok((rest, Start::Binder(Box::new(bind))));
     }
@@ -207,9 +228,21 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
     let found = match input.word() {
         "(" if !N::begins_atom(input) => Start::Open(
             Unclosed::Fail,
-            Box::new(|inner: Operand<N::Atom>, span| seen.operand(inner.formula, span, inner.depth)),
+            Box::new(|inner: Operand<N::Atom>, span| Operand {
+                span,
+                bare: None,
+                before_arrows: None,
+                ..inner
+            }),
         ),
         "!" => seen.prefix(Formula::negated),
+        word @ ("X" | "F" | "G") if continues_term(input.advance()) => {
+            let message = format!("`{word}` could be a temporal operator or a name");
+            let help = format!(
+                "write `{word} (…)` for the operator; a condition cannot begin with the name `{word}`, so swap its sides"
+            );
+            return input.fail(input.diagnose(N::WRONG_OPERATOR, message, "ambiguous").help(help));
+        }
         "X" => unary(Unary::Next),
         "F" => unary(Unary::Finally),
         "G" => unary(Unary::Globally),
@@ -222,7 +255,9 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
         }
         _ => {
             let (rest, atom) = N::atom(input)?;
-            return Ok((rest, Start::Operand(seen.operand(Formula::Atom(atom), rest.span_from(first), 0))));
+            let span = rest.span_from(first);
+            let operand = Operand { initial: Some(span), ..seen.operand(Formula::Atom(atom), span, 0) };
+            return Ok((rest, Start::Operand(operand)));
         }
     };
     Ok((input.advance(), found))
@@ -279,6 +314,11 @@ fn twice<'a, V: Vocabulary>(input: Input<'a, V>, sign: &str) -> Option<Input<'a,
     let rest = input.advance();
     let is_half = |word: &str| word.len() == 1 && sign.starts_with(word);
     (is_half(input.word()) && is_followed(input, rest.word()) && is_half(rest.word())).then_some(rest)
+}
+
+/// Whether the next token can both begin an atom and follow a name in one, as a subtraction or an index.
+fn continues_term<V: Vocabulary>(input: Input<'_, V>) -> bool {
+    input.word() == "-" || input.word() == "[" && !matches!(input.advance().word(), "[" | "]")
 }
 
 /// Whether the next token consists of operators without spaces between them, as in `GF did a`.

@@ -135,6 +135,16 @@ impl<A: fmt::Display> Formula<A> {
             }
             Formula::Unary(operator, inner) => {
                 write!(f, "{} ", operator.spelling())?;
+                if let Formula::Atom(atom) = &**inner
+                    && let text = atom.to_string()
+                {
+                    // The parser rejects an operator that could be the first name of the atom.
+                    return if text.starts_with(['-', '[']) {
+                        write!(f, "({text})")
+                    } else {
+                        f.write_str(&text)
+                    };
+                }
                 inner.write(f, Level::Unary, Position::Last)
             }
             Formula::Observation(modality, observation, inner) => {

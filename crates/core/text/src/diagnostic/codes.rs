@@ -49,6 +49,13 @@ pub mod calls {
     }
 }
 
+/// Warnings about LTL formulas (`W13..`).
+pub mod temporal {
+    codes! {
+        ONLY_INITIAL_STATE = "W1301";
+    }
+}
+
 /// Syntax errors in graph files. Rewriting systems use the same code.
 pub mod syntax {
     codes! {

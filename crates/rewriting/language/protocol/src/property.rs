@@ -7,6 +7,7 @@ use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_rules::lower::lower_live;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::{ast, parser};
+use paramcheck_temporal::formula::Formula;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -176,7 +177,7 @@ impl Definitions<'_> {
     }
 
     /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first
-    /// kind whose syntax matches.
+    /// kind whose syntax matches. That is LTL only if it has a temporal operator.
     ///
     /// # Errors
     /// The declaration is invalid. If no syntax matches, the errors are those of the parser that got furthest.
@@ -186,7 +187,11 @@ impl Definitions<'_> {
         let text = if keyword == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
 
         // Liveness comes first, because `terminates` also parses as the name of an error condition.
-        let kinds = keyword.or(kind).map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
+        let kinds = match keyword.or(kind) {
+            Some(kind) => vec![kind],
+            None if is_propositional(&text) => vec![Kind::Liveness, Kind::Error],
+            None => vec![Kind::Liveness, Kind::Error, Kind::Ltl],
+        };
         let mut failures = Vec::new();
         for &kind in &kinds {
             match self.lower_as(&text, kind) {
@@ -215,8 +220,15 @@ impl Definitions<'_> {
             Kind::Error => self.safety(text, SafetyKind::Error),
             Kind::Invariant => self.safety(text, SafetyKind::Invariant),
             Kind::Liveness => Ok(self.liveness(&well_formed(parser::parse_live_definition(text))?)),
-            Kind::Ltl => Ok(defined(lower_ltl(self.protocol, &well_formed(parser::parse_property(text))?))),
+            Kind::Ltl => self.ltl(text),
         }
+    }
+
+    fn ltl(&self, text: &str) -> Result<Lowering, Vec<Diagnostic>> {
+        let (parsed, diagnostics) = parser::parse_property(text);
+        let (errors, warnings): (Vec<_>, Vec<_>) = diagnostics.into_iter().partition(Diagnostic::is_error);
+        let lowered = defined(lower_ltl(self.protocol, &well_formed((parsed, errors))?));
+        Ok(lowered.map(|(definition, more)| (definition, [warnings, more].concat())))
     }
 
     fn safety(&self, text: &str, kind: SafetyKind) -> Result<Lowering, Vec<Diagnostic>> {
@@ -322,6 +334,11 @@ fn keyword(text: &str) -> Option<Kind> {
         "ltl" => Some(Kind::Ltl),
         _ => None,
     }
+}
+
+/// Whether `text` declares an LTL formula that has no temporal operator.
+fn is_propositional(text: &str) -> bool {
+    parser::parse_property(text).0.is_some_and(|ltl| !ltl.formula.contains(&Formula::is_temporal))
 }
 
 /// Whether an error in `text` points at the name of a unary temporal operator.

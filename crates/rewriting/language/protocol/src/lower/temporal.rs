@@ -8,12 +8,14 @@ use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::live::fairness::Subject;
 use paramcheck_rewriting_rules::lower::fairness::{Declarations, Resolved};
 use paramcheck_rewriting_rules::property::{Component, Owner};
-use paramcheck_rewriting_syntax::ast::live::{ResponseDefinition, Transitions};
+use paramcheck_rewriting_syntax::ast::data::{self, Expression};
+use paramcheck_rewriting_syntax::ast::live::{ResponseDefinition, States, Transitions};
 use paramcheck_rewriting_syntax::ast::property as written;
 use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
 use paramcheck_rewriting_syntax::ast::{Item, Model};
+use paramcheck_rewriting_syntax::codes::MALFORMED_LIVE;
 use paramcheck_rewriting_syntax::print;
-use paramcheck_temporal::formula::Formula;
+use paramcheck_temporal::formula::{Formula, Unary};
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
@@ -24,8 +26,9 @@ use super::expression::{Context, Lowering, Scope};
 use super::types::unbounded_range;
 use super::{did_you_mean, encoding, items, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
+use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{ActionId, Arrow, Expr, Protocol, Reads, Response};
+use crate::model::{ActionId, Arrow, Expr, Local, Protocol, Reads, Response};
 use crate::temporal::{Atom, Ltl, Selector};
 
 /// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
@@ -126,18 +129,29 @@ fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
     })
 }
 
-/// Rejects a port that its owner's type lacks. The atom would never hold.
+/// Rejects a port or an action in which no component of the owner's type takes part. An atom would never hold.
 fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowering<()> {
-    if let Selector::Port(Owner::Type(ty) | Owner::Component(Component { component_type: ty, .. }), port) =
-        selector
-        && protocol.transitions_on(ty, port).next().is_none()
-    {
-        let message = format!("`{}` has no port `{}`", protocol.architecture.types[ty].name, name.text);
-        let label = "no transition of the type has this port";
-        return Err(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label)
-            .help("omit the type to select the port of any component"));
+    let (Selector::Port(owner, _) | Selector::Action(owner, _)) = selector else { return Ok(()) };
+    let (Owner::Type(ty) | Owner::Component(Component { component_type: ty, .. })) = owner else {
+        return Ok(());
+    };
+    let type_name = &protocol.architecture.types[ty].name;
+    let is_owner = |parameter: &Local| parameter.ty.component() == Some(ty);
+
+    match selector {
+        Selector::Port(_, port) if protocol.transitions_on(ty, port).next().is_none() => {
+            let message = format!("`{type_name}` has no port `{}`", name.text);
+            let label = "no transition of the type has this port";
+            let error = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
+            Err(error.help("omit the type to select the port of any component"))
+        }
+        Selector::Action(_, id) if !protocol.actions[id].parameters.iter().any(is_owner) => {
+            let message = format!("the action `{}` has no parameter of type `{type_name}`", name.text);
+            let error = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, "");
+            Err(error.help("omit the type to select every step of the action"))
+        }
+        _ => Ok(()),
     }
-    Ok(())
 }
 
 /// Resolves the name of a port, or else of an action.
@@ -199,6 +213,9 @@ pub(super) fn ideal_response(
         return Err(error.help("quantify over components, or state the property for one value"));
     }
 
+    for side in definition.from.iter().chain([&definition.to]) {
+        check_alternatives(&scope, side)?;
+    }
     let mut from = definition.from.as_ref().map(|from| scope.condition(from)).transpose()?;
     if from.is_none() {
         check_eventuality(protocol, definition, &guards)?;
@@ -213,6 +230,24 @@ pub(super) fn ideal_response(
     let name = definition.name.text.clone();
     let text = print::response(definition);
     Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
+}
+
+/// Rejects a side of a liveness property that joins states with `|`.
+fn check_alternatives(scope: &Scope<'_>, side: &Expression) -> Lowering<()> {
+    let data::Kind::Or(operands) = &side.kind else { return Ok(()) };
+    let is_state = |operand: &Expression| match States::written_as(operand) {
+        Some(States::Named(None, state)) => {
+            scope.is_state(&state.text) && !scope.protocol.names.errors.contains_key(&state.text)
+        }
+        Some(States::Named(Some(owner), _)) => scope.type_named(&owner).is_some(),
+        Some(States::All(_)) | None => false,
+    };
+    if !operands.iter().all(is_state) {
+        return Ok(());
+    }
+
+    let error = Diagnostic::new(&MALFORMED_LIVE, "`|` does not apply to states", side.span, "");
+    Err(error.help("separate alternative states with commas: `s ~> t, u`"))
 }
 
 /// Rejects `eventually` before a state, or for the members of a set that can change. `guards` test the membership.
@@ -257,6 +292,7 @@ pub fn lower_ltl(
     protocol: &Protocol,
     definition: &PropertyDefinition,
 ) -> Result<(Ltl, Vec<Diagnostic>), Diagnostic> {
+    check_operators(protocol, definition)?;
     let scope = RefCell::new(Scope::new(protocol));
     let atom = |written: &PropertyAtom| ltl_atom(&mut scope.borrow_mut(), written);
     let formula = definition
@@ -265,6 +301,22 @@ pub fn lower_ltl(
     let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;
     let ltl = Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula };
     Ok((ltl, scope.into_inner().warnings))
+}
+
+/// Rejects a temporal operator that has the name of a definition with parameters, since `F(x)` could be either.
+fn check_operators(protocol: &Protocol, property: &PropertyDefinition) -> Lowering<()> {
+    for operator in [Unary::Next, Unary::Finally, Unary::Globally] {
+        let name = operator.spelling();
+        if let Some((Global::Definition(definition), _)) = protocol.names.globals.get(name)
+            && !definition.parameters.is_empty()
+            && property.formula.contains(&|part| matches!(part, Formula::Unary(used, _) if *used == operator))
+        {
+            let message = format!("`{name}` is both a temporal operator and a definition");
+            let error = Diagnostic::new(&HIDDEN_NAME, message, property.name.span, "in this property");
+            return Err(error.help("rename the definition"));
+        }
+    }
+    Ok(())
 }
 
 fn ltl_atom(scope: &mut Scope<'_>, atom: &PropertyAtom) -> Lowering<Atom> {

@@ -25,14 +25,13 @@ pub struct LivenessDefinition {
 }
 
 impl LivenessDefinition {
-    /// Reads `a ~> b` as a property about conditions, if `is_condition` accepts one of the names.
+    /// Reads `a ~> b` or `a.x ~> b.y` as a property about conditions, if `is_condition` accepts `a` or `b`.
     pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
-        let ([States::Named(None, from)], [States::Named(None, to)]) = (&self.from[..], &self.to[..]) else {
-            return None;
-        };
-        let applies = self.form == Form::Response && (is_condition(&from.text) || is_condition(&to.text));
-        let [from, to] =
-            [from, to].map(|name| Expression { kind: Kind::Name(name.clone()), span: name.span });
+        let ([from], [to]) = (&self.from[..], &self.to[..]) else { return None };
+        let from = from.as_expression()?;
+        let to = to.as_expression()?;
+        let mut names = from.names().into_iter().chain(to.names());
+        let applies = self.form == Form::Response && names.any(|name| is_condition(&name.text));
         applies.then(|| ResponseDefinition {
             name: self.name.clone(),
             binder: None,
@@ -122,6 +121,30 @@ pub enum States {
 }
 
 impl States {
+    /// Reads the expression `s` or `Type.s` as a state. Returns `None` for any other form.
+    pub fn written_as(expression: &Expression) -> Option<States> {
+        match &expression.kind {
+            Kind::Name(state) => Some(States::Named(None, state.clone())),
+            Kind::Field(owner, state) if let Kind::Name(component) = &owner.kind => {
+                Some(States::Named(Some(component.clone()), state.clone()))
+            }
+            _ => None,
+        }
+    }
+
+    /// The inverse of [`States::written_as`].
+    fn as_expression(&self) -> Option<Expression> {
+        let named = |name: &Ident| Expression { kind: Kind::Name(name.clone()), span: name.span };
+        match self {
+            States::Named(None, name) => Some(named(name)),
+            States::Named(Some(owner), field) => Some(Expression {
+                kind: Kind::Field(Box::new(named(owner)), field.clone()),
+                span: self.span(),
+            }),
+            States::All(_) => None,
+        }
+    }
+
     /// Returns the span of the names.
     pub fn span(&self) -> Span {
         match self {

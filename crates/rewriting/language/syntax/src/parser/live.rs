@@ -13,8 +13,8 @@ use super::data::proof_hints;
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
-use super::while_at;
 use crate::ast::Item;
+use crate::ast::data::Expression;
 use crate::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
     Transitions,
@@ -24,6 +24,8 @@ use crate::vocabulary::{Symbol, TokenKind};
 
 const FORMS: &str = "the supported forms are `s ~> [some] t`, `CONDITION ~> CONDITION`, `always eventually [some] t`, \
     `eventually some t`, `eventually CONDITION`, `possible [some] t` and `terminates`";
+
+const SOME_AFTER_CONDITION: &str = "after a condition, write `exists c in T: …` or `#t >= 1`";
 
 /// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
 pub(super) fn is_item(input: Input<'_>) -> bool {
@@ -79,34 +81,94 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, ()) = equals("a liveness property").parse(input)?;
     if let Some(diagnostic) = nested_arrow(input) {
         return input.fail(diagnostic);
-    } else if has_conditions(input) || is_eventuality(input) {
+    } else if is_eventuality(input) || begins_quantifier(input) && has_arrow(input) {
         return response(start, name, input);
     } else if begins_quantifier(input) {
         let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
         return input.fail(no_form(input, help));
     }
 
-    let (input, (from, form)) = match prefix(input) {
-        Some((rest, form)) => (rest, (Vec::new(), form)),
-        None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
-        None => match left_side(input)? {
-            (rest, from) if rest.word() == "some" && rest.peek_at(1).kind == TokenKind::Name => {
-                (rest.advance(), (from, Form::ResponseBySome))
-            }
-            (rest, from) => (rest, (from, Form::Response)),
-        },
+    let (input, form) = match prefix(input) {
+        Some(prefixed) => prefixed,
+        None if is_terminates(input) => (input.advance(), Form::Terminates),
+        None => return leads_to(start, name, input),
     };
-    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { targets(input)? };
-    if input.at(Symbol::LeadsTo) {
-        return input
-            .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
+    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
+    let (input, hints) = final_hints(input)?;
+    let span = input.span_from(start);
+    Ok((input, Item::Liveness(LivenessDefinition { name, form, from: Vec::new(), to, hints, span })))
+}
+
+/// An entry on one side of `~>`.
+enum Entry {
+    /// `Type.*`
+    All(States),
+    /// A condition, or a state.
+    Expression(Expression),
+}
+
+/// Parses `A ~> B` without a quantifier. The sides are lists of states if both can be read so, and otherwise conditions.
+fn leads_to(start: Span, name: Ident, input: Input<'_>) -> ParseResult<'_, Item> {
+    if !has_arrow(input) {
+        let (rest, _) = list(input, states)?;
+        return rest.fail(missing_arrow(rest));
     }
 
-    let (input, hints) = proof_hints(input)?;
-    Ok((
-        input,
-        Item::Liveness(LivenessDefinition { name, form, from, to, hints, span: input.span_from(start) }),
-    ))
+    let (arrow, from) = list(input, entry)?;
+    if !arrow.at(Symbol::LeadsTo) {
+        return arrow.fail(missing_arrow(arrow));
+    }
+    let right = arrow.advance();
+    let has_some = begins_some(right);
+    let (rest, to) = list(if has_some { right.advance() } else { right }, entry)?;
+    let (rest, hints) = final_hints(rest)?;
+    let span = rest.span_from(start);
+
+    if let (Some(from), Some(to)) = (as_states(&from), as_states(&to)) {
+        let form = if has_some { Form::ResponseBySome } else { Form::Response };
+        return Ok((rest, Item::Liveness(LivenessDefinition { name, form, from, to, hints, span })));
+    }
+    if has_some {
+        return right.fail(no_form(right, SOME_AFTER_CONDITION));
+    }
+    let ([Entry::Expression(from)], [Entry::Expression(to)]) = (&from[..], &to[..]) else {
+        let message = "this property has both a list of states and a condition";
+        let error = Diagnostic::new(&codes::MALFORMED_LIVE, message, rest.span_from(input.peek().span), "");
+        return rest.fail(error.help("write both sides as conditions, as in `#s + #t >= 1 ~> a | b`"));
+    };
+    let response =
+        ResponseDefinition { name, binder: None, from: Some(from.clone()), to: to.clone(), hints, span };
+    Ok((rest, Item::Response(response)))
+}
+
+fn entry(input: Input<'_>) -> ParseResult<'_, Entry> {
+    // A name before a parenthesis is a call.
+    let is_word = input.kind() == TokenKind::Name && !input.is_ahead(1, Symbol::LeftParen);
+    if let Some(help) = misplaced(input).filter(|_| is_word || matches!(input.word(), "*" | "~")) {
+        return input.fail(no_form(input, help));
+    }
+    if input.is_ahead(1, Symbol::Dot) && input.is_ahead(2, Symbol::Star) {
+        return states.map(Entry::All).parse(input);
+    }
+    expression.map(Entry::Expression).parse(input)
+}
+
+/// Returns the states on one side of `~>`, if each entry has the form of one.
+fn as_states(side: &[Entry]) -> Option<Vec<States>> {
+    let read = |entry: &Entry| match entry {
+        Entry::All(states) => Some(states.clone()),
+        Entry::Expression(expression) => States::written_as(expression),
+    };
+    side.iter().map(read).collect()
+}
+
+/// Parses the hints at the end of a property.
+fn final_hints(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
+    if input.at(Symbol::LeadsTo) {
+        let help = "forms cannot be combined; write a separate `live` item for each part";
+        return input.fail(no_form(input, help));
+    }
+    proof_hints(input)
 }
 
 /// Returns the error for a `~>` inside parentheses in the property that starts here, if there is one.
@@ -123,23 +185,13 @@ fn nested_arrow(mut input: Input<'_>) -> Option<Diagnostic> {
     None
 }
 
-/// Whether the property that starts here has a `~>`, and an operator that only a condition can have.
-fn has_conditions(mut input: Input<'_>) -> bool {
-    if prefix(input).is_some() || misplaced(input).is_some() && input.kind() == TokenKind::Name {
-        return false;
-    }
-    let mut has_arrow = false;
-    let mut has_operator = false;
-    while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
-        has_arrow |= input.at(Symbol::LeadsTo);
-        has_operator |= begins_quantifier(input)
-            || matches!(
-                input.word(),
-                "#" | "!" | "(" | "[" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "&" | "{"
-            );
-        input = input.advance();
-    }
-    has_arrow && has_operator
+/// Whether the property that starts here has a `~>`.
+fn has_arrow(input: Input<'_>) -> bool {
+    input.skip_to(|rest| matches!(rest.word(), "~>" | ";") || begins_item(rest)).at(Symbol::LeadsTo)
+}
+
+fn begins_some(input: Input<'_>) -> bool {
+    input.word() == "some" && input.peek_at(1).kind == TokenKind::Name
 }
 
 /// Whether `eventually CONDITION` comes next, possibly after a `forall`.
@@ -182,11 +234,11 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         true => (input.advance(), None),
         false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
     };
-    if input.word() == "some" && input.peek_at(1).kind == TokenKind::Name {
-        return input.fail(no_form(input, "after a condition, write `exists c in T: …` or `#t >= 1`"));
+    if begins_some(input) {
+        return input.fail(no_form(input, SOME_AFTER_CONDITION));
     }
     let (input, to) = expression(input)?;
-    let (input, hints) = proof_hints(input)?;
+    let (input, hints) = final_hints(input)?;
 
     Ok((
         input,
@@ -220,34 +272,14 @@ fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
     })
 }
 
-/// Parses the states at the end of a property. A `by` after them is not a state that lacks its comma.
-fn targets(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
-    let end =
-        input.advance().skip_to(|rest| begins_hints(rest) || rest.at(Symbol::Semicolon) || begins_item(rest));
-    if !begins_hints(end) {
-        return list(input, states);
+/// Returns the error for the token after the left side of a property, which is not `~>`.
+fn missing_arrow(input: Input<'_>) -> Diagnostic {
+    if input.at(Symbol::RightArrow) || input.at(Symbol::FatArrow) {
+        return super::mistakes::wrong_connective(input, "~>");
     }
-    let is_comma = |kind| kind == TokenKind::Symbol(Symbol::Comma);
-    let (rest, first) = states(input)?;
-    let (rest, others) = while_at(is_comma, |comma| states(Input::advance(comma))).parse(rest)?;
-    Ok((rest, [vec![first], others].concat()))
-}
-
-/// Parses `s, t ~>`.
-fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
-    let (rest, from) = list(input, states)?;
-    if rest.at(Symbol::RightArrow) || rest.at(Symbol::FatArrow) {
-        rest.report(super::mistakes::wrong_connective(rest, "~>"));
-    } else if !rest.at(Symbol::LeadsTo) {
-        let message = format!("expected `~>`, found {}", rest.found());
-        let diagnostic = rest.diagnose(&codes::MALFORMED_LIVE, message, "");
-        return rest.fail(diagnostic.help(if rest.at(Symbol::Equal) {
-            "to compare, write `==`"
-        } else {
-            FORMS
-        }));
-    }
-    Ok((rest.advance(), from))
+    let message = format!("expected `~>`, found {}", input.found());
+    let help = if input.at(Symbol::Equal) { "to compare, write `==`" } else { FORMS };
+    input.diagnose(&codes::MALFORMED_LIVE, message, "").help(help)
 }
 
 fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
