@@ -252,7 +252,16 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
     }
     let own_trees = trees(&system.without_bounds(), budget)?;
     let pairs = own_trees.iter().cycle().zip(BOUNDS.iter().cycle()).take(own_trees.len().max(BOUNDS.len()));
-    Ok(pairs.map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound))).collect())
+    let mut instances = pairs
+        .map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound)))
+        .collect_vec();
+
+    // Only the default bounds include the constants of the model.
+    let defaults = system.default_bounds();
+    if defaults != system.bounds_from(BOUNDS[0]) {
+        instances.extend(own_trees.first().map(|smallest| system.with_bounds(smallest.clone(), &defaults)));
+    }
+    Ok(instances)
 }
 
 /// One instance on both sides.

@@ -1,6 +1,7 @@
 //! The evaluation of expressions in one state.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_rewriting_syntax::ast::data::{
@@ -10,8 +11,8 @@ use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
 
 use crate::declarations::text;
-use crate::state::{Place, SyntaxInterpreter, Variable};
-use crate::update::Target;
+use crate::sequential::Progress;
+use crate::state::{SyntaxInterpreter, Variable};
 use crate::value::{MARGIN, Type, Value, limited};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
 
@@ -28,12 +29,8 @@ pub(crate) struct Scope<'a, 's> {
     pub(crate) bindings: Vec<Binding<'a>>,
     /// The number of values beyond its bound over which an infinite type ranges.
     pub(crate) margin: i64,
-    /// The arrays that the block has assigned as a whole.
-    pub(crate) copied: Vec<Variable<'a>>,
-    /// The other places that the block has assigned.
-    pub(crate) assigned: Vec<(Place<'a>, Target<'a>)>,
-    /// The conditions that the enclosing `if` statements have evaluated.
-    pub(crate) tested: Vec<&'a Expression>,
+    /// The changes to `state` by the block that is running.
+    pub(crate) progress: Rc<Progress<'a>>,
     depth: usize,
 }
 
@@ -50,8 +47,7 @@ pub(crate) enum Role<'a> {
     Chosen,
     /// A parameter of a definition, with its type. A runtime error in the argument occurs where the name is used.
     Argument(Type<'a>),
-    /// A `let`, with its right side.
-    Let(&'a Expression),
+    Let,
 }
 
 impl<'a, 's> Scope<'a, 's> {
@@ -67,23 +63,14 @@ impl<'a, 's> Scope<'a, 's> {
             owner,
             bindings: Vec::new(),
             margin: MARGIN,
-            copied: Vec::new(),
-            assigned: Vec::new(),
-            tested: Vec::new(),
+            progress: Rc::default(),
             depth: 0,
         }
     }
 
     /// Returns the scope of a top-level declaration that is used here.
     pub(crate) fn global(&self) -> Self {
-        Scope {
-            owner: None,
-            bindings: Vec::new(),
-            copied: Vec::new(),
-            assigned: Vec::new(),
-            tested: Vec::new(),
-            ..*self
-        }
+        Scope { owner: None, bindings: Vec::new(), progress: Rc::clone(&self.progress), ..*self }
     }
 
     pub(crate) fn bind(&mut self, name: &'a str, value: Value<'a>) {
@@ -287,8 +274,8 @@ impl<'a, 's> Scope<'a, 's> {
         }
     }
 
-    fn read(&self, variable: Variable<'a>) -> Outcome<Value<'a>> {
-        Ok(self.state[self.interpreter.element(variable, &[])?].clone())
+    pub(crate) fn read(&self, variable: Variable<'a>) -> Outcome<Value<'a>> {
+        self.current(&self.interpreter.place(variable, &[])?)
     }
 
     fn field(&self, base: Value<'a>, name: &'a str) -> Outcome<Value<'a>> {
@@ -318,7 +305,7 @@ impl<'a, 's> Scope<'a, 's> {
     fn indexed(&mut self, base: &'a Expression, indices: &'a [Expression]) -> Outcome<Value<'a>> {
         if let Some(array) = self.array(base)? {
             let place = self.interpreter.place(array, &self.values(indices)?)?;
-            return Ok(self.interpreter.read(&place, self.state).clone());
+            return self.current(&place);
         }
         let mut elements = self.value(base)?.elements()?;
         let position = self.value(&indices[0])?.position(elements.len())?;
@@ -435,7 +422,7 @@ impl<'a, 's> Scope<'a, 's> {
         }
         let ty = Type::Component(self.interpreter.architecture.components[component].ty.name);
         any(&self.bindings, |binding| match &binding.role {
-            Role::Let(_) => Ok(false),
+            Role::Let => Ok(false),
             Role::Argument(declared)
                 if *declared != ty && *declared != Type::Optional(Box::new(ty.clone())) =>
             {

@@ -13,6 +13,7 @@ use paramcheck_text::reading::Ident;
 
 use crate::declarations::{Condition, text};
 use crate::expression::{Scope, any};
+use crate::state::Variable;
 use crate::value::{Type, Value, extended, limited};
 use crate::{Outcome, undefined, unless_fault};
 
@@ -70,7 +71,8 @@ impl<'a> Scope<'a, '_> {
     pub(crate) fn is_in(&self, component: usize, qualifier: Option<&Ident>, state: &Ident) -> bool {
         let ty = self.interpreter.architecture.components[component].ty;
         qualifier.is_none_or(|wanted| wanted.text == ty.name)
-            && self.interpreter.state_of(component, self.state) == Some(text(state))
+            && ty.states.contains(&text(state))
+            && self.read(Variable { owner: Some(component), name: "state" }) == Ok(Value::Symbol(text(state)))
     }
 
     /// Returns the components that a state, a type or a predicate stands for.

@@ -13,6 +13,7 @@
 //! | `state` | variables, assignments and initial states |
 //! | `expression`, `formula` | expressions, and error conditions |
 //! | `step` | actions, transitions, interactions and deadlocks |
+//! | `sequential` | the values that the statements of a block see |
 //! | `history` | definitions by `longer` |
 //! | `liveness` | the state predicates of liveness properties |
 //!
@@ -29,9 +30,9 @@ mod expression;
 mod formula;
 mod history;
 mod liveness;
+mod sequential;
 mod state;
 mod step;
-mod update;
 mod value;
 
 use paramcheck_base::limits::Stop;

@@ -51,11 +51,13 @@ enum Selector<'a> {
 }
 
 /// A change to a place. A record is changed field by field.
+#[derive(Clone)]
 pub(crate) struct Write<'a> {
     pub(crate) place: Place<'a>,
     pub(crate) effect: Effect<'a>,
 }
 
+#[derive(Clone)]
 pub(crate) enum Effect<'a> {
     OneOf(Vec<Value<'a>>),
     Any,
@@ -109,9 +111,22 @@ impl<'a> Place<'a> {
         Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..self.clone() }
     }
 
-    /// Stores a value. While an initial state is built, this creates the records around it.
-    fn store(&self, state: &mut State<'a>, new: Value<'a>) -> Outcome<()> {
-        let mut value = &mut state[self.element];
+    /// Returns the value of the place, given that of its element.
+    pub(crate) fn select<'s>(&self, element: &'s Value<'a>) -> &'s Value<'a> {
+        let mut value = element;
+        for selector in &self.path {
+            value = match (value, selector) {
+                (Value::Record(fields), Selector::Field(name)) => &fields[name],
+                (Value::Sequence(elements), Selector::Position(position)) => &elements[*position],
+                _ => unreachable!("a place has the type of its value"),
+            };
+        }
+        value
+    }
+
+    /// Stores a value in that of the place's element. While an initial state is built, this creates the records around it.
+    pub(crate) fn store(&self, element: &mut Value<'a>, new: Value<'a>) -> Outcome<()> {
+        let mut value = element;
         for selector in &self.path {
             if *value == Value::None {
                 *value = Value::Record(BTreeMap::new());
@@ -184,7 +199,7 @@ impl<'a> SyntaxInterpreter<'a> {
             if let Effect::OneOf(values) = effect
                 && let [only] = &values[..]
             {
-                place.store(&mut interpreter.untouched, only.clone())?;
+                place.store(&mut interpreter.untouched[place.element], only.clone())?;
             }
         }
         Ok(interpreter)
@@ -304,15 +319,12 @@ impl<'a> SyntaxInterpreter<'a> {
     }
 
     pub(crate) fn read<'s>(&'s self, place: &Place<'a>, state: &'s [Value<'a>]) -> &'s Value<'a> {
-        let mut value = if place.is_beyond { &self.untouched[place.element] } else { &state[place.element] };
-        for selector in &place.path {
-            value = match (value, selector) {
-                (Value::Record(fields), Selector::Field(name)) => &fields[name],
-                (Value::Sequence(elements), Selector::Position(position)) => &elements[*position],
-                _ => unreachable!("a place has the type of its value"),
-            };
-        }
-        value
+        place.select(self.element_of(place, state))
+    }
+
+    /// Returns the value of the element that `place` is, or is a part of.
+    pub(crate) fn element_of<'s>(&'s self, place: &Place<'a>, state: &'s [Value<'a>]) -> &'s Value<'a> {
+        if place.is_beyond { &self.untouched[place.element] } else { &state[place.element] }
     }
 
     /// Whether a write stores a value, or uses an index, that exceeds the bounds.
@@ -363,7 +375,9 @@ impl<'a> SyntaxInterpreter<'a> {
         let mut targets = vec![source.to_vec()];
         for (position, Write { place, effect }) in writes.iter().enumerate() {
             let mut later = writes[position + 1..].iter().filter(|later| later.place == *place);
-            if place.is_beyond || later.any(|later| matches!(later.effect, Effect::OneOf(_) | Effect::Any)) {
+            let is_overridden = later.any(|later| matches!(later.effect, Effect::OneOf(_) | Effect::Any));
+            // A write in between may need the positions of a sequence.
+            if place.is_beyond || is_overridden && !matches!(place.ty, Type::Sequence(_)) {
                 continue;
             }
 
@@ -385,7 +399,7 @@ impl<'a> SyntaxInterpreter<'a> {
                 }
                 for (mut target, value) in std::iter::repeat_n(target, values.len()).zip(values) {
                     self.tick()?;
-                    place.store(&mut target, value)?;
+                    place.store(&mut target[place.element], value)?;
                     targets.push(target);
                 }
             }

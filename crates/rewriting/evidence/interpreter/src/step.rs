@@ -17,10 +17,27 @@ pub(crate) struct Step<'a> {
     pub(crate) label: Label<'a>,
     /// The possible next states within the bounds; `None` for a runtime error.
     pub(crate) targets: Option<Vec<State<'a>>>,
+    /// Whether a block reads what it has assigned. The step may then have a runtime error in place of its outcomes.
+    pub(crate) reads_assigned: bool,
     /// Whether an argument or some outcome exceeds the bounds. Only then can the list of targets be empty.
     pub(crate) exceeds_bounds: bool,
     /// The next states of a step whose writes beyond the bounds change nothing. An instance may have it, or cut it.
     pub(crate) optional_targets: Vec<State<'a>>,
+}
+
+impl Step<'_> {
+    /// Whether the language requires or allows a runtime error.
+    pub(crate) fn may_fail(&self) -> bool {
+        self.targets.is_none() || self.reads_assigned
+    }
+}
+
+/// The result of running the blocks of a step.
+#[derive(Default)]
+struct Execution<'a> {
+    writes: Vec<Write<'a>>,
+    /// See [`Step::reads_assigned`].
+    reads_assigned: bool,
 }
 
 /// The identity of a step.
@@ -130,11 +147,7 @@ impl<'a, 's> Steps<'a, 's> {
 
             let mut scope = self.scope(None, &label);
             match unless_fault(scope.all_hold(&action.behavior.guard))? {
-                Some(true) => {
-                    let mut writes = Vec::new();
-                    let outcome = scope.run(action.behavior.block.as_ref(), &mut writes);
-                    self.add(&label, outcome.map(|()| writes))?;
-                }
+                Some(true) => self.add(&label, scope.run_step(action.behavior.block.as_ref()))?,
                 Some(false) => {}
                 None => self.add(&label, Err(Halt::Fault))?,
             }
@@ -180,23 +193,24 @@ impl<'a, 's> Steps<'a, 's> {
         }
 
         for transitions in limited(options.into_iter().multi_cartesian_product())? {
-            self.add(label, self.writes(label, &transitions))?;
+            self.add(label, self.execution(label, &transitions))?;
         }
         Ok(())
     }
 
     /// Runs the blocks of the participants.
-    fn writes(&self, label: &Label<'a>, transitions: &[&Transition<'a>]) -> Outcome<Vec<Write<'a>>> {
-        let mut writes = Vec::new();
+    fn execution(&self, label: &Label<'a>, transitions: &[&Transition<'a>]) -> Outcome<Execution<'a>> {
+        let mut whole = Execution::default();
         for (&Participant { component, .. }, transition) in label.participants.iter().zip(transitions) {
-            writes.extend(
-                Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?,
-            );
+            let part =
+                Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?;
+            whole.writes.extend(part.writes);
+            whole.reads_assigned |= part.reads_assigned;
         }
-        Ok(writes)
+        Ok(whole)
     }
 
-    fn add(&mut self, label: &Label<'a>, writes: Outcome<Vec<Write<'a>>>) -> Outcome<()> {
+    fn add(&mut self, label: &Label<'a>, execution: Outcome<Execution<'a>>) -> Outcome<()> {
         let interpreter = self.interpreter;
         interpreter.tick()?;
         let mut arguments = label.parameters.iter().zip(&label.arguments);
@@ -204,15 +218,18 @@ impl<'a, 's> Steps<'a, 's> {
         let mut step = Step {
             label: label.clone(),
             targets: None,
+            reads_assigned: false,
             exceeds_bounds: has_large_argument,
             optional_targets: Vec::new(),
         };
 
-        if let Some(writes) = unless_fault(writes)? {
+        if let Some(Execution { writes, reads_assigned }) = unless_fault(execution)? {
+            step.reads_assigned = reads_assigned;
+
             // A step that chooses from a type without values is not enabled.
             let targets = interpreter.apply(&writes, self.state, &label.arguments)?;
             if targets.is_empty() {
-                return Ok(());
+                return if reads_assigned { Err(deferred_fault()) } else { Ok(()) };
             }
             let targets =
                 targets.into_iter().map(|target| interpreter.with_history(target, false)).try_collect()?;
@@ -226,7 +243,7 @@ impl<'a, 's> Steps<'a, 's> {
                 let Effect::OneOf(values) = effect else { return false };
                 values.iter().all(|value| value == interpreter.read(place, self.state))
             };
-            if is_cut && !has_large_argument && beyond.iter().all(changes_nothing) {
+            if is_cut && !has_large_argument && !reads_assigned && beyond.iter().all(changes_nothing) {
                 step.optional_targets = interpreter.apply(&within, self.state, &label.arguments)?;
             }
         }
@@ -245,27 +262,40 @@ impl<'a> Scope<'a, '_> {
         Ok(is_source && unless_fault(self.all_hold(transition.guard))? != Some(false))
     }
 
-    /// Returns the writes of a transition that is ready.
-    fn take(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<Vec<Write<'a>>> {
+    /// Runs a transition that is ready: first its block, and then its arrow.
+    fn take(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<Execution<'a>> {
         let is_enabled = self.all_hold(transition.guard)?;
         assert!(is_enabled, "the transition is ready");
 
-        let mut writes = Vec::new();
+        let mut execution = self.run_step(transition.block)?;
         if let Some(target) = transition.to {
             let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
-            store(place, Value::Symbol(target), &mut writes)?;
+            store(place, Value::Symbol(target), &mut execution.writes)?;
         }
-        self.run(transition.block, &mut writes)?;
-        Ok(writes)
+        Ok(execution)
     }
 
-    /// Appends the writes of a block. All its expressions read the state before the step.
+    /// Runs the outermost block of a step.
+    fn run_step(&mut self, block: Option<&'a Block>) -> Outcome<Execution<'a>> {
+        let mut writes = Vec::new();
+        self.run(block, &mut writes)?;
+        Ok(Execution { writes, reads_assigned: self.progress.has_read_assigned.get() })
+    }
+
+    /// Runs the statements of a block in order, and appends their writes. Outside the block, these are visible only
+    /// after the enclosing statement, so the iterations of a loop are simultaneous.
     fn run(&mut self, block: Option<&'a Block>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
-        let outer = self.bindings.len();
-        let mut statements = block.into_iter().flat_map(|block| &block.statements);
-        let outcome = statements.try_for_each(|statement| self.execute(&statement.kind, writes));
-        self.bindings.truncate(outer);
-        outcome
+        let outer_bindings = self.bindings.len();
+        let outer_writes = self.progress.writes.borrow().len();
+        for statement in block.into_iter().flat_map(|block| &block.statements) {
+            let earlier = writes.len();
+            self.execute(&statement.kind, writes)?;
+            self.progress.writes.borrow_mut().extend_from_slice(&writes[earlier..]);
+        }
+
+        self.bindings.truncate(outer_bindings);
+        self.progress.writes.borrow_mut().truncate(outer_writes);
+        Ok(())
     }
 
     fn execute(&mut self, statement: &'a StatementKind, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
@@ -280,45 +310,30 @@ impl<'a> Scope<'a, '_> {
                 Err(Halt::Fault) if self.interpreter.has_empty_type() && self.may_be_compound(&sides[0]) => {
                     Err(deferred_fault())
                 }
-                place => {
-                    let place = place?;
-                    self.note_assignment(&place, &sides[0], Some(&sides[1]))?;
-                    self.assign(place, &sides[1], writes)
-                }
+                place => self.assign(place?, &sides[1], writes),
             },
             StatementKind::Update(operator, sides) => {
                 let operand = self.value(&sides[1])?;
                 let inserts = *operator == Arithmetic::Add && operand != Value::Set(BTreeSet::new());
                 match self.place(&sides[0]) {
                     Err(Halt::Fault) if !inserts && self.may_be_compound(&sides[0]) => Err(deferred_fault()),
-                    place => {
-                        let place = place?;
-                        self.note_assignment(&place, &sides[0], None)?;
-                        self.update(place, *operator, operand, writes)
-                    }
+                    place => self.update(place?, *operator, operand, writes),
                 }
             }
             StatementKind::Assert(condition) => self.holds(condition)?.then_some(()).ok_or(Halt::Fault),
             StatementKind::Let(name, expression) => {
                 let value = Ok(self.value(expression)?);
-                self.bindings.push(Binding { name: text(name), value, role: Role::Let(expression) });
+                self.bindings.push(Binding { name: text(name), value, role: Role::Let });
                 Ok(())
             }
 
             StatementKind::If(branches, otherwise) => {
-                let outer = self.tested.len();
-                let mut chosen = otherwise.as_ref();
                 for (condition, block) in branches {
-                    self.tested.push(condition);
                     if self.holds(condition)? {
-                        chosen = Some(block);
-                        break;
+                        return self.run(Some(block), writes);
                     }
                 }
-
-                let outcome = self.run(chosen, writes);
-                self.tested.truncate(outer);
-                outcome
+                self.run(otherwise.as_ref(), writes)
             }
             StatementKind::For(binder, block) => {
                 self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
@@ -359,17 +374,17 @@ impl<'a> Scope<'a, '_> {
     ) -> Outcome<()> {
         let interpreter = self.interpreter;
         let source = self.array(source)?.ok_or_else(|| undefined("value of the array", target.name))?;
-        self.copied.push(target);
 
         let types = &interpreter.arrays[&target];
         for indices in tuples(types, interpreter.architecture.universe(MARGIN), &[])? {
             let place = interpreter.place(target, &indices)?;
-            let value = interpreter.read(&interpreter.place(source, &indices)?, self.state);
+            let value = self.current(&interpreter.place(source, &indices)?)?;
             let fits = types.iter().zip(&indices).all(|(ty, index)| interpreter.architecture.fits(ty, index));
-            if fits || value != interpreter.read(&place, self.state) {
-                store(place, value.clone(), writes)?;
+            if fits || value != *interpreter.read(&place, self.state) {
+                store(place, value, writes)?;
             }
         }
+        self.progress.copied.borrow_mut().push(target);
         Ok(())
     }
 
@@ -408,7 +423,7 @@ impl<'a> Scope<'a, '_> {
         writes: &mut Vec<Write<'a>>,
     ) -> Outcome<()> {
         let Type::Set(member) = &place.ty else {
-            let value = match self.interpreter.read(&place, self.state).clone() {
+            let value = match self.current(&place)? {
                 sequence @ Value::Sequence(_) => function("append", vec![sequence, operand])?,
                 number => arithmetic(operator, number, operand)?,
             };

@@ -132,7 +132,7 @@ fn a_case_needs_a_loop_unless_it_only_selects_parameters() {
          transition t (i) { A[j] := case | j = i : P | j = i : Q | _ : A[j] }",
         "action t(i, k: Proc) when i != k { i.A := i.B; k.A := Q;
              for j in Proc { j.F := if j == Turn then true else j.F; }
-             for x, y in Proc { x.M[y] := if x == i then false else y.M[x]; }
+             for j, y in Proc { j.M[y] := if j == i then false else y.M[j]; }
              X := if Y == P then Q else X; D := any; }
          action t_2(i: Proc) { for j in Proc { j.A := if j == i then P else j.B; } }
          action t_3(i: Proc) { for j in Proc { j.A := if j == i then P else if j == i then Q else j.A; } }",
@@ -162,7 +162,7 @@ fn reads_come_before_writes() {
          action chain(i: Proc) { i.A := Y; Y := if on then P else Q; X := Q; }
          action swap() { let X' = Y; Y := X; X := X'; }
          action cells(i, k: Proc) when i != k { let A' = k.A; k.A := i.A; i.A := A'; }
-         action arrays() { for j in Proc { j.A := j.B; } for j in Proc { j.B := j.A; } }
+         action arrays() { for j in Proc { let A' = j.B; let B' = j.A; j.A := A'; j.B := B'; } }
          action mixed(i: Proc) { let old = X; let X' = i.A; Y := old; for j in Proc { j.A := X; } X := X'; }",
     );
 }

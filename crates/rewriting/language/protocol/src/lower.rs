@@ -2,7 +2,7 @@
 //!
 //! 1. The crate `rules` lowers the rules to the architecture.
 //! 2. `declarations` builds the symbol tables, the `types` and the variables.
-//! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
+//! 3. `steps` lowers initial values, actions, transitions and properties, using `statement`, `stale` and `expression`.
 //!    Records, sets and sequences exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
 //!    `temporal` lowers the fairness declarations. [`history`] adds the variables for `longer`, and [`hints`] resolves `by`.
 //! 4. The module `lint` of this crate adds warnings.
@@ -31,11 +31,11 @@ mod places;
 mod sequences;
 mod sets;
 pub mod slice;
+mod stale;
 mod statement;
 mod steps;
 mod temporal;
 mod types;
-mod updates;
 mod value;
 
 use std::collections::BTreeMap;

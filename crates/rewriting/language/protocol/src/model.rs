@@ -173,7 +173,7 @@ pub struct Override {
 }
 
 /// An action. A transition `a -> b` without a port is the action whose first parameter is `self`, whose guard
-/// begins with a test of `state`, and whose block begins with `state := b`.
+/// begins with a test of `state`, and whose block ends with `state := b`.
 #[derive(Clone, Debug)]
 pub struct Action {
     /// The name of an action, or the arrow of a transition, as in `idle, done -> busy`.
@@ -295,7 +295,7 @@ impl Protocol {
 
     /// Whether every step is a transition that its arrow describes completely.
     pub fn has_only_arrows(&self) -> bool {
-        // The block begins with the assignment of the target. History variables add statements that are not written.
+        // The block assigns the target. History variables add statements that are not written.
         let is_bare = |arrow: &Arrow, body: &Body| {
             arrow.guard.is_none() && body.block.len() == usize::from(arrow.to.is_some())
         };

@@ -14,6 +14,7 @@ use paramcheck_test_support::random::Random;
 use crate::NetModel;
 
 pub mod arrays;
+pub mod blocks;
 pub mod combination;
 pub mod idioms;
 pub mod links;

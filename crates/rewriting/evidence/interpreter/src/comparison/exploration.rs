@@ -19,7 +19,8 @@ pub struct Exploration {
     pub states: usize,
     /// Whether every such state was evaluated.
     pub is_complete: bool,
-    /// The safety properties that some state violates. A state whose steps all exceed the bounds is no deadlock.
+    /// The safety properties that some state violates. A state whose steps all exceed the bounds is no deadlock. Blocks
+    /// run in order, and reading an assigned variable does not count as a runtime error.
     pub violated: BTreeSet<String>,
 }
 

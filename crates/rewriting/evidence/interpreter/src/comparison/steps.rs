@@ -63,9 +63,9 @@ impl<'a> Pair<'a> {
     /// Compares the steps from `state`, and returns their targets.
     pub(super) fn compare_steps(&self, state: &instance::State) -> Compared<Vec<instance::State>> {
         let source = self.decoder.state(state);
-        let Edges { required, optional } = self.written_edges(&source, &|_| true)?;
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
+        let Edges { required, optional } = self.written_edges(&source, &|_| true, &lowered)?;
 
         if let Some(edge) = required.difference(&lowered).next() {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
@@ -85,7 +85,9 @@ impl<'a> Pair<'a> {
     pub(super) fn confirm_step(&self, state: &instance::State, step: &semantics::Step) -> Compared {
         let edge = self.lowered_edge(&self.decoder.state(state), step);
         let source = self.decoder.state(&self.lowered.spread(state));
-        let Edges { required, optional } = self.written_edges(&source, &|label| edge.may_have(label))?;
+        let lowered = BTreeSet::from([edge.clone()]);
+        let Edges { required, optional } =
+            self.written_edges(&source, &|label| edge.may_have(label), &lowered)?;
         if required.contains(&edge) || optional.contains(&edge) {
             return Ok(());
         }
@@ -113,29 +115,28 @@ impl<'a> Pair<'a> {
 
         let source = self.decoder.state(state);
         if self.holds(protocol.passive.cut.as_ref(), state)?
-            && !self.written.has_step(&source, |step| step.exceeds_bounds || step.targets.is_none())?
+            && !self.written.has_step(&source, |step| step.exceeds_bounds || step.may_fail())?
         {
             return Err(self.mismatch("cuts a step that does not exist", state));
         }
         if !self.is_open(state)?
-            && self
-                .written
-                .steps(&source, MARGIN)?
-                .iter()
-                .any(|step| step.exceeds_bounds && step.targets.is_some())
+            && self.written.steps(&source, MARGIN)?.iter().any(|step| step.exceeds_bounds && !step.may_fail())
         {
             return Err(self.mismatch("overlooks a step beyond the bounds", state));
         }
         Ok(())
     }
 
+    /// Returns the steps of the text. One that reads what it has assigned may fail instead, if it does so in `lowered`.
     fn written_edges(
         &self,
         source: &State<'a>,
         is_wanted: &dyn Fn(&Label<'a>) -> bool,
+        lowered: &BTreeSet<Edge<'a>>,
     ) -> Compared<Edges<'a>> {
         let mut edges = Edges::default();
-        for Step { label, targets, optional_targets, .. } in self.written.steps_among(source, 0, is_wanted)? {
+        for step in self.written.steps_among(source, 0, is_wanted)? {
+            let Step { label, targets, optional_targets, reads_assigned, .. } = step;
             let edge = Edge {
                 action: label.action,
                 arguments: flat_arguments(&label).collect(),
@@ -145,7 +146,12 @@ impl<'a> Pair<'a> {
             };
             let outcomes = targets.map_or(vec![None], |targets| targets.into_iter().map(Some).collect());
             let leading_to = |target| Edge { target, ..edge.clone() }.canonical();
-            edges.required.extend(outcomes.into_iter().map(leading_to));
+            if reads_assigned && lowered.contains(&leading_to(None)) {
+                // The runtime error may also be that of another transition with the same label.
+                edges.optional.extend(outcomes.into_iter().chain([None]).map(leading_to));
+            } else {
+                edges.required.extend(outcomes.into_iter().map(leading_to));
+            }
             edges.optional.extend(optional_targets.into_iter().map(Some).map(leading_to));
         }
         Ok(edges)

@@ -1,7 +1,7 @@
 //! Translates transitions to actions.
 //!
-//! The updates of a transition are simultaneous. So are the statements of a block, but a block must not read a
-//! variable after assigning it. The updates are therefore sorted, and `let` breaks the cycles.
+//! The updates of a transition are simultaneous, but a block must not read a variable after assigning it. The updates
+//! are therefore sorted, and `let` breaks the cycles. Arrays that depend on each other are assigned in one loop.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::arithmetic::Sums;
 use super::formula::{Local, Scope, Typed, within_limit};
-use super::{Global, Sort, Translation, Translator};
+use super::{Global, Sort, Translation, Translator, declared_twice};
 use crate::build::{self, ident};
 use crate::syntax::{Access, Arm, Term, Transition, Update, Value};
 use crate::{invalid, too_large};
@@ -67,8 +67,9 @@ impl<'a> Translator<'a> {
                 kind: StatementKind::Let(name, expression),
             });
         }
+        let mut loop_names = Vec::new();
         for update in updates {
-            assignments.extend(self.update(&mut scope, update)?);
+            assignments.extend(self.update(&mut scope, update, &mut loop_names)?);
         }
         statements.extend(sorted(assignments));
         let Some(sums) = scope.sums else { unreachable!("a transition collects its sums") };
@@ -85,7 +86,13 @@ impl<'a> Translator<'a> {
         Ok(Behavior { parameters, guard, block })
     }
 
-    fn update(&mut self, scope: &mut Scope<'a>, update: &'a Update) -> Translation<Vec<Assignment<'a>>> {
+    /// Translates an update. All loops of a transition take their names from `loop_names`, so that they can be merged.
+    fn update(
+        &mut self,
+        scope: &mut Scope<'a>,
+        update: &'a Update,
+        loop_names: &mut Vec<String>,
+    ) -> Translation<Vec<Assignment<'a>>> {
         let Access { name, indices, .. } = &update.target;
         let (arms, default) = match &update.value {
             Value::Any => return Ok(vec![self.assignment(scope, update, &[], None)?]),
@@ -112,7 +119,19 @@ impl<'a> Translator<'a> {
                 assignments.push(self.assignment(scope, update, &[], Some(&arm.value))?);
             }
         } else {
-            let rounds = self.bind_all(scope, indices, std::iter::repeat(Sort::PROC))?;
+            if let Some(repeated) = indices.iter().duplicates_by(|index| &index.text).next() {
+                return Err(declared_twice(repeated));
+            }
+            let mut rounds = Vec::new();
+            for (position, index) in indices.iter().enumerate() {
+                match loop_names.get(position).cloned() {
+                    Some(translated) => {
+                        scope.locals.push(Local { written: &index.text, translated, sort: Sort::PROC })
+                    }
+                    None => loop_names.push(self.bind(scope, &index.text, Sort::PROC, index.span)?.text),
+                }
+                rounds.push(ident(loop_names[position].clone(), index.span));
+            }
             assignments.push(Assignment { rounds, ..self.assignment(scope, update, arms, default)? });
         }
         scope.locals.truncate(outer);
@@ -209,10 +228,11 @@ fn sorted(mut assignments: Vec<Assignment<'_>>) -> Vec<Statement> {
         assignment.reads.retain(|variable| readers.contains_key(variable));
         assignment.reads.iter().for_each(|variable| *readers.entry(variable).or_default() += 1);
     }
+
     let mut lets = Vec::new();
     let mut statements = Vec::new();
     let mut names = FxHashSet::default();
-    while !assignments.is_empty() {
+    loop {
         let is_ready = |assignment: &Assignment<'_>| {
             readers[assignment.variable] == usize::from(assignment.reads.contains(assignment.variable))
         };
@@ -220,36 +240,63 @@ fn sorted(mut assignments: Vec<Assignment<'_>>) -> Vec<Statement> {
         let single = assignments
             .iter()
             .position(|assignment| assignment.rounds.is_empty() && !assignment.reads.is_empty());
-        // In a cycle of loops, any loop may come first: the others name its elements by their own indices.
-        let at = ready
-            .or(single)
-            .or(assignments.iter().position(|assignment| !assignment.rounds.is_empty()))
-            .unwrap_or(0);
-        let assignment = &mut assignments[at];
-        std::mem::take(&mut assignment.reads)
-            .into_iter()
-            .for_each(|variable| *readers.entry(variable).or_default() -= 1);
-        if ready.is_none() && single.is_some() {
-            for read in std::iter::once(&mut assignment.value).chain(&mut assignment.condition) {
-                let mut name = format!("{}'", assignment.variable);
-                while !names.insert(name.clone()) {
-                    name.push('\'');
-                }
-                let value = std::mem::replace(read, build::name(&name, assignment.span));
-                lets.push(Statement {
-                    kind: StatementKind::Let(ident(name, assignment.span), value),
-                    span: assignment.span,
-                });
-            }
-        } else {
+        let Some(at) = ready.or(single) else { break };
+
+        for variable in std::mem::take(&mut assignments[at].reads) {
+            *readers.entry(variable).or_default() -= 1;
+        }
+        if ready.is_some() {
             statements.push(assignments.remove(at).into_statement());
+        } else {
+            lets.extend(assignments[at].name_operands(&mut names));
         }
     }
+
     lets.extend(statements);
+    lets.extend(merged(assignments, &mut names));
     lets
 }
 
+/// Returns one nest of loops for all `assignments`. Each iteration reads before it assigns, and does not see the others.
+fn merged(assignments: Vec<Assignment<'_>>, names: &mut FxHashSet<String>) -> Vec<Statement> {
+    let (mut here, mut inner): (Vec<_>, Vec<_>) =
+        assignments.into_iter().partition(|assignment| assignment.rounds.is_empty());
+
+    let mut statements = Vec::new();
+    for assignment in here.iter_mut().filter(|assignment| !assignment.reads.is_empty()) {
+        statements.extend(assignment.name_operands(names));
+    }
+
+    if let Some(first) = inner.first() {
+        let span = first.span;
+        let binder = build::processes(vec![first.rounds[0].clone()]);
+        for assignment in &mut inner {
+            assignment.rounds.remove(0);
+        }
+        let body = Block { statements: merged(inner, names), span };
+        statements.push(Statement { kind: StatementKind::For(binder, body), span });
+    }
+
+    statements.extend(here.into_iter().map(Assignment::into_statement));
+    statements
+}
+
 impl Assignment<'_> {
+    /// Replaces the value and the condition by new `names`, and returns the statements that bind these.
+    fn name_operands(&mut self, names: &mut FxHashSet<String>) -> Vec<Statement> {
+        let span = self.span;
+        let mut lets = Vec::new();
+        for operand in std::iter::once(&mut self.value).chain(&mut self.condition) {
+            let mut name = format!("{}'", self.variable);
+            while !names.insert(name.clone()) {
+                name.push('\'');
+            }
+            let value = std::mem::replace(operand, build::name(&name, span));
+            lets.push(Statement { kind: StatementKind::Let(ident(name, span), value), span });
+        }
+        lets
+    }
+
     fn into_statement(self) -> Statement {
         let Assignment { target, value, condition, rounds, span, .. } = self;
         let block = |kind| Block { statements: vec![Statement { kind, span }], span };

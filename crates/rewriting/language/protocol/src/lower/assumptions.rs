@@ -301,7 +301,7 @@ impl Rows<'_> {
     fn fix(&self, variable: VariableId, rows: &mut Vec<Inequality>) -> Lowering<Option<Expr>> {
         let Variable { name, ty, span, .. } = self.protocol.variables[variable].clone();
         let Some(value) = self.protocol.names.constants.fixed_parameter(&name) else { return Ok(None) };
-        let read = Expr::read(Place { variable, owner: None, indices: Vec::new(), span }, ty);
+        let read = Expr::read(Place { variable, owner: None, indices: Vec::new(), time: 0, span }, ty);
         let condition = Expr::compare(
             read,
             Comparison::Equal,

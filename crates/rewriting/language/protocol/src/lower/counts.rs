@@ -15,7 +15,7 @@ use super::value::Value;
 use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Place, Quantifier, Type};
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Quantifier, Type};
 
 /// Returns the number of combinations of values of `locals` that satisfy `condition`.
 fn sum(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
@@ -206,14 +206,7 @@ impl Scope<'_> {
         let Some(states) = &protocol.states[owner] else { unreachable!("the state has a name") };
         let local = self.fresh("component".to_owned(), Domain::Component(owner).into());
         let ty = &protocol.variables[states.variable].ty;
-        let place = Place {
-            variable: states.variable,
-            owner: Some(Box::new(Expr::local(&local, span))),
-            indices: Vec::new(),
-            span,
-        };
-        // The count reads the state of every component.
-        self.check_unwritten(&Place { owner: None, ..place.clone() })?;
+        let place = self.place(states.variable, Some(Box::new(Expr::local(&local, span))), span);
         let current = Expr::read(place, ty.clone());
         sum(
             vec![local],

@@ -10,7 +10,7 @@
 //! `unobserved` encodes them again, without the variables that cannot affect a property.
 
 mod beyond;
-mod confinement;
+pub(super) mod confinement;
 mod facts;
 mod faults;
 mod numbers;

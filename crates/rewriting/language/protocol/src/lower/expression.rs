@@ -16,7 +16,6 @@ use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sequences::FUNCTIONS;
 use super::types::resolve_optional;
-use super::updates::{Mentions, Written};
 use super::value::{Measure, Value};
 use super::{did_you_mean, history};
 use crate::codes;
@@ -96,16 +95,8 @@ pub(super) struct Scope<'a> {
     /// The type of `self`, inside a component. Then local 0 is `self`.
     pub(super) owner: Option<TypeId>,
     pub(super) bindings: Vec<Binding>,
-    /// The places that the block has assigned so far.
-    pub(super) written: Vec<Written>,
-    /// The variables of the updates among these assignments.
-    pub(super) updated: Vec<VariableId>,
-    /// The paths in the conditions of the enclosing `if` statements, as they are written.
-    pub(super) tested: Vec<String>,
-    /// The `let` names in scope, with the mentions in their values.
-    pub(super) lets: Vec<(String, Mentions)>,
-    /// The pairs of expressions that differ, according to the guard and the enclosing conditions.
-    pub(super) distinct: Vec<[Expr; 2]>,
+    /// The variable of each assignment so far, in the order of the text.
+    pub(super) assigned: Vec<VariableId>,
     /// The names that `let` has bound to a number that may be negative.
     pub(super) signed: Vec<LocalId>,
     /// The name of the safety property that is being lowered.
@@ -128,11 +119,7 @@ impl<'a> Scope<'a> {
             context: Context::Step,
             owner: None,
             bindings: Vec::new(),
-            written: Vec::new(),
-            updated: Vec::new(),
-            tested: Vec::new(),
-            lets: Vec::new(),
-            distinct: Vec::new(),
+            assigned: Vec::new(),
             signed: Vec::new(),
             property: None,
             warnings: Vec::new(),

@@ -143,7 +143,7 @@ impl Scope<'_> {
     }
 
     /// Replaces local names by their `values`. It renames every binder, so no name is captured.
-    fn substitute(
+    pub(super) fn substitute(
         &mut self,
         expression: &mut Expr,
         values: &mut FxHashMap<LocalId, Expr>,

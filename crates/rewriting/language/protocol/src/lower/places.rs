@@ -15,7 +15,6 @@ use super::expression::{Context, Lowering, PRIME_HELP, Scope};
 use super::sequences::{self, Sequence, cell_place};
 use super::sets::{Form, Set, loops};
 use super::types::nat;
-use super::updates::Written;
 use super::value::{Measure, Value, record_field};
 use crate::codes;
 use crate::model::names::Global;
@@ -67,6 +66,11 @@ enum Path<'a> {
 }
 
 impl<'a> Scope<'a> {
+    /// Returns the place of a variable, without indices, at the current position of the text.
+    pub(super) fn place(&self, variable: VariableId, owner: Option<Box<Expr>>, span: Span) -> Place {
+        Place { variable, owner, indices: Vec::new(), time: self.assigned.len(), span }
+    }
+
     /// Lowers a path that is read.
     pub(super) fn read(&mut self, expression: &Expression) -> Lowering<Value> {
         let path = self.path(expression)?;
@@ -104,7 +108,7 @@ impl<'a> Scope<'a> {
             _ => return Ok(None),
         };
 
-        let place = Place { variable, owner, indices: Vec::new(), span };
+        let place = self.place(variable, owner, span);
         self.check_access(&place, protocol.dimensions(variable))?;
         Ok(is_array(&variable).then_some(place))
     }
@@ -131,10 +135,9 @@ impl<'a> Scope<'a> {
         let mut statements = Vec::new();
         for (Target { first: array, .. }, leaf) in target.leaves().into_iter().zip_eq(value.leaves(target.ty))
         {
-            self.check_changed_once(&array)?;
             let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
             statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
-            self.written.push(Written::new(array, None));
+            self.count_assignment(&array)?;
         }
         Ok(statements)
     }
@@ -148,7 +151,6 @@ impl<'a> Scope<'a> {
         let mut leaves = Vec::new();
         for Target { first: place, ty } in target.leaves() {
             let span = place.span;
-            self.check_unwritten(&place)?;
             if !leaves.is_empty() {
                 self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
             }
@@ -162,9 +164,6 @@ impl<'a> Scope<'a> {
                 DataType::Scalar(ty) => Expr::read(place, ty).into(),
                 DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
                 DataType::Sequence(element) => {
-                    for &variable in &self.elements(&place).cells {
-                        self.check_unwritten(&Place { variable, ..place.clone() })?;
-                    }
                     Sequence { element, form: sequences::Form::Stored(place) }.into()
                 }
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
@@ -213,7 +212,7 @@ impl<'a> Scope<'a> {
             _ => return Err(not_a_variable(base.span)),
         };
 
-        let place = Place { variable, owner, indices: Vec::new(), span };
+        let place = self.place(variable, owner, span);
         if may_be_element && self.protocol.dimensions(variable) == 0 {
             let whole = self.indexed(place.clone(), &[])?;
             if let Some(element) = self.select_element(Path::Stored(whole), indices, span)? {
@@ -232,7 +231,6 @@ impl<'a> Scope<'a> {
     ) -> Lowering<Option<Path<'a>>> {
         match prefix {
             Path::Stored(Target { first: length, ty: DataType::Sequence(_) }) => {
-                self.check_unwritten(&length)?;
                 let position = self.written_position(indices, span)?;
                 let position =
                     self.checked_position(&sequences::Form::Stored(length.clone()), position, span)?;

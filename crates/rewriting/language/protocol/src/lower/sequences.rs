@@ -12,14 +12,14 @@ use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope, check_arity};
 use super::numbers::{at_least, conditional, plus};
-use super::statement::is_same_place;
 use super::types::{check_element, nat};
 use super::value::{Measure, Value};
 use crate::codes;
 use crate::model::notation::{DataType, Elements};
 use crate::model::passive::Natural;
 use crate::model::{
-    Domain, Expr, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, build,
+    Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, build,
+    is_same,
 };
 
 /// The built-in functions. A definition or a link of the same name takes precedence.
@@ -109,6 +109,14 @@ pub(super) fn cell_place(length: &Place, variable: VariableId, position: Expr) -
     let mut place = Place { variable, ..length.clone() };
     place.indices.push(position);
     place
+}
+
+/// Returns the number in a result of [`Scope::provided`], such as a checked position. It is `None` for other expressions.
+pub(super) fn unchecked_position<'e>(protocol: &Protocol, checked: &'e Expr) -> Option<&'e Expr> {
+    let ExprKind::If(parts) = &checked.kind else { return None };
+    let [_, position, otherwise] = &**parts;
+    let natural = protocol.natural(&position.ty)?;
+    (otherwise.kind.variable() == Some(natural.up)).then_some(position)
 }
 
 impl<'a> Scope<'a> {
@@ -215,8 +223,7 @@ impl<'a> Scope<'a> {
             .natural(&number.ty)
             .unwrap_or_else(|| unreachable!("positions are natural numbers"));
         let none = Expr::constant(NONE, Type { is_optional: true, ..number.ty.clone() }, span);
-        let place =
-            Place { variable: variable(natural), owner: Some(Box::new(none)), indices: Vec::new(), span };
+        let place = self.place(variable(natural), Some(Box::new(none)), span);
         let fault = Expr::read(place, number.ty.clone());
         conditional(test, number, fault)
     }
@@ -433,12 +440,14 @@ impl<'a> Scope<'a> {
         Ok(Some(Statement::For(local, vec![Statement::If(is_used, copying, clearing)])))
     }
 
-    /// Whether `source` is the variable `target`, and no earlier assignment of the step can have changed it.
+    /// Whether `source` is the variable `target`, which the block has not assigned since `source` was written.
     fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
+        let Form::Stored(source) = source else { return false };
         let cells = &self.elements(target).cells;
-        let mut earlier = self.written_places();
-        matches!(source, Form::Stored(place) if is_same_place(place, target))
-            && earlier.all(|place| place.variable != target.variable && !cells.contains(&place.variable))
+        let mut since = self.assigned[source.time..].iter();
+        source.variable == target.variable
+            && source.operands().zip_eq(target.operands()).all(|(left, right)| is_same(left, right, &[]))
+            && since.all(|variable| *variable != target.variable && !cells.contains(variable))
     }
 
     fn store_element(
@@ -473,36 +482,5 @@ impl<'a> Scope<'a> {
             vec![Statement::Fail(place.span, "the stored element is none")],
             Vec::new(),
         )))
-    }
-
-    /// Rejects an assignment to a sequence, or to one of its cells, that would undo or mix with an earlier one.
-    pub(super) fn check_changed_once(&self, place: &Place) -> Lowering<()> {
-        let earlier = if let Some(cells) = self.protocol.cells(place.variable) {
-            self.written_places().find(|other| {
-                (other.variable == place.variable || cells.contains(&other.variable))
-                    && is_same_place(other, &Place { variable: other.variable, ..place.clone() })
-            })
-        } else if let Some(length) = self.protocol.length_of(place.variable) {
-            self.written_places().find(|other| other.variable == length)
-        } else {
-            None
-        };
-
-        let Some(earlier) = earlier else { return Ok(()) };
-        let error = Diagnostic::new(
-            &codes::READ_AFTER_WRITE,
-            "the step changes this sequence twice",
-            place.span,
-            "changed again here",
-        );
-        let is_replaced_twice = self.protocol.cells(place.variable).is_some()
-            && self.written_places().any(|other| other.variable == place.variable);
-        let help = if is_replaced_twice {
-            "combine the changes, as in `s := append(tail(s), x);`"
-        } else {
-            "a step assigns either elements or the whole sequence; to remove an inner element, mark it as in \
-             `s[i].lost := true;`, and let another step drop a marked head"
-        };
-        Err(error.label(earlier.span, "first changed here").help(help))
     }
 }

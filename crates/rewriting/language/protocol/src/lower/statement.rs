@@ -1,4 +1,4 @@
-//! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
+//! Lowers blocks, and rejects a loop whose result would depend on the order of its iterations.
 
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
@@ -10,33 +10,27 @@ use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
-use super::updates::{Enclosure, Written, paths};
 use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::passive::NO_ELEMENT;
 use crate::model::{
-    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build, is_same,
+    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
 };
 
-/// The maximum number of assignments on one path through a block.
+/// The maximum number of assignments in a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
 
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
-        let outer_lets = self.lets.len();
-        let earlier = self.written.len();
         let mut statements = Vec::new();
-        let last_assertion = block.statements.iter().rposition(|statement| has_assertion(&statement.kind));
-        for (position, statement) in block.statements.iter().enumerate() {
+        for statement in &block.statements {
             statements.extend(match &statement.kind {
                 StatementKind::Assign(sides) => self.assignment(None, sides),
                 StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
                 StatementKind::Assert(condition) => self.assertion(condition, statement.span),
-                StatementKind::Let(name, value) => {
-                    self.let_statement(name, value, Some(position) < last_assertion)
-                }
+                StatementKind::Let(name, value) => self.let_statement(name, value),
                 StatementKind::If(branches, otherwise) => {
                     self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
                 }
@@ -44,39 +38,16 @@ impl<'a> Scope<'a> {
             }?);
         }
         self.bindings.truncate(count);
-        self.lets.truncate(outer_lets);
-
-        let lets = statements.iter().filter(|statement| matches!(statement, Statement::Let(..)));
-        self.enclose(earlier, Enclosure::Lets(lets.cloned().collect()));
         Ok(statements)
     }
 
     fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
         let condition = self.condition(written)?;
-        self.check_asserted(&condition, written.span)?;
         Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span, "the condition is false")])])
     }
 
-    /// Checks an expression that an `assert` may depend on. It must not read any element of a variable that the block has
-    /// assigned: after `p.inside := true`, a count of `j.inside` would miss `p`, and the assertion would be proved for a
-    /// state that the user did not mean.
-    fn check_asserted(&self, expression: &Expr, span: Span) -> Lowering<()> {
-        let mut variables = Vec::new();
-        expression.visit(&mut |part| variables.extend(part.kind.variable()));
-        variables.into_iter().try_for_each(|variable| {
-            let whole = Place { variable, owner: None, indices: Vec::new(), span };
-            let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
-            self.check_read(&whole, || help.to_owned())
-        })
-    }
-
     /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.
-    fn let_statement(
-        &mut self,
-        name: &Ident,
-        written: &Expression,
-        precedes_assertion: bool,
-    ) -> Lowering<Vec<Statement>> {
+    fn let_statement(&mut self, name: &Ident, written: &Expression) -> Lowering<Vec<Statement>> {
         let value = self.operand(written)?;
         let ty = value.ty();
         let mut statements = Vec::new();
@@ -84,9 +55,6 @@ impl<'a> Scope<'a> {
         for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
             match leaf.clone() {
                 Value::Scalar(expression) => {
-                    if precedes_assertion {
-                        self.check_asserted(&expression, written.span)?;
-                    }
                     let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
                     leaves.push(Expr::local(&local, name.span).into());
                     if self.may_be_negative(&expression) {
@@ -106,7 +74,6 @@ impl<'a> Scope<'a> {
             }
         }
 
-        self.lets.push((name.text.clone(), self.mentions(written)));
         self.bind_value(name, Value::assembled(&ty, leaves), Origin::Let)?;
         Ok(statements)
     }
@@ -114,24 +81,14 @@ impl<'a> Scope<'a> {
     fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
         let bound = self.binder(binder, "a loop")?;
-        if block_has_assertion(body) {
-            for is_included in bound.iter().filter_map(|(_, is_included)| is_included.as_ref()) {
-                self.check_asserted(is_included, is_included.span)?;
-            }
-        }
-
-        let earlier = self.written.len();
-        let earlier_updates = self.updated.len();
-        let filters: Vec<_> = bound.iter().filter_map(|(_, is_included)| is_included.as_ref()).collect();
-        let mut body = self.block_under(&filters, body)?;
+        let mut body = self.block(body)?;
         self.bindings.truncate(count);
+
         for (local, is_included) in bound.into_iter().rev() {
-            check_rounds(self.protocol, &local, &body, &self.updated[earlier_updates..])?;
+            check_rounds(self.protocol, &local, &body)?;
             if let Some(is_included) = is_included {
-                self.enclose(earlier, Enclosure::If(is_included.clone()));
                 body = vec![Statement::If(is_included, body, Vec::new())];
             }
-            self.enclose(earlier, Enclosure::For(local.clone()));
             body = vec![Statement::For(local, body)];
         }
         Ok(body)
@@ -144,26 +101,12 @@ impl<'a> Scope<'a> {
     ) -> Lowering<Statement> {
         let [(tested, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
         let condition = self.condition(tested)?;
-        if guards_assertion(branches, otherwise) {
-            self.check_asserted(&condition, tested.span)?;
-        }
-        let outer_tests = self.tested.len();
-        self.tested.extend(paths(tested));
-
-        let count = self.written.len();
-        let then = self.block_under(&[&condition], then)?;
-        self.enclose(count, Enclosure::If(condition.clone()));
-
-        // One branch does not see the assignments of the other.
-        let written = self.written.split_off(count);
+        let then = self.block(then)?;
         let otherwise = match (rest, otherwise) {
             ([], None) => Vec::new(),
             ([], Some(block)) => self.block(block)?,
             _ => vec![self.conditional(rest, otherwise)?],
         };
-        self.enclose(count, Enclosure::If(condition.clone().negated()));
-        self.written.extend(written);
-        self.tested.truncate(outer_tests);
         Ok(Statement::If(condition, then, otherwise))
     }
 
@@ -182,7 +125,6 @@ impl<'a> Scope<'a> {
 
         let target = self.target(&sides[0])?;
         self.check_assignable(&target.first)?;
-        target.leaves().iter().try_for_each(|leaf| self.check_changed_once(&leaf.first))?;
 
         // The test of a position becomes a statement, so that the position can be the name of a loop.
         let mut unchecked = target.clone();
@@ -200,30 +142,27 @@ impl<'a> Scope<'a> {
             None => self.assign(&unchecked, &sides[1])?,
             Some(operator) => self.update(&unchecked, operator, sides)?,
         };
-        let is_update = match operator {
-            Some(_) => !matches!(target.ty, DataType::Set(_)),
-            None => self.is_update(sides),
-        };
-        let spelling = self.spelling(&sides[0]);
-        if is_update {
-            statements.extend(self.lost_update_tests(&unchecked, &spelling)?);
-            self.updated.extend(target.leaves().iter().map(|leaf| leaf.first.variable));
-        }
         if let Some(test) = has_position {
             statements =
                 vec![Statement::If(test, statements, vec![Statement::Fail(target.first.span, NO_ELEMENT)])];
         }
 
-        if self.written.len() >= MAX_ASSIGNMENTS {
-            return Err(too_large(
-                format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
-                target.first.span,
-            ));
-        }
         for leaf in target.leaves() {
-            self.written.push(Written::new(leaf.first, Some(spelling.clone())));
+            self.count_assignment(&leaf.first)?;
         }
         Ok(statements)
+    }
+
+    /// Records an assignment whose paths have all been lowered, so that later ones have a later [time](Place::time).
+    pub(super) fn count_assignment(&mut self, target: &Place) -> Lowering<()> {
+        if self.assigned.len() == MAX_ASSIGNMENTS {
+            return Err(too_large(
+                format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
+                target.span,
+            ));
+        }
+        self.assigned.push(target.variable);
+        Ok(())
     }
 
     fn check_assignable(&self, place: &Place) -> Lowering<()> {
@@ -337,54 +276,6 @@ impl<'a> Scope<'a> {
             &source,
         )
     }
-
-    /// Rejects a read of `place` if the block has already assigned it.
-    pub(super) fn check_unwritten(&self, place: &Place) -> Lowering<()> {
-        let name = &self.protocol.variables[place.variable].name;
-        let help = || {
-            format!(
-                "a step reads only the state before it; name the old or the new value above the assignment, as in \
-             `let {}' = …;`",
-                name.replace("[]", "").replace('.', "_")
-            )
-        };
-        self.check_read(place, help)
-    }
-
-    /// Rejects a read of `place` with this `help` if the block has assigned it.
-    fn check_read(&self, place: &Place, help: impl FnOnce() -> String) -> Lowering<()> {
-        let Some(written) = self.written_places().find(|written| is_same_place(written, place)) else {
-            return Ok(());
-        };
-
-        let message =
-            format!("`{}` is read after it is assigned", self.protocol.variables[place.variable].name);
-        let error = Diagnostic::new(&codes::READ_AFTER_WRITE, message, place.span, "read here");
-        Err(error.label(written.span, "assigned here").help(help()))
-    }
-}
-
-fn has_assertion(statement: &StatementKind) -> bool {
-    match statement {
-        StatementKind::Assert(_) => true,
-        StatementKind::If(branches, otherwise) => guards_assertion(branches, otherwise.as_ref()),
-        StatementKind::For(_, body) => block_has_assertion(body),
-        StatementKind::Assign(_) | StatementKind::Update(..) | StatementKind::Let(..) => false,
-    }
-}
-
-fn block_has_assertion(block: &Block) -> bool {
-    block.statements.iter().any(|statement| has_assertion(&statement.kind))
-}
-
-fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>) -> bool {
-    branches.iter().map(|(_, block)| block).chain(otherwise).any(block_has_assertion)
-}
-
-/// Whether two places are written in the same way, as far as both have operands.
-pub(super) fn is_same_place(left: &Place, right: &Place) -> bool {
-    left.variable == right.variable
-        && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
 }
 
 /// Whether `body` only inserts into the set `variable`, or only removes from it, so that its changes commute.
@@ -403,14 +294,7 @@ fn is_monotone(variable: VariableId, body: &[Statement]) -> bool {
 }
 
 /// Checks that the order of the rounds of the loop over `local` does not matter.
-///
-/// Rounds cannot share a set that is among the `updated` variables: their order would decide whether an update is lost.
-fn check_rounds(
-    protocol: &Protocol,
-    local: &Local,
-    body: &[Statement],
-    updated: &[VariableId],
-) -> Lowering<()> {
+fn check_rounds(protocol: &Protocol, local: &Local, body: &[Statement]) -> Lowering<()> {
     // A place is known by its variable and by the local names among its owner and its indices.
     let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
     let mut shared = None;
@@ -422,9 +306,7 @@ fn check_rounds(
             assigned.push(access.clone());
             let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
             let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &access.1, other))
-                || protocol.is_set(place.variable)
-                    && !updated.contains(&place.variable)
-                    && is_monotone(place.variable, body);
+                || protocol.is_set(place.variable) && is_monotone(place.variable, body);
             if !commutes {
                 shared = shared.or(Some(place.span));
             }

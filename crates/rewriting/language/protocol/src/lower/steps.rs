@@ -23,13 +23,13 @@ use super::places::known_field;
 use super::sequences;
 use super::types::{check_bindable, resolve_optional};
 use super::value::{Value, field_values};
-use super::{did_you_mean, history, items};
+use super::{did_you_mean, history, items, stale};
 use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
-    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, Place, PortTransition, Protocol,
-    Safety, SafetyKind, Statement, States, Type, VariableId,
+    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, PortTransition, Protocol, Safety,
+    SafetyKind, Statement, States, Type, VariableId,
 };
 
 /// The maximum number of states that a hint lists.
@@ -507,9 +507,9 @@ impl<'a> Lowerer<'a> {
             Some(guard) => self.scope.condition(guard)?,
             None => Expr::constant(1, Type::BOOL, span),
         };
-        let block =
-            behavior.block.as_ref().map(|block| self.scope.block_under(&[&guard], block)).transpose()?;
-        Ok(Body { guard, block: block.unwrap_or_default() })
+        let Some(written) = &behavior.block else { return Ok(Body { guard, block: Vec::new() }) };
+        let block = self.scope.block(written)?;
+        Ok(Body { block: stale::with_tests(&mut self.scope, &guard, &block)?, guard })
     }
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
@@ -534,8 +534,7 @@ impl<'a> Lowerer<'a> {
         let declarations = self.scope.protocol;
         let ty = &declarations.variables[states.variable].ty;
         let component = Expr::local(&locals[0], span);
-        let place =
-            Place { variable: states.variable, owner: Some(Box::new(component)), indices: Vec::new(), span };
+        let place = self.scope.place(states.variable, Some(Box::new(component)), span);
         let value = |state: StateId| {
             Expr::constant(
                 states.values[state],
@@ -546,7 +545,7 @@ impl<'a> Lowerer<'a> {
         let current = Expr::read(place.clone(), ty.clone());
         let is_in = |state: &StateId| Expr::compare(current.clone(), Comparison::Equal, value(*state), span);
         let is_source = Expr::any(from.iter().map(is_in).collect(), span);
-        block.splice(0..0, to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
+        block.extend(to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
         let body = Body { guard: Expr::all(vec![is_source, guard], span), block };
 
         let guard = behavior.guard.as_ref().map(|guard| guard.span);

@@ -95,7 +95,7 @@ pub fn values(names: &[Local]) -> Vec<Expr> {
 /// Returns the place of a variable with these [operands](Place::operands).
 pub fn place(protocol: &Protocol, variable: VariableId, mut operands: Vec<Expr>) -> Place {
     let owner = protocol.variables[variable].owner.map(|_| Box::new(operands.remove(0)));
-    Place { variable, owner, indices: operands, span: Span::default() }
+    Place { variable, owner, indices: operands, time: 0, span: Span::default() }
 }
 
 /// Returns the value of a variable with these [operands](Place::operands).

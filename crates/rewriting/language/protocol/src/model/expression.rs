@@ -224,6 +224,9 @@ pub struct Place {
     pub owner: Option<Box<Expr>>,
     /// One index for each dimension of the variable.
     pub indices: Vec<Expr>,
+    /// The number of assignments before the path in the text of its block. It serves only to exclude stale reads
+    /// during lowering, which may evaluate the path later than it is written.
+    pub time: usize,
     /// The position in the text.
     pub span: Span,
 }

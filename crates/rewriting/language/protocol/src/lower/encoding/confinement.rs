@@ -72,6 +72,11 @@ pub(super) fn check_block(protocol: &Protocol, block: &[Statement], span: Span) 
     Ok(())
 }
 
+/// Whether the ideal `condition` is false for all values of `name` that an instance lacks.
+pub(in crate::lower) fn confines(protocol: &Protocol, condition: &Expr, name: &Local) -> bool {
+    !protocol.is_passive(&name.ty) || Beyond::new(protocol, name.id, &[]).is_always(condition, 0)
+}
+
 /// Returns the error for a name that is not confined. `what` binds it.
 fn unconfined(protocol: &Protocol, local: &Local, what: &str, span: Span) -> Diagnostic {
     if !local.name.starts_with(POSITION) {

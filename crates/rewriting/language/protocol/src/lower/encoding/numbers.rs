@@ -58,7 +58,7 @@ impl Encoder<'_> {
     }
 
     fn follow(&self, variable: VariableId, owner: Option<Expr>, span: Span) -> Expr {
-        let place = Place { variable, owner: owner.map(Box::new), indices: Vec::new(), span };
+        let place = Place { variable, owner: owner.map(Box::new), indices: Vec::new(), time: 0, span };
         Expr::read(place, self.protocol.variables[variable].ty.clone())
     }
 

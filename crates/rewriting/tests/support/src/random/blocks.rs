@@ -1,0 +1,191 @@
+//! Generates blocks that read and assign the same variable through different names.
+
+use super::Random;
+use super::combination::{Grammar, expand};
+
+/// A variable of `A`. In the templates, each `@` is some component.
+struct Subject {
+    declaration: &'static str,
+    /// A value that `let` can name, and a statement that stores that name `old`.
+    saved: [&'static str; 2],
+    assignments: &'static [&'static str],
+    conditions: &'static [&'static str],
+}
+
+const SUBJECTS: [Subject; 9] = [
+    Subject {
+        declaration: "var v: 0..2 = 0;",
+        saved: ["@.v", "@.v := old;"],
+        assignments: &["@.v := $digit;", "@.v := (@.v + 1) % 3;", "@.v := any;", "@.v := min(@.v, 1);"],
+        conditions: &["@.v == $digit", "@.v < @.v", "(if on then @.v else 0) > 0"],
+    },
+    Subject {
+        declaration: "var v: A = self;",
+        saved: ["@.v", "old.v := old;"],
+        assignments: &["@.v := @;", "@.v.v := @;", "@.v := @.v.v;"],
+        conditions: &["@.v == @", "@.v.v != @"],
+    },
+    Subject {
+        declaration: "var v[A]: bool = false;",
+        saved: ["@.v[@]", "@.v[@] := old;"],
+        assignments: &["@.v[@] := !@.v[@];", "@.v[@] := on;", "@.v := @.v;"],
+        conditions: &["@.v[@]", "@.v[@] == on"],
+    },
+    Subject {
+        declaration: "var v: set of A = {};",
+        saved: ["@.v", "@.v := old;"],
+        assignments: &["@.v += @;", "@.v -= @;", "@.v := @.v - {@};", "@.v += @.v;", "@.v := {};"],
+        conditions: &["@ in @.v", "#@.v > 1", "@.v <= @.v", "(exists e in @.v: e != @)"],
+    },
+    Subject {
+        declaration: "var v: Pair = {a: false, b: true};",
+        saved: ["@.v", "@.v := old;"],
+        assignments: &["@.v.a := @.v.b;", "@.v := {a: @.v.b, b: any};", "@.v.b := on;", "@.v := @.v;"],
+        conditions: &["@.v.a", "@.v.b", "@.v == @.v"],
+    },
+    Subject {
+        declaration: "var v: seq of bool = [];",
+        saved: ["take(@.v, 2)", "@.v := old;"],
+        assignments: &[
+            "@.v += on;",
+            "@.v := [];",
+            "@.v := tail(@.v);",
+            "@.v[x] := on;",
+            "@.v := take(@.v, 1);",
+        ],
+        conditions: &["#@.v > 0", "on in @.v", "(#@.v > 0 & head(@.v))", "@.v <= @.v"],
+    },
+    Subject {
+        declaration: "var v[nat]: bool = false;",
+        saved: ["@.v[$number]", "@.v[$number] := old;"],
+        assignments: &["@.v[$number] := !@.v[$number];", "for i < x { @.v[i] := on; }", "@.v := @.v;"],
+        conditions: &["@.v[$number]", "(exists e <= y: @.v[e])"],
+    },
+    Subject {
+        declaration: "var v: set of nat = {};",
+        saved: ["@.v", "@.v += old;"],
+        assignments: &["@.v += $number;", "@.v -= @.v;", "@.v := {};"],
+        conditions: &["$number in @.v", "(forall e in @.v: e < x)"],
+    },
+    Subject {
+        declaration: "",
+        saved: ["@.state", "@.state := old;"],
+        assignments: &["@.state := a0;", "@.state := a1;", "@.state := @.state;"],
+        conditions: &["@.state == a1", "@.state == @.state", "#a1 > 1"],
+    },
+];
+
+const GRAMMAR: &Grammar = &[
+    ("digit", &["0", "1", "2"]),
+    ("number", &["x", "y", "x + 1", "0"]),
+    ("guard", &["", "", "when p != q", "when q != lead"]),
+    ("connective", &["&", "|", "=>", "=="]),
+    ("quantifier", &["forall", "exists"]),
+    ("range", &["A", "A", "other A"]),
+    ("equality", &["==", "!="]),
+];
+
+struct Generator {
+    random: Random,
+    subject: &'static Subject,
+    /// The expressions for components that are in scope.
+    components: Vec<String>,
+    /// The name of the enclosing loop, with which each assigned place must begin.
+    iteration: Option<String>,
+}
+
+/// The text of `seed`. It may be invalid. Consecutive seeds go through all types of variables.
+pub fn text(seed: u64) -> String {
+    let subject = &SUBJECTS[seed as usize % SUBJECTS.len()];
+    let components = ["p", "q", "lead"].map(str::to_owned).into();
+    let mut generator = Generator { random: Random::new(seed), subject, components, iteration: None };
+
+    let definition = generator.random.pick(subject.conditions).replace('@', "c");
+    let block = generator.block(2);
+    let (transition, action) = match generator.random.chance(25) {
+        true => (format!("* -> a1 with p, q: A $guard {{ {block} }}"), String::new()),
+        false => (String::new(), format!("action go(p, q: A) $guard {{ {block} }}")),
+    };
+
+    let has_numbers = ["nat", "seq"].iter().any(|word| subject.declaration.contains(word));
+    let numbers = if has_numbers { "var x, y: nat = 0;" } else { "" };
+    let text = format!(
+        "type Pair = {{a, b: bool}}; var on: bool = true; var lead: A = any; {numbers}
+        component A {{ states a0, a1; init a0; var seen: bool = false; {} {transition} }}
+        def holds(c: A) = {definition}; system A, A;\n{action}",
+        subject.declaration
+    );
+    expand(GRAMMAR, &text, 1, &mut generator.random)
+}
+
+impl Generator {
+    fn block(&mut self, depth: usize) -> String {
+        let count = depth.max(1) + self.random.below(2);
+        let mut statements: Vec<_> = (0..count).map(|_| self.statement(depth)).collect();
+
+        if self.random.chance(20) {
+            let [value, store] = self.subject.saved;
+            let name = format!("old{depth}");
+            let binding = format!("let {name} = {};", self.filled(value));
+            statements.insert(self.random.below(count), binding);
+            statements.push(self.assignment(&store.replace("old", &name)));
+        }
+        statements.join(" ")
+    }
+
+    fn statement(&mut self, depth: usize) -> String {
+        match self.random.below(10) {
+            0 if depth > 0 => format!("if {} {{ {} }}", self.condition(1), self.block(0)),
+            1 if depth > 0 => {
+                format!("if {} {{ {} }} else {{ {} }}", self.condition(1), self.block(0), self.block(0))
+            }
+            2..=3 if depth > 0 && self.iteration.is_none() => {
+                self.iteration = Some("j".to_owned());
+                self.components.push("j".to_owned());
+                let body = self.block(depth - 1);
+                self.components.pop();
+                self.iteration = None;
+                format!("for j in $range {{ {body} }}")
+            }
+            4..=5 => format!("{} := {};", self.assignment("@.seen"), self.condition(2)),
+            _ => {
+                let template = *self.random.pick(self.subject.assignments);
+                self.assignment(template)
+            }
+        }
+    }
+
+    fn condition(&mut self, depth: usize) -> String {
+        match self.random.below(8) {
+            0..=1 if depth > 0 => {
+                format!("({}) $connective ({})", self.condition(depth - 1), self.condition(depth - 1))
+            }
+            2 if depth > 0 => {
+                self.components.push(format!("k{depth}"));
+                let body = self.condition(depth - 1);
+                self.components.pop();
+                format!("($quantifier k{depth} in $range: {body})")
+            }
+            3 => self.filled("@ $equality @"),
+            4 => self.filled("holds(@)"),
+            _ => {
+                let template = *self.random.pick(self.subject.conditions);
+                self.filled(template)
+            }
+        }
+    }
+
+    fn assignment(&mut self, template: &str) -> String {
+        let template = template.replacen('@', self.iteration.as_deref().unwrap_or("@"), 1);
+        self.filled(&template)
+    }
+
+    /// Replaces each `@` by some component.
+    fn filled(&mut self, template: &str) -> String {
+        let mut text = template.to_owned();
+        while text.contains('@') {
+            text = text.replacen('@', self.random.pick(&self.components).as_str(), 1);
+        }
+        text
+    }
+}
