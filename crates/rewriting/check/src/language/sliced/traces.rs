@@ -9,8 +9,10 @@ use paramcheck_interface::{
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
+use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::protocol::Counterexample;
 use paramcheck_rewriting_unfolding::marking::Marking;
+use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 
 use super::Sliced;
 use crate::language::model::RewritingModel;
@@ -42,12 +44,12 @@ fn extended(Sliced { whole, slice, .. }: &Sliced, id: PropertyId, trace: &Trace)
     // A counterexample must not be lost once it is found.
     let budget = &Budget::unlimited();
     let tree = trace.instance.clone().ok_or_else(|| Bug::new("a trace names no instance"))?;
-    let selection = Selection::Tree(tree);
+    let whole_tree = corresponding_term(&slice.protocol.architecture, &tree, &whole.protocol.architecture)?;
 
-    let slice = slice.restricted(&selection, None, budget)?;
+    let slice = slice.restricted(&Selection::Tree(tree), None, budget)?;
     let choices = slice.with_instance(budget, |instance| choices(&slice, instance, trace, budget))?;
 
-    let whole = whole.restricted(&selection, None, budget)?;
+    let whole = whole.restricted(&Selection::Tree(whole_tree), None, budget)?;
     whole.with_instance(budget, |instance| {
         let interpreter = Interpreter::new(instance, budget);
         let initial = initial_state(&interpreter, &choices.initial)?;
@@ -66,6 +68,33 @@ fn extended(Sliced { whole, slice, .. }: &Sliced, id: PropertyId, trace: &Trace)
             }
         })
     })
+}
+
+/// Translates a `term` of the slice to one of the whole model, whose generated predicates may have other names.
+fn corresponding_term(slice: &System, term: &str, whole: &System) -> Result<String, Bug> {
+    let mut tree = parse_term(slice, term).map_err(|_| Bug::new("a trace names no instance of the slice"))?;
+
+    // With unbounded types, a recursive root gets an outer rule, which creates their values.
+    let whole = &*whole.without_bounds();
+    let reachable =
+        |system: &System| system.predicates.iter().filter(|predicate| predicate.is_reachable).count();
+    let outer = &whole.predicates[whole.root];
+    let inner =
+        whole.rules[outer.rules[0]].predicate_atoms().next().filter(|_| reachable(whole) > reachable(slice));
+
+    let mut open = vec![(0, inner.map_or(whole.root, |atom| atom.predicate))];
+    while let Some((position, predicate)) = open.pop() {
+        let node = &mut tree.nodes[position];
+        let alternatives = &slice.predicates[slice.rules[node.rule].head].rules;
+        let number = alternatives.iter().take_while(|rule| **rule != node.rule).count();
+        node.rule = whole.predicates[predicate].rules[number];
+
+        let predicates = whole.rules[node.rule].predicate_atoms().map(|atom| atom.predicate);
+        open.extend(node.children.iter().copied().zip_eq(predicates));
+    }
+
+    let term = print_term(whole, &tree);
+    Ok(if inner.is_some() { format!("{}({term})", outer.name) } else { term })
 }
 
 fn choices(
