@@ -8,8 +8,10 @@ use itertools::Itertools;
 use paramcheck_checker::verifiers::{EXPLICIT, Verifier, engine_names};
 use paramcheck_driver::{ALL_ENGINES, text};
 use paramcheck_interface::{
-    Bug, CheckResult, Crosscheck, Failure, Kind, Model, Options, Reason, SizeCount, Status, Unknown, Verdict,
+    Bug, CheckResult, Crosscheck, Failure, Family, Kind, Model, Options, Reason, SizeCount, Status, Unknown,
+    Verdict,
 };
+use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};
@@ -30,13 +32,17 @@ pub(super) const COMMAND: Command = Command::new::<Arguments>(
 )
 .only_for_all_sizes();
 
+/// The number of sizes that are searched by default.
+const DEFAULT_SIZES: usize = 3;
+
 #[derive(Args)]
-#[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\
+#[command(after_help = "\
 Each instance is searched directly (`explicit`), and its sequential emulation runs on the
 built-in engine (`emulation`). --engine takes provers and engines for fixed sizes together.
 The latter replace `emulation`, and each engine has a column.
 Lowering and the translations that proofs trust are also validated, in instances that
 together use every rule. These may be larger than --max-size.
+Without --max-size, the three smallest sizes are searched.
 At most half of --time-limit is spent on the verdicts for all sizes.
 
 Exit codes:
@@ -75,8 +81,20 @@ impl Run for Arguments {
 }
 
 impl Arguments {
+    /// Returns the value of `--max-size`. A default is printed.
+    fn max_size(&self, session: &mut Session, family: &dyn Family) -> Result<usize, Error> {
+        if let Some(given) = self.up_to.max_size {
+            return Ok(given);
+        }
+
+        let sizes = session.search(|_, budget| family.sizes(MAX_COMPONENTS, budget))?;
+        let size = sizes.into_iter().take(DEFAULT_SIZES).next_back();
+        let size = size.ok_or(Error::usage("the model has no small instance; give --max-size"))?;
+        session.print_result(&line("default", &format!("--max-size {size}")))?;
+        Ok(size)
+    }
+
     fn compare(&self, session: &mut Session, input: &Input) -> Result<(), Error> {
-        let max_size = self.up_to.max_size.ok_or(Error::usage("give --max-size"))?;
         let mut subject = Subject::load(session, input)?;
         let properties = subject.select(session, &self.properties)?;
         let family = subject.family("`crosscheck`")?;
@@ -84,6 +102,7 @@ impl Arguments {
         options.uses_all_time = self.limits.time_limit.is_some();
         let engines = Engines::new(&self.engines.engine, &*subject.model, &options)?;
         session.header(&subject)?;
+        let max_size = self.max_size(session, family)?;
 
         let task = Task {
             subject: &subject,
