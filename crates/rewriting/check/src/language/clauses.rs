@@ -106,6 +106,10 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
         Obstacle::Width(widest) => {
             format!("the clauses kept growing, up to one that excludes {}", cube(widest))
         }
+        Obstacle::Deadlock => {
+            "the proof needs to know that some component can move; an invariant with `exists` can say so"
+                .to_owned()
+        }
         Obstacle::Start => "a clause could not be proved for the initial states of all instances".to_owned(),
         Obstacle::Effort => "the search for clauses reached its limit".to_owned(),
     }

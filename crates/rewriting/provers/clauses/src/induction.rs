@@ -32,7 +32,7 @@ use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
-use paramcheck_rewriting_logic::theory::StepId;
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
 use rustc_hash::FxHashSet;
 pub(crate) use topology::shape_relations;
@@ -120,6 +120,12 @@ struct Claims {
 struct Task {
     claim: usize,
     duty: usize,
+}
+
+/// Returns `left of` if the closure of a link matters. The laws about extreme components are stated in that order.
+fn closure_order(search: &Search<'_>) -> Option<FieldId> {
+    let is_closure = |field: &FieldId| matches!(search.theory.fields[*field].meaning, Meaning::Closure(_));
+    search.relations.iter().any(is_closure).then_some(search.theory.left)
 }
 
 impl Search<'_> {
@@ -353,6 +359,7 @@ impl Claims {
             let is_relevant = |field| {
                 fields.contains(&field)
                     || search.relations.contains(&field)
+                    || closure_order(search) == Some(field)
                     || has_counts && field != search.theory.left
             };
             if law.formula.atoms().all(|atom| is_relevant(atom.field)) {

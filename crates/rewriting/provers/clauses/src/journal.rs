@@ -10,14 +10,15 @@ use crate::search::{Ending, Search};
 pub(crate) const SAMPLING: &str = "sampling";
 pub(crate) const AS_WRITTEN: &str = "as-written";
 pub(crate) const BACKWARD: &str = "backward";
+pub(crate) const BACKWARD_DEADLOCK: &str = "backward-deadlock";
 pub(crate) const BACKWARD_LONG: &str = "backward-long";
 pub(crate) const BACKWARD_NARROW: &str = "backward-narrow";
 pub(crate) const BACKWARD_WITNESS: &str = "backward-witness";
 pub(crate) const INFERENCE: &str = "inference";
 
 /// The names of the attempts that [`Options::skipped`](crate::Options::skipped) may list.
-pub const ATTEMPTS: [&str; 6] =
-    [AS_WRITTEN, BACKWARD, BACKWARD_LONG, BACKWARD_NARROW, BACKWARD_WITNESS, INFERENCE];
+pub const ATTEMPTS: [&str; 7] =
+    [AS_WRITTEN, BACKWARD, BACKWARD_DEADLOCK, BACKWARD_LONG, BACKWARD_NARROW, BACKWARD_WITNESS, INFERENCE];
 
 /// The total of all attempts with one name.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -109,6 +109,8 @@ pub enum Obstacle {
     Blocked(Vec<StepId>),
     /// The clauses grew, up to this cube.
     Width(Cube),
+    /// No step is known to be enabled in some states.
+    Deadlock,
     /// A claim about the initial states or the architecture was neither proved nor refuted.
     Start,
     /// The search reached its limits on guesses and work.

@@ -269,7 +269,11 @@ impl Expander<'_> {
     }
 
     /// Returns each way to place `parameters` on the elements of `cube` or on new ones.
-    fn placings(&self, cube: &Cube, parameters: &[(Name, SortId)]) -> Result<Vec<(Scope, Region)>, Stop> {
+    pub(crate) fn placings(
+        &self,
+        cube: &Cube,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<(Scope, Region)>, Stop> {
         let mut all = vec![(Scope::of(cube), Region::from(cube.clone()))];
         for &(name, sort) in parameters {
             let mut longer = Vec::new();

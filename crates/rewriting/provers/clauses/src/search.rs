@@ -1,9 +1,10 @@
 //! The backward search: it keeps guessed clauses and the duties that they bring, until every duty is covered.
 //!
 //! A *duty* is a set of states that the clauses must cover: the error states of a property, the initial states in a
-//! clause's cube, or a pre-image of that cube. This file does the bookkeeping. `discharge` handles one duty, and
-//! `generalize` turns an uncovered part into a clause.
+//! clause's cube, or a pre-image of that cube. This file does the bookkeeping. `discharge` handles one duty,
+//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs.
 
+mod deadlock;
 mod discharge;
 mod generalize;
 mod reliability;
@@ -17,20 +18,21 @@ use paramcheck_base::graph::reachable;
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::system::{Action, Packed};
-use paramcheck_rewriting_logic::formula::Atom;
-use paramcheck_rewriting_logic::proof::{Proof, Split};
-use paramcheck_rewriting_logic::theory::{FieldId, StepId, Theory};
+use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, StepId, Theory};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use reliability::Reliability;
 use smallvec::SmallVec;
 
 use crate::cover::{ClauseId, Cover};
-use crate::cube::{Cube, Elements, Pattern};
+use crate::cube::{Cube, Elements, Literal, Pattern};
 use crate::effort::Effort;
-use crate::preimage::{Expander, Region};
+use crate::preimage::{Expander, Region, Scope};
 use crate::samples::{Among, Hit, Samples};
 use crate::tuning::caution::CAUTIOUS_AFTER;
 use crate::tuning::resampling::{MAX_EXTRA_STEPS, MAX_STEPS};
+use crate::witnesses::blockers;
 use crate::{DirectEngine, Obstacle, Property};
 
 /// The work for one duty. It bounds the time until the search can pause.
@@ -133,8 +135,9 @@ enum Role {
     Start,
     /// It is empty by the definition of a witness variable.
     Axiom,
-    /// No reachable state is in it, by a case distinction on the values of the atom and by these clauses.
-    Split(Atom, Vec<ClauseId>),
+    /// No reachable state is in it, by a case distinction and by these clauses. If that involves enabled cubes, the claim
+    /// is only about deadlocks.
+    Split(Cases, Vec<ClauseId>),
 }
 
 struct Clause {
@@ -284,6 +287,36 @@ impl<'a> Search<'a> {
             is_proved: false,
             is_refuted: false,
         })
+    }
+
+    /// Returns cubes that imply `formula`, each with the elements of `parameters`. In them, a universal formula becomes
+    /// the claim that its witness variable is false. A case without such a variable is left out.
+    fn cubes_with_witnesses(
+        &mut self,
+        formula: &Formula,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<(Scope, Cube)>, Stop> {
+        let blockers = blockers(&mut self.theory, &self.effort, formula, parameters)?;
+        let mut cubes = Vec::new();
+        for (scope, region) in self.expander().placings(&Cube::default(), parameters)? {
+            for Region { mut cube, universals, .. } in
+                self.expander().expand(vec![region], formula, &scope)?
+            {
+                let is_expressed = universals.iter().all(|universal| {
+                    let Some(blocker) = blockers.iter().find(|blocker| blocker.formula == universal.formula)
+                    else {
+                        return false;
+                    };
+                    let anchors = blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
+                    Literal::new(&self.theory, blocker.witness, &anchors, FALSE)
+                        .is_ok_and(|literal| cube.restrict(&self.theory, literal))
+                });
+                if is_expressed {
+                    cubes.push((scope.clone(), cube));
+                }
+            }
+        }
+        Ok(cubes)
     }
 
     fn cover<'c>(&self, cube: &Cube, clauses: impl Iterator<Item = &'c ClauseId> + Clone) -> Cover {

@@ -76,7 +76,7 @@ pub(crate) mod long_attempts {
 }
 
 /// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
-/// `variables/ewd840.rws`; and at deadlocks, for `variables/raymond.rws`.
+/// `variables/ewd840.rws`; and at deadlocks, for `examples/variables/sense-barrier.rws`.
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
@@ -195,7 +195,7 @@ pub(crate) mod ghosts {
 
 /// Case distinctions that name a component that can move.
 ///
-/// Without them, `examples/variables/chain-replication.rws` takes 2.3 times the work.
+/// Without them, `deadlock` of `examples/variables/sense-barrier.rws` is not proved.
 pub(crate) mod deadlock_splits {
     /// The maximum number of nested splits.
     pub(crate) const MAX_SPLITS: usize = 7;

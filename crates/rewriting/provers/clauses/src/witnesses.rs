@@ -23,6 +23,14 @@ const MAX_CUBES: usize = 64;
 /// The maximum number of fields, including the witness variables.
 const MAX_FIELDS: usize = 10_000;
 
+/// The witness variable "some component violates this universal formula".
+pub(crate) struct Blocker {
+    pub(crate) formula: Formula,
+    pub(crate) witness: FieldId,
+    /// The free names of the formula.
+    pub(crate) anchors: Vec<Name>,
+}
+
 /// A list of witness variables.
 type Proposed = Result<Vec<FieldId>, Stop>;
 
@@ -72,14 +80,13 @@ pub(crate) fn names(formula: &Formula) -> Vec<Name> {
     names.collect()
 }
 
-/// Returns "some component violates it" for each outermost universal formula in `formula`, whose free names are in
-/// `scope`.
+/// Returns the blockers of the outermost universal formulas in `formula`, whose free names are in `scope`.
 pub(crate) fn blockers(
     theory: &mut Theory,
     effort: &Effort,
     formula: &Formula,
     scope: &[(Name, SortId)],
-) -> Proposed {
+) -> Result<Vec<Blocker>, Stop> {
     let bound = match formula {
         Formula::Forall(..) => {
             let used = names(formula);
@@ -91,7 +98,11 @@ pub(crate) fn blockers(
             let violated = formula
                 .negated()
                 .renamed(&|name| anchors.iter().position(|anchor| *anchor == name).map_or(name, element));
-            return Ok(define(theory, effort, &sorts, &violated)?.into_iter().collect());
+            let witness = define(theory, effort, &sorts, &violated)?;
+            return Ok(witness
+                .map(|witness| Blocker { formula: formula.clone(), witness, anchors })
+                .into_iter()
+                .collect());
         }
         Formula::Exists(name, sort, _) => Some((*name, *sort)),
         Formula::Target(name, atom, _) => theory.fields[atom.field].range.sort().map(|sort| (*name, sort)),
@@ -131,7 +142,7 @@ pub(crate) fn ways(theory: &mut Theory, effort: &Effort, link: FieldId, above: F
 }
 
 /// Returns "x is in this link at this position", and "some component refers to x by this variable".
-fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId]) -> Proposed {
+pub(crate) fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId]) -> Proposed {
     let mut all = Vec::new();
     for &link in links {
         let arity = theory.fields[link].arguments.len();
@@ -203,6 +214,23 @@ pub(crate) fn topological(theory: &mut Theory, effort: &Effort, relations: &[Fie
         }
     }
     Ok(all.into_iter().filter(|witness| is_static(theory, *witness)).unique().collect())
+}
+
+/// Returns, for each parameter of each step, "some component passes the tests that are about it alone".
+pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
+    let mut all = Vec::new();
+    for step in &theory.steps {
+        let conjuncts =
+            if let Formula::And(parts) = &step.enabled { parts } else { std::slice::from_ref(&step.enabled) };
+        for &(name, sort) in step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)) {
+            let is_own = |part: &&Formula| {
+                matches!(part, Formula::Test(..)) && names(part).into_iter().dedup().eq([name])
+            };
+            let body = Formula::all(conjuncts.iter().filter(is_own).cloned());
+            all.extend((!body.is(true)).then(|| Formula::exists(name, sort, body)));
+        }
+    }
+    all.iter().map(|formula| define(theory, effort, &[], formula)).flatten_ok().collect()
 }
 
 /// Some values that a component may have in a variable, for each of some types.

@@ -9,6 +9,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
@@ -22,7 +23,7 @@ use paramcheck_rewriting_clauses::{
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_logic::links::Abstraction;
-use paramcheck_rewriting_logic::proof::{Proof, Provenance, Split};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
@@ -355,7 +356,14 @@ fn write_cube(theory: &Theory, cube: &Cube) -> data::Cube {
 }
 
 fn write_split(theory: &Theory, Split { cube, by }: &Split) -> data::Split {
-    data::Split { cube: write_cube(theory, cube), by: write_atom(theory, by) }
+    let by = match by {
+        Cases::Disabled(step, names) => data::Cases::Disabled {
+            step: step.index(),
+            arguments: names.iter().copied().map(position).collect(),
+        },
+        Cases::Values(atom) => data::Cases::Values(write_atom(theory, atom)),
+    };
+    data::Split { cube: write_cube(theory, cube), by }
 }
 
 /// Writes the part of a certificate that does not depend on the property.

@@ -1,10 +1,10 @@
 //! The contents of a proof by clauses. A *clause* says that no reachable state is in some cube.
 
 use crate::cube::Cube;
-use crate::formula::{Atom, Formula};
+use crate::formula::{Atom, Formula, Name};
 use crate::least::Least;
 use crate::links::Focus;
-use crate::theory::FieldId;
+use crate::theory::{FieldId, StepId};
 use crate::threshold::Pigeonhole;
 
 /// A proof that no reachable state is in a goal.
@@ -122,6 +122,15 @@ impl Induction {
 pub struct Split {
     /// The cube.
     pub cube: Cube,
-    /// The atom that gives the cases: the witnesses of a witness variable, or the targets of a reference.
-    pub by: Atom,
+    /// The case distinction that shows it.
+    pub by: Cases,
+}
+
+/// A case distinction. That by a disabled step is exhaustive only in a deadlock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cases {
+    /// The reasons why a step is disabled, with these elements as its parameters that are components.
+    Disabled(StepId, Vec<Name>),
+    /// The values of an atom: the witnesses of a witness variable, or the targets of a reference.
+    Values(Atom),
 }

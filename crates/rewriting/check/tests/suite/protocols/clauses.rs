@@ -5,7 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
-use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
+use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_protocol::property;
 use paramcheck_rewriting_protocol::property::Definitions;
@@ -175,7 +175,12 @@ fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
 
 #[test]
 fn every_part_of_a_certificate_is_needed() {
-    for (name, property) in [("szymanski-flags", "critical"), ("credits", "balance")] {
+    for (name, property) in [
+        ("futex", "deadlock"),
+        ("ewd840", "deadlock"),
+        ("szymanski-flags", "critical"),
+        ("credits", "balance"),
+    ] {
         let text = case(name);
         let mut forgeries = Vec::new();
         let original = certificate(&text, property);
@@ -187,6 +192,7 @@ fn every_part_of_a_certificate_is_needed() {
         forge(&|it| it.clauses.clear());
         forge(&|it| it.start.clear());
         forge(&|it| it.splits.clear());
+        forge(&|it| it.splits.retain(|split| matches!(split.by, Cases::Values(_))));
         forge(&|it| it.witnesses.iter_mut().for_each(|witness| witness.cubes.clear()));
         forge(&|it| it.start.iter_mut().for_each(|start| start.cube.literals.clear()));
         forge(&|it| it.splits.iter_mut().for_each(|split| split.cube.literals.clear()));
@@ -206,8 +212,10 @@ fn forged_certificates_are_rejected_for_their_reason() {
         error some = exists p in P: p.on;";
     let witness =
         r#"{"name": "W", "anchors": [], "cubes": [{"elements": ["P"], "literals": [["P.on(0)", "true"]]}]}"#;
-    let uncovered = r#"{"cube": {"elements": ["P"], "literals": []}, "by": "owner()"}"#;
-    let finite = r#"{"cube": {"elements": ["P"], "literals": []}, "by": "P.on(0)"}"#;
+    let uncovered = r#"{"cube": {"elements": ["P"], "literals": []}, "by": {"values": "owner()"}}"#;
+    let finite = r#"{"cube": {"elements": ["P"], "literals": []}, "by": {"values": "P.on(0)"}}"#;
+    let disabled =
+        r#"{"cube": {"elements": ["P"], "literals": []}, "by": {"disabled": {"step": 0, "arguments": [0]}}}"#;
     for (literals, splits, reason) in [
         (r#"["P.on(0)", "true"]"#, "", "`go` may violate clause 0"),
         (r#"["P.on(0)", "false"]"#, "", "may be false in an initial state"),
@@ -219,6 +227,7 @@ fn forged_certificates_are_rejected_for_their_reason() {
         (r##"["owner()", "#2"]"##, "", "is not a value"),
         (r#"["P.on(0)", "maybe"]"#, "", "unknown value"),
         (r#"["P.on(0)"]"#, "", "do not exclude the error"),
+        (r#"["P.on(0)"]"#, disabled, "the error is not a deadlock"),
         (r#"["P.on(0)"]"#, uncovered, "split 0 has a case that is not covered"),
         (r#"["P.on(0)"]"#, finite, "neither a witness variable nor a reference"),
     ] {

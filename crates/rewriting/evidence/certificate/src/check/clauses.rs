@@ -21,7 +21,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
-use paramcheck_rewriting_logic::proof::{Proof, Split};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Step, Theory};
 use paramcheck_rewriting_rules::error::NamedError;
@@ -161,6 +161,9 @@ impl Checker<'_> {
     }
 
     fn error(&self, mut clauses: Clauses, goal: &ErrorStates, splits: &[Split]) -> Result<(), Rejection> {
+        if !goal.is_deadlock && splits.iter().any(|split| matches!(split.by, Cases::Disabled(..))) {
+            return reject("a split assumes that a step is disabled, but the error is not a deadlock");
+        }
         for (index, split) in splits.iter().enumerate() {
             if !self.covers(
                 &clauses,
@@ -177,14 +180,26 @@ impl Checker<'_> {
         }
     }
 
-    /// Returns the case distinction on the values of `atom`, as a formula that holds in every state.
-    fn cases(&self, atom: &Atom) -> Formula {
-        match self.tableau.theory.definition(atom) {
-            Some(definition) => Formula::any([atom.within(FALSE), definition]),
-            None => {
-                let named = Formula::Target(Name::Witness(0), atom.clone(), Formula::constant(true).into());
-                Formula::any([atom.within(NONE), named])
+    /// Returns a formula that holds in every state or, for a disabled step, in every deadlock.
+    fn cases(&self, cases: &Cases) -> Formula {
+        let theory = self.tableau.theory;
+        match cases {
+            Cases::Disabled(step, arguments) => {
+                let step = &theory.steps[*step];
+                let names: Vec<_> =
+                    step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)).collect();
+                step.enabled.negated().renamed(&|name| {
+                    names.iter().position(|own| own.0 == name).map_or(name, |own| arguments[own])
+                })
             }
+            Cases::Values(atom) => match theory.definition(atom) {
+                Some(definition) => Formula::any([atom.within(FALSE), definition]),
+                None => {
+                    let named =
+                        Formula::Target(Name::Witness(0), atom.clone(), Formula::constant(true).into());
+                    Formula::any([atom.within(NONE), named])
+                }
+            },
         }
     }
 

@@ -81,6 +81,21 @@ pub struct Start {
 pub struct Split {
     /// The cube.
     pub cube: Cube,
-    /// A witness variable or a reference, with its arguments. Its witnesses or targets are the cases.
-    pub by: String,
+    /// The case distinction that shows it.
+    pub by: Cases,
+}
+
+/// A case distinction. That by a disabled step is exhaustive only in a deadlock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "snake_case")]
+pub enum Cases {
+    /// The reasons why a step is disabled.
+    Disabled {
+        /// The position of the step in the theory.
+        step: usize,
+        /// The element for each of its parameters that is a component.
+        arguments: Vec<usize>,
+    },
+    /// The witnesses of a witness variable, or the targets of a reference. The text is a field with its arguments.
+    Values(String),
 }

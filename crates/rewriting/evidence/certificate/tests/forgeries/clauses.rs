@@ -87,12 +87,21 @@ fn a_witness_variable_follows_its_definition() {
 fn a_split_must_be_exhaustive() {
     let mut valid = with_witness("");
     valid["clauses"] = json!([cube(1, "P.a(0) true")]);
-    valid["splits"] = json!([{ "cube": cube(0, "w() true"), "by": "w()" }]);
+    valid["splits"] = json!([{ "cube": cube(0, "w() true"), "by": { "values": "w()" } }]);
     Problem::new("init forall p in P: !p.a;", "false").check(&valid).unwrap();
+
+    let disabled =
+        json!({ "splits": [{ "cube": cube(0, ""), "by": { "disabled": { "step": 0, "arguments": [] } } }] });
+    Problem::new("action go() { x := true; }", "deadlock").check(&disabled).unwrap();
+    assert_rejected(Problem::new("action go() { x := true; }", "x").check(&disabled), "not a deadlock");
+    assert_rejected(
+        Problem::new("action go() when x { x := false; }", "deadlock").check(&disabled),
+        "not covered",
+    );
 
     for (literal, atom) in [("r() none", "r()"), ("w() false", "w()")] {
         let mut proof = with_witness("x() true");
-        proof["splits"] = json!([{ "cube": cube(0, literal), "by": atom }]);
+        proof["splits"] = json!([{ "cube": cube(0, literal), "by": { "values": atom } }]);
         assert_rejected(Problem::new("init !x;", "false").check(&proof), "not covered");
     }
 }

@@ -6,6 +6,7 @@ use paramcheck_rewriting_logic::formula::{Atom, Formula, NONE, Name, TRUE};
 use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::proof::Inference;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, Theory};
+use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_translation::theory::HintedFormula;
 
 use super::comparisons;
@@ -138,8 +139,8 @@ pub(super) fn hinted_orders(search: &Search<'_>) -> Vec<(SortId, Formula)> {
     orders.into_iter().unique().collect()
 }
 
-/// Returns the instances for an induction along a chain: by the [`hinted_orders`], by position if the model compares
-/// positions, and by each ordered variable.
+/// Returns the instances for an induction along a chain: by the [`hinted_orders`], by position if the architecture
+/// matters, and by each ordered variable. The order by position extends those of a line and of a tree.
 pub(super) fn for_chains(search: &Search<'_>) -> Vec<Least> {
     let theory = &search.theory;
     let components = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
@@ -149,7 +150,12 @@ pub(super) fn for_chains(search: &Search<'_>) -> Vec<Least> {
     sets.extend(components.iter().map(|&sort| Set { sort, condition: Formula::constant(true) }));
     sets.extend(by_variable(theory));
 
-    let positions = ordered_sorts(search).into_iter().cartesian_product(by_relation(theory.left)).collect();
+    let compared = ordered_sorts(search);
+    let mut positions = Vec::new();
+    if !search.relations.is_empty() {
+        let sorts = if compared.is_empty() { &components } else { &compared };
+        positions.extend(sorts.iter().copied().cartesian_product(by_relation(theory.left)));
+    }
 
     let mut values = Vec::new();
     for (field, &sort) in theory.fields.indices().cartesian_product(&components) {
@@ -288,6 +294,11 @@ fn by_variable(theory: &Theory) -> Vec<Set> {
 fn orders(theory: &Theory, sort: SortId) -> Vec<Formula> {
     let mut orders = Vec::from(by_relation(theory.left));
     for field in theory.fields.indices() {
+        let is_tested =
+            || theory.steps.iter().flat_map(|step| step.guard.atoms()).any(|atom| atom.field == field);
+        if matches!(theory.fields[field].meaning, Meaning::Tree(Relation::Above)) && is_tested() {
+            orders.extend(by_relation(field));
+        }
         for first in by_value(theory, sort, field).into_iter().flatten() {
             orders.extend(by_relation(theory.left).map(|second| lexicographic(theory, &first, second)));
         }

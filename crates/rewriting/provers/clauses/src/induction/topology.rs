@@ -6,7 +6,7 @@ use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
 use paramcheck_rewriting_logic::theory::FieldId;
 
-use super::instances;
+use super::{closure_order, instances};
 use crate::cover::Cover;
 use crate::cube::{Cube, Literal, Pattern};
 use crate::preimage::Scope;
@@ -20,7 +20,8 @@ pub(crate) fn shape_relations(search: &Search<'_>) -> Vec<FieldId> {
     let theory = &search.theory;
     let start = theory.start();
     let tested = start.atoms().map(|atom| atom.field).filter(|field| theory.fields[*field].is_topological());
-    let relations = search.relations.iter().copied().chain(tested).unique().collect_vec();
+    let relations =
+        search.relations.iter().copied().chain(tested).chain(closure_order(search)).unique().collect_vec();
     // The order of the components of one type is arbitrary.
     let is_arbitrary = relations == [theory.left] && instances::ordered_sorts(search).len() == 1;
     if is_arbitrary { Vec::new() } else { relations }

@@ -501,6 +501,17 @@ impl Sampled {
         id
     }
 
+    /// Returns the components of each command that is enabled in a sample.
+    pub(crate) fn movers(&mut self, id: SampleId, effort: &Effort) -> Vec<ElementSet> {
+        let mut movers = Vec::new();
+        for command in self.successors(id, effort).into_iter().map(|(command, _)| command).dedup() {
+            let participants = self.system.commands[command as usize].participants.iter().take(2);
+            let components = participants.map(|participant| participant.component.index() as Element);
+            movers.push(self.named(command) | set_of(components));
+        }
+        movers
+    }
+
     /// Adds the successors of a reachable sample by one action, or by the interactions.
     pub(crate) fn fire(&mut self, id: SampleId, action: Option<ActionId>, effort: &Effort) -> Vec<SampleId> {
         let mut successors = self.successors(id, effort);

@@ -86,7 +86,7 @@ impl Sampled {
     }
 
     /// Calls `each` for every assignment of the pattern's elements that extends `prefix`, up to symmetry.
-    pub(super) fn matches(
+    pub(crate) fn matches(
         &self,
         theory: &Theory,
         pattern: &Pattern,

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::links::Abstraction;
+use paramcheck_rewriting_logic::proof::Cases;
 use paramcheck_rewriting_logic::theory::{Meaning, StepId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -14,6 +15,7 @@ use crate::cover::{ClauseId, Cover, Escape};
 use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
 use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
+use crate::tuning::deadlock_splits;
 use crate::tuning::ghosts::{GHOST_WALKS, MAX_HITS};
 use crate::tuning::links::MAX_CHECKS;
 use crate::tuning::named_values::MAX_NAMED;
@@ -34,12 +36,13 @@ pub(super) struct Context {
     duty: DutyId,
     pub(super) owner: ClauseId,
     pub(super) origin: Origin,
+    pub(super) is_deadlock: bool,
     /// Whether the splits become a part of the proof. They may then also name the targets of references.
     has_splits: bool,
     /// The number of elements that may be arguments of a witness variable.
     anchors: usize,
     /// The number of further nested splits.
-    depth: usize,
+    pub(super) depth: usize,
     /// Whether the search may add clauses and samples.
     may_guess: bool,
 }
@@ -49,12 +52,15 @@ impl Search<'_> {
     pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
         let owner = self.duties[id].owner;
         let origin = self.duties[id].origin;
-        let region = self.duties[id].region.clone();
-        let has_splits = matches!(origin, Origin::Error(_)) && region.universals.is_empty();
-        let context = Context {
+        let mut region = self.duties[id].region.clone();
+        let is_deadlock =
+            matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
+        let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
+        let mut context = Context {
             duty: id,
             owner,
             origin,
+            is_deadlock,
             has_splits,
             anchors: region.cube.sorts.len(),
             depth: MAX_SPLITS,
@@ -62,6 +68,10 @@ impl Search<'_> {
         };
         if origin == Origin::Start {
             return self.start(owner, &region);
+        } else if is_deadlock {
+            self.add_enabled_cubes()?;
+            region.universals.clear();
+            (context.anchors, context.depth) = (usize::MAX, deadlock_splits::MAX_SPLITS);
         }
         let used = self
             .close(context, region)?
@@ -170,13 +180,13 @@ impl Search<'_> {
                 self.fire(context, &region.cube.without(&self.theory, 0))?;
             }
             let (escape, forced) = self.without_witnesses(context.anchors, &region.cube, &cover, escape)?;
+            // Only the last split may take a guess.
+            let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
             let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
-            for literal in
-                witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| context.depth > 0)
-            {
+            for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
                 covered = self
-                    .split(Context { may_guess: false, ..context }, &region, literal)?
+                    .split(Context { may_guess: false, depth, ..context }, &region, literal)?
                     .map(|used| (literal, used));
                 if covered.is_some() {
                     break;
@@ -205,7 +215,7 @@ impl Search<'_> {
         let holds_value = |field: &_| {
             self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort))
         };
-        let lemmas = self.proved().filter(|_| context.has_splits);
+        let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
         let fields = lemmas
             .flat_map(|lemma| &lemma.literals)
             .map(|literal| literal.place.field())
@@ -298,7 +308,7 @@ impl Search<'_> {
             used.extend(needed);
         }
         if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
-            let id = self.add(Role::Split(literal.place.atom(), used), cube);
+            let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
             self.splits.push(id);
             return Ok(Some(vec![id]));
         }
@@ -319,6 +329,9 @@ impl Search<'_> {
             return self.guess(context, &leaf).map(|()| None);
         };
         self.fire(context, &leaf.cube)?;
+        if context.is_deadlock {
+            return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
+        }
         // Some other component blocks the step, or the sample is a ghost. A split may name a component that
         // contradicts the duty.
         let mut best = None;

@@ -305,7 +305,7 @@ impl<'s> Search<'s> {
             self.generalize(leaf, Among::All)?
         };
         if cube.width(&self.theory) > self.attempt.max_width {
-            cube = match self.attempt.is_bounded {
+            cube = match self.attempt.is_bounded && !context.is_deadlock {
                 true => self.narrow(context, leaf)?,
                 false => return Err(Obstacle::Width(cube.export()).into()),
             };

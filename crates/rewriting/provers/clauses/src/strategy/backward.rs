@@ -18,7 +18,7 @@ use crate::tuning::joint_attempt::{GUESSES, WIDTH, WORK};
 use crate::tuning::long_attempts::{
     GROWTH, LONG_WALK, LONG_WALK_SIZE, LONG_WORK, LONG_WRONG_GUESSES, MANY_WRONG_GUESSES, RESTARTS,
 };
-use crate::tuning::variants::{MAX_GHOSTS, SHORT_WORK, VARIANT_GUESSES, VARIANTS_WORK};
+use crate::tuning::variants::{DEADLOCK_GUESSES, MAX_GHOSTS, SHORT_WORK, VARIANT_GUESSES, VARIANTS_WORK};
 use crate::{Depth, Obstacle, witnesses};
 
 /// An item of the agenda.
@@ -37,17 +37,23 @@ enum Stage {
     EarlyNarrow,
     /// One further witness variable at a time.
     Witness,
+    /// The deadlocks, with more and more witness variables.
+    Deadlock,
+    /// The same with little work, so that an easy deadlock need not wait for a hard invariant.
+    EarlyDeadlock,
 }
 
-const SHORT_AGENDA: &[Stage] = &[Stage::Joint, Stage::Narrow(2)];
+const SHORT_AGENDA: &[Stage] = &[Stage::Joint, Stage::Narrow(2), Stage::Deadlock];
 const FULL_AGENDA: &[Stage] = &[
     Stage::Joint,
+    Stage::EarlyDeadlock,
     Stage::EarlyNarrow,
     Stage::Walk(0),
     Stage::Long { factor: GROWTH, restarts: RESTARTS },
     Stage::Narrow(2),
     Stage::Narrow(3),
     Stage::Witness,
+    Stage::Deadlock,
 ];
 
 impl Stage {
@@ -57,6 +63,7 @@ impl Stage {
             Stage::Walk(_) | Stage::Long { .. } => journal::BACKWARD_LONG,
             Stage::Narrow(_) | Stage::EarlyNarrow => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
+            Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
         }
     }
 }
@@ -104,6 +111,8 @@ pub(super) struct Backward {
     /// The work that the current long attempt has left for its restarts.
     long_work: u64,
     standing: Standing,
+    /// The number of open invariants when the deadlocks were last tried.
+    open_at_deadlocks: Option<usize>,
 }
 
 impl Backward {
@@ -173,16 +182,27 @@ impl Backward {
         search: &mut Search<'_>,
         endings: &[Option<Ending>],
     ) -> Result<(), Stop> {
-        let positions = open(search, endings);
-        let is_useless =
-            matches!(stage, Stage::EarlyNarrow | Stage::Walk(_) | Stage::Long { .. }) && !self.needs_work;
+        let invariants = open(search, endings, false);
+        let positions = if matches!(stage, Stage::Deadlock | Stage::EarlyDeadlock) {
+            open(search, endings, true)
+        } else {
+            invariants.clone()
+        };
+        let is_useless = match stage {
+            Stage::EarlyNarrow | Stage::Walk(_) | Stage::Long { .. } => !self.needs_work,
+            // Only a new lemma can make a difference.
+            Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
+            // The full attempts would come next.
+            Stage::EarlyDeadlock => invariants.is_empty(),
+            Stage::Joint | Stage::Narrow(_) | Stage::Witness => false,
+        };
         if positions.is_empty() || is_useless {
             return Ok(());
         }
 
         // The attempts of all stages are variants of this one.
         let usual = Attempt {
-            witnesses: blockers(search, &positions, &[])?,
+            witnesses: blockers(search, &invariants, &[])?,
             max_guesses: GUESSES,
             max_work: if self.is_short { 2 * SHORT_WORK } else { WORK },
             max_width: max_width(search)?,
@@ -191,7 +211,7 @@ impl Backward {
         self.standing = match stage {
             Stage::Narrow(_) | Stage::Witness => Standing::Failed,
             Stage::Walk(_) | Stage::Long { .. } => self.standing.max(Standing::Promising),
-            Stage::Joint | Stage::EarlyNarrow => self.standing,
+            Stage::Joint | Stage::EarlyNarrow | Stage::Deadlock | Stage::EarlyDeadlock => self.standing,
         };
 
         let attempts = match stage {
@@ -203,7 +223,7 @@ impl Backward {
                 if restarts == RESTARTS {
                     self.long_work = LONG_WORK.saturating_mul(factor as u64);
                     let next = Stage::Long { factor: factor.saturating_mul(GROWTH), restarts };
-                    self.stages.extend([Stage::Walk(0), next]);
+                    self.stages.extend([Stage::Walk(0), next, Stage::Deadlock]);
                 }
                 vec![Attempt {
                     witnesses: self.witnesses.clone(),
@@ -228,6 +248,10 @@ impl Backward {
                 vec![Attempt { max_width: 2, is_bounded: true, max_work: 2 * SHORT_WORK, ..usual }]
             }
             Stage::Witness => self.witness_attempts(search, &usual)?,
+            Stage::Deadlock | Stage::EarlyDeadlock => {
+                let max_work = if stage == Stage::Deadlock { 5 * SHORT_WORK } else { SHORT_WORK / 10 };
+                self.deadlock_attempts(search, &invariants, &Attempt { max_work, ..usual })?
+            }
         };
 
         for attempt in attempts {
@@ -284,6 +308,35 @@ impl Backward {
         Ok(attempts)
     }
 
+    /// Returns the attempts at deadlocks. Their witness variables name the components that may be able to move.
+    fn deadlock_attempts(
+        &self,
+        search: &mut Search<'_>,
+        invariants: &[usize],
+        usual: &Attempt,
+    ) -> Result<Vec<Attempt>, Stop> {
+        let steps = search.theory.steps.indices().collect_vec();
+        let base = blockers(search, invariants, &steps)?;
+
+        let Search { theory, effort, relations, .. } = search;
+        let mut links = relations.clone();
+        links.retain(|field| matches!(theory.fields[*field].meaning, Meaning::Bound(_)));
+        let mut structural = witnesses::landmarks(theory, effort)?;
+        structural.extend(witnesses::neighbors(theory, effort, &links)?);
+        let candidates = witnesses::candidates(theory, effort)?;
+        let both = [&structural[..], &candidates].concat();
+
+        let mut attempts = Vec::new();
+        for added in [Vec::new(), structural, candidates, both].into_iter().unique() {
+            let witnesses = [&base[..], &added].concat();
+            attempts.push(Attempt { witnesses, max_guesses: DEADLOCK_GUESSES, ..*usual });
+        }
+        if self.is_short {
+            attempts.truncate(2);
+        }
+        Ok(attempts)
+    }
+
     /// Begins a job, unless its properties have been decided or its stage has had its work.
     fn begin(&mut self, mut job: Job, search: &mut Search<'_>, endings: &[Option<Ending>]) {
         job.positions.retain(|position| Ending::is_open(endings[*position].as_ref()));
@@ -325,7 +378,7 @@ impl Backward {
 
             let stage = job.stage;
             if !search.lacks_samples() {
-                let invariants = open(search, endings);
+                let invariants = open(search, endings, false);
                 self.repeat(job, search, &invariants)?;
             }
             if self.jobs.is_empty() {
@@ -384,12 +437,12 @@ impl Backward {
     }
 }
 
-/// Returns the open properties that are wanted or can serve as lemmas, except for deadlocks and those with a count.
-fn open(search: &Search<'_>, endings: &[Option<Ending>]) -> Vec<usize> {
+/// Returns the open deadlocks that are wanted, or all other open properties. None has a count.
+fn open(search: &Search<'_>, endings: &[Option<Ending>], is_deadlock: bool) -> Vec<usize> {
     let all = search.properties.iter().zip(endings);
     all.positions(|(property, ending)| {
         Ending::is_open(ending.as_ref())
-            && !property.goal.is_deadlock
+            && property.goal.is_deadlock == is_deadlock
             && (property.is_wanted || property.is_invariant())
             && !search.theory.has_threshold(&property.goal.condition)
     })
@@ -426,13 +479,14 @@ fn blockers(search: &mut Search<'_>, positions: &[usize], steps: &[StepId]) -> R
     }
 
     // In a tree, the component that blocks is often the neighbor on the path to some other one.
+    let mut all = found.into_iter().map(|blocker| blocker.witness).collect_vec();
     for (&link, &above) in relations.iter().cartesian_product(relations.iter()) {
         if matches!(theory.fields[link].meaning, Meaning::Bound(_))
             && theory.fields[link].arguments.len() == 2
             && matches!(theory.fields[above].meaning, Meaning::Tree(Relation::Above) | Meaning::Closure(_))
         {
-            found.extend(witnesses::ways(theory, effort, link, above)?);
+            all.extend(witnesses::ways(theory, effort, link, above)?);
         }
     }
-    Ok(found.into_iter().unique().collect())
+    Ok(all.into_iter().unique().collect())
 }

@@ -4,8 +4,8 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::cube::{Cube, MAX_ELEMENTS, element};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, NONE, Values};
-use paramcheck_rewriting_logic::proof::{Proof, Split};
-use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, StepId, Theory};
 
 use crate::check::rejection::Rejection;
 use crate::data::clauses::{self as data, ClauseCertificate, NOT};
@@ -156,11 +156,26 @@ fn cube(theory: &Theory, cube: &data::Cube) -> Read<Cube> {
 
 pub(super) fn split(theory: &Theory, split: &data::Split) -> Read<Split> {
     let cube = cube(theory, &split.cube)?;
-    let by = Vocabulary::of_cubes(theory).atom(&cube.sorts, &split.by)?;
-    check_distinct(theory, &by)?;
-    let field = &theory.fields[by.field];
-    if field.witness().is_none() && field.range.sort().is_none() {
-        return reject(format!("`{}` is neither a witness variable nor a reference", split.by));
-    }
+    let by = match &split.by {
+        data::Cases::Disabled { step, arguments } => {
+            let parameters =
+                theory.steps.as_slice().get(*step).map(|step| step.parameters.iter().map(|(_, sort)| *sort));
+            let wanted =
+                parameters.map(|all| all.filter(|sort| theory.is_component(*sort)).map(Some).collect_vec());
+            if wanted != Some(arguments.iter().map(|position| cube.sorts.get(*position).copied()).collect()) {
+                return reject(format!("step {step} does not exist, or has other parameters"));
+            }
+            Cases::Disabled(StepId::new(*step), arguments.iter().copied().map(element).collect())
+        }
+        data::Cases::Values(text) => {
+            let atom = Vocabulary::of_cubes(theory).atom(&cube.sorts, text)?;
+            check_distinct(theory, &atom)?;
+            let field = &theory.fields[atom.field];
+            if field.witness().is_none() && field.range.sort().is_none() {
+                return reject(format!("`{text}` is neither a witness variable nor a reference"));
+            }
+            Cases::Values(atom)
+        }
+    };
     Ok(Split { cube, by })
 }

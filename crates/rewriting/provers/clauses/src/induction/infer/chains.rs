@@ -3,19 +3,21 @@
 //! Its models are probably infinite chains. Each attempt assumes one instance of the law, since several distract the
 //! refuter from the right one.
 
+use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::Inference;
-use paramcheck_rewriting_logic::theory::ErrorStates;
+use paramcheck_rewriting_logic::theory::{ErrorStates, Meaning};
 
 use super::{Prover, Refuted};
+use crate::induction::topology::impossible_shape;
 use crate::induction::views::Unwanted;
 use crate::induction::{Duty, Task, least};
 use crate::refute::{Directed, Refuter};
 use crate::tuning::generations::GENERATION;
 use crate::tuning::least_elements::{
-    ATTEMPT_WORK, DIRECTED_WORK, GUESSING_LAWS, HINTED_SHARE, MAX_GUESSES, MAX_STEP_LAWS, SHARE,
+    ATTEMPT_WORK, DIRECTED_WORK, GUESSING_LAWS, HINTED_SHARE, MAX_GUESSES, MAX_SHAPES, MAX_STEP_LAWS, SHARE,
 };
 
 /// The results of the attempts so far.
@@ -83,15 +85,16 @@ impl Prover<'_, '_> {
         Ok(self.claims.all.len() + self.claims.clauses.len() > situation.1)
     }
 
-    /// Pursues an aim with one law, and adds up to this many guesses that it lacks. Returns whether
+    /// Pursues an aim with one law, and adds the shape clauses and up to this many guesses that it lacks. Returns whether
     /// the obligation is settled.
-    fn attempt(&mut self, task: Task, aim: Aim, law: &Least, guesses: usize) -> Result<bool, Stop> {
-        for left in (0..=guesses).rev() {
-            let refuted = self.refute_by(task, aim, law, left > 0)?;
+    fn attempt(&mut self, task: Task, aim: Aim, law: &Least, mut guesses: usize) -> Result<bool, Stop> {
+        for _ in 0..=guesses + MAX_SHAPES {
+            let refuted = self.refute_by(task, aim, law, guesses > 0)?;
             match refuted {
                 Refuted::Yes(_) if aim == Aim::Derive => self.reject(task.claim),
                 Refuted::Yes(_) => return self.advance(task, refuted),
                 Refuted::With(_) | Refuted::Unless(_) | Refuted::No => {
+                    guesses -= usize::from(matches!(refuted, Refuted::With(_)));
                     if !self.advance(task, refuted)? {
                         break;
                     }
@@ -147,10 +150,24 @@ impl Prover<'_, '_> {
                 None => break,
             }
         }
-        let Some(structure) = last.filter(|_| may_guess) else { return Ok(Refuted::No) };
+        let Some(structure) = last else { return Ok(Refuted::No) };
+
+        let rejected = &self.course.rejected;
+        if !self.course.relations.is_empty() {
+            let links = self.course.relations.iter().copied().filter(|field| {
+                !matches!(search.theory.fields[*field].meaning, Meaning::Tree(_) | Meaning::Closure(_))
+            });
+            let relations = links.chain([search.theory.left]).collect_vec();
+            if let Some(shape) = impossible_shape(search, &structure, &relations, rejected)? {
+                return Ok(Refuted::Unless(shape));
+            }
+        }
+        if !may_guess {
+            return Ok(Refuted::No);
+        }
         Ok(self
             .views
-            .separate(search, Unwanted::Structure(&structure), &self.course.rejected)?
+            .separate(search, Unwanted::Structure(&structure), rejected)?
             .map_or(Refuted::No, Refuted::With))
     }
 }
