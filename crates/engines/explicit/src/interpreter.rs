@@ -11,6 +11,7 @@ mod pruning;
 pub mod runs;
 pub mod sliced;
 mod sorting;
+mod unrolled;
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -29,6 +30,7 @@ use paramcheck_program::expression::terms::{FALSE, TRUE};
 use paramcheck_program::expression::{DefinitionId, Expression, Operator, Reference, VariableId};
 use paramcheck_program::goal::StateCondition;
 use pruning::Pruning;
+use unrolled::Unrolled;
 
 use crate::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
 use crate::system::{
@@ -51,6 +53,9 @@ const MAX_TRIES: usize = 1 << 22;
 const TRIES_PER_STATE: usize = 32;
 const MIN_INITIAL_TRIES: usize = 1 << 18;
 const MAX_INITIAL_TRIES: usize = 1 << 26;
+
+/// The number of reads of variables that count as one unit of [`Hints::weight`].
+const READS_PER_WEIGHT: u64 = 4;
 
 /// The fault of a command or a state.
 const RUNTIME_ERROR: FaultId = FaultId(0);
@@ -103,6 +108,8 @@ struct Compiled {
     checks: Vec<Vec<Expression>>,
     /// For the initial command, the test of the conjuncts that also read later choices.
     pruning: Option<Box<Pruning>>,
+    /// The copies of the command for the values of its choices.
+    unrolled: Unrolled,
     /// Whether the command assigns an opaque or ordered value.
     renames: bool,
     /// The maximum number of values that the command tries in one state.
@@ -357,9 +364,13 @@ impl TransitionSystem for Interpreter {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
-        self.expand(from, scratch, &mut |action, target| {
+        scratch.frame.reads = 0;
+        let expanded = self.expand(from, scratch, &mut |action, target| {
             target.map_or(ControlFlow::Continue(()), |target| each(action, target))
-        })
+        });
+
+        let work = (scratch.frame.reads / READS_PER_WEIGHT) as usize;
+        Expanded { extra_work: work.saturating_sub(self.hints().weight), ..expanded }
     }
 
     fn hints(&self) -> Hints {
@@ -390,6 +401,7 @@ impl Compiled {
         Compiled {
             checks,
             pruning: None,
+            unrolled: Unrolled::default(),
             renames: joins.chain([&command.effects]).any(|effects| renames(effects, &system.is_sorted)),
             max_tries: MAX_TRIES,
             was_enabled: AtomicBool::new(false),

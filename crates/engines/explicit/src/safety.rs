@@ -182,6 +182,6 @@ impl Worker for Cursor<'_> {
             .iter()
             .enumerate()
             .try_for_each(|(at, edge)| each(edge.action.unwrap_or(REPEAT), edges.target(at)));
-        Expanded { enabled: edges.list.len(), halt: edges.halt }
+        Expanded { enabled: edges.list.len(), halt: edges.halt, extra_work: 0 }
     }
 }

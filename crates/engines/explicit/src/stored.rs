@@ -8,9 +8,13 @@ use paramcheck_temporal::letter::Letter;
 use rustc_hash::FxBuildHasher;
 
 use crate::labeled::{AtomKind, Labeled, Step, Strength};
+use crate::result::Limits;
 use crate::state::hash;
 use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use crate::table::{RowId, Table};
+
+/// The default size of the cache, in bytes.
+const MAX_BYTES: usize = 16 << 20;
 
 /// A system that computes the steps and atoms of each state only once, as far as memory allows. Its atoms are those
 /// of all properties. Threads take turns, so a search in it gains nothing from more than one.
@@ -55,6 +59,11 @@ impl<'a, T: Labeled> Stored<'a, T> {
         let cache = Cache { states: Table::new(system.hints().words), entries, steps, letters, units };
         // States are numbered in 32 bits.
         Stored { system, max_bytes: max_bytes.min(u32::MAX as usize), cache: Mutex::new(cache) }
+    }
+
+    /// Creates the cache for a search for cycles, which expands each state several times.
+    pub fn within(system: &'a T, limits: &Limits<'_>) -> Self {
+        Stored::new(system, limits.memory.map_or(MAX_BYTES, |memory| MAX_BYTES.min(memory / 4)))
     }
 
     /// The cache and the position of a state's entry, unless there is no room for what is not known about it.

@@ -37,18 +37,20 @@ pub struct Expanded {
     pub enabled: usize,
     /// The reason why successors are missing, if any are. Any other halt takes precedence over a fault.
     pub halt: Option<Halt>,
+    /// The work that this state has taken beyond [`Hints::weight`], in the same unit.
+    pub extra_work: usize,
 }
 
 impl Expanded {
     /// A state with `enabled` steps, none of which is missing.
     #[inline]
     pub fn complete(enabled: usize) -> Self {
-        Expanded { enabled, halt: None }
+        Expanded { enabled, halt: None, extra_work: 0 }
     }
 
     /// A state without any steps, because of `halt`.
     pub(crate) fn halted(halt: Halt) -> Self {
-        Expanded { enabled: 0, halt: Some(halt) }
+        Expanded { enabled: 0, halt: Some(halt), extra_work: 0 }
     }
 
     /// Whether it is known that no step is enabled.

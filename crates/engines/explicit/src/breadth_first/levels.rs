@@ -95,6 +95,8 @@ pub fn explore<T: TransitionSystem>(
         },
     };
     search.found.end = match search.run().unwrap_or_else(|end| end) {
+        // Evaluating the frontier can take several times the work that was granted.
+        End::Stopped(Stop::Work) if !search.is_over() => End::Stopped(Stop::Work),
         End::Stopped(stop) => search.evaluate_found(stop),
         end => end,
     };
@@ -417,7 +419,7 @@ impl<S: State, M> Lane<S, M> {
                     return;
                 }
                 *done += 1;
-                work += weight + expanded.enabled + 1;
+                work += weight + expanded.extra_work + expanded.enabled + 1;
                 seen.look(goals, state, expanded);
             }
         }

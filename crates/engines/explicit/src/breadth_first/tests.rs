@@ -404,6 +404,15 @@ fn goals_end_a_search_where_wanted() {
 }
 
 #[test]
+fn a_search_does_no_more_work_than_it_is_granted() {
+    // Each state costs one check of the budget.
+    let grid = Grid { side: 100, reports_predecessors: false, weight: exploration::WORK_PER_CHECK };
+    let budget = Budget::unlimited().with_work(500);
+    let found = explore(&grid, &goals(&[|_, _| Some(true)]), &Options::default(), &budget);
+    assert_eq!((found.end, found.goals[0].count), (End::Stopped(Stop::Work), 500));
+}
+
+#[test]
 fn memory_and_budget_end_a_search() {
     let grid = Grid { side: 300, reports_predecessors: false, weight: 1 };
     let whole = explore(&grid, &[], &Options::default(), &Budget::unlimited());

@@ -34,8 +34,6 @@ const MAX_STEPS: usize = 1 << 18;
 const MAX_NAMED: usize = 3;
 /// The number of random runs that are tried.
 const RANDOM_RUNS: u64 = 8;
-/// The maximum size of the step cache, in bytes. The cache pays off for a large automaton and few states.
-const MAX_STORED: usize = 16 << 20;
 /// The maximum number of states near the initial ones that are searched for a cycle after a depth-first search has given up.
 const MAX_NEAREST: usize = 2_000;
 
@@ -244,10 +242,7 @@ fn search_once(runs: &Runs<'_>, Claim { modality, formula, .. }: &Claim, limits:
         Modality::Eventually => fair_cycle(&Product::new(runs, &Awaits(formula)), limits),
         // A cache would make the threads of a safety search take turns.
         Modality::Ltl if is_safety(formula) => ltl(runs, formula, limits),
-        Modality::Ltl => {
-            let room = limits.memory.map_or(MAX_STORED, |memory| MAX_STORED.min(memory / 4));
-            ltl(&Stored::new(runs, room), formula, limits)
-        }
+        Modality::Ltl => ltl(&Stored::within(runs, limits), formula, limits),
     }
 }
 

@@ -118,7 +118,22 @@ impl Interpreter {
             return each(self.fire(command, compiled, from, scratch), &mut scratch.frame)
                 .map_break(|()| None);
         }
+
         scratch.reserve(slots, count);
+        if let Some(cases) = compiled.unrolled.cases(self, command, &compiled.checks[1..]) {
+            for case in cases {
+                if !scratch.frame.all_hold(self, &case.command.guard) {
+                    continue;
+                }
+                for (variable, value) in (slots..).zip(&case.values) {
+                    scratch.frame.choose(variable, *value);
+                }
+                let target = self.fire(&case.command, compiled, from, scratch);
+                each(target, &mut scratch.frame).map_break(|()| None)?;
+            }
+            return Flow::Continue(());
+        }
+
         let mut depth = 0;
         let mut operations = 0;
         self.offer(command, depth, scratch)?;
@@ -238,6 +253,8 @@ impl Interpreter {
         }
 
         for sort in self.sorts.iter().filter(|_| compiled.renames) {
+            // Each value is read to be sorted, to be replaced and to be packed.
+            frame.reads += 3 * sort.slots.len() as u64;
             sort.renumber(next, order);
             sort.slots.iter().for_each(|slot| self.set(target.words_mut(), slot.index(), next[slot.index()]));
         }

@@ -185,7 +185,7 @@ impl Labeled for Tiny {
             each(Step { action, target: target.as_ref(), atoms: &[step.atoms], units: &units });
             halt = halt.or(target.is_none().then_some(Halt::Fault(Some(action), FaultId(7))));
         }
-        Expanded { enabled: steps.len(), halt }
+        Expanded { enabled: steps.len(), halt, extra_work: 0 }
     }
 
     fn keeps_last(&self) -> bool {

@@ -126,7 +126,7 @@ impl<'a> Space<'a> {
     /// The search for a first step was cut short.
     pub(crate) fn is_dead(&self, state: &Packed, scratch: &mut Scratch) -> Result<bool, Halt> {
         match self.expand(state, scratch, &mut |_, _| ControlFlow::Break(())) {
-            Expanded { enabled: 0, halt: Some(halt) } => Err(halt),
+            Expanded { enabled: 0, halt: Some(halt), .. } => Err(halt),
             expanded => Ok(expanded.is_dead()),
         }
     }

@@ -71,7 +71,7 @@ impl<T: TransitionSystem> Search<'_, T> {
                 ControlFlow::Continue(())
             });
             *expanded += 1;
-            work += weight + steps.enabled + 1;
+            work += weight + steps.extra_work + steps.enabled + 1;
             seen.look(goals, &state, steps);
             if intake.rejected().is_some() || steps.is_cut() {
                 break;

@@ -57,7 +57,7 @@ impl<S: State> TransitionSystem for Graph<S> {
         each: &mut impl FnMut(u32, S) -> ControlFlow<()>,
     ) -> Expanded {
         if self.cut_at.as_ref() == Some(state) {
-            return Expanded { enabled: 1, halt: Some(Halt::TooManySteps) };
+            return Expanded { enabled: 1, ..Expanded::halted(Halt::TooManySteps) };
         }
         let node = state.words()[self.width - 1] >> 32;
         let bits = state.words()[0] & 0xffff_ffff;
