@@ -112,3 +112,12 @@ fn instances_that_are_too_large_to_search_are_not_said_to_lack_initial_states() 
         "{run:?}"
     );
 }
+
+#[test]
+fn a_step_with_too_many_cases_is_named_and_tried_by_one_engine() {
+    let text = format!("{HEADER}action small(); action wide() {{ for i in 0..2000000000 {{ }} }}");
+    let run = run_with(&["-", "--language", "rewriting", "--size", "2", "-p", "deadlock", "--json"], text);
+    let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
+    assert!(run.output.contains("too many cases in the step `wide`"), "{run:?}");
+    assert_eq!(document["results"][0]["engines"].as_array().map(Vec::len), Some(1));
+}

@@ -28,13 +28,16 @@ pub use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Known, Origin, Step, UNIT};
 use paramcheck_rewriting_successors::ground::error_condition;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
-use paramcheck_rewriting_successors::nets::system::search::is_worth_reducing;
+use paramcheck_rewriting_successors::nets::system::search::permutations;
 use paramcheck_rewriting_successors::nets::system::symmetry::Family;
 use paramcheck_rewriting_successors::system::symmetry::Quotient;
 use paramcheck_rewriting_successors::system::symmetry::families_of;
 use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 
 use crate::Status;
+
+/// The number of permutations from which symmetry reduction pays. It is lower than for nets, whose steps are cheaper.
+const MIN_PERMUTATIONS: usize = 6;
 
 /// A finite run of the reference semantics.
 #[derive(Clone, Debug)]
@@ -122,6 +125,8 @@ pub fn not_built(reason: NotBuilt) -> Unknown {
     match reason {
         NotBuilt::Stopped(stop) => stop.into(),
         NotBuilt::TooLarge(_) => Unknown::new(Reason::StateLimit, reason.to_string()),
+        // All engines need the same ground commands, so neither another one nor a higher limit is worth a turn.
+        NotBuilt::TooManyCases(_) => Unknown::new(Reason::Unsupported, reason.to_string()),
     }
 }
 
@@ -195,7 +200,7 @@ fn search_within_bounds(
     let budget = limits.budget.for_evidence();
     let found = conditions.iter().zip(violations).map(|(condition, violation)| {
         if let Err(reason) = condition {
-            return Ok(Status::Unknown(not_built(*reason)));
+            return Ok(Status::Unknown(not_built(reason.clone())));
         }
         let Some(goal) = goals.next() else { unreachable!("every condition has a goal") };
         let lifted = quotient.as_ref().map(|quotient| quotient.lift(goal.run.as_ref()?));
@@ -236,7 +241,7 @@ pub(crate) fn symmetry_pays(
     violations: &[&Violation],
 ) -> bool {
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
-    families_of(instance, system, &errors).is_ok_and(|families| is_worth_reducing(&families))
+    families_of(instance, system, &errors).is_ok_and(|families| permutations(&families) >= MIN_PERMUTATIONS)
 }
 
 /// Whether `state` violates a safety property, according to the reference semantics.

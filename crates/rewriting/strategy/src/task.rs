@@ -359,7 +359,10 @@ impl<'a> Task<'a> {
         // If not even the smallest instances were searched, their limit is what the user needs to know.
         match &self.gap {
             Some(_) if has_lacked_work => not_proved(),
-            Some(gap) if self.explored.up_to_size == 0 || gap.why.reason != Reason::StateLimit => {
+            Some(gap)
+                if self.explored.up_to_size == 0
+                    || !matches!(gap.why.reason, Reason::StateLimit | Reason::Unsupported) =>
+            {
                 gap.why.clone()
             }
             _ => not_proved(),

@@ -269,7 +269,7 @@ impl RewritingModel {
 pub(super) fn not_built(reason: NotBuilt) -> Failure {
     match reason {
         NotBuilt::Stopped(stop) => stop.into(),
-        NotBuilt::TooLarge(_) => {
+        NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => {
             Failure::input(&NO_INSTANCE, reason.to_string(), "select a smaller instance")
         }
     }

@@ -72,7 +72,7 @@ impl Start {
         match Instance::new(protocol, &net, &signature(protocol, []), budget) {
             Ok(instance) => Start::check(&instance, written.clone(), budget),
             Err(NotBuilt::Stopped(stop)) => Err(stop.into()),
-            Err(reason @ NotBuilt::TooLarge(_)) => Err(invalid(reason.to_string())),
+            Err(reason) => Err(invalid(reason.to_string())),
         }
     }
 

@@ -225,7 +225,7 @@ impl Lowering<'_> {
             signature(self.protocol, self.properties.values().flat_map(|property| property.conditions()));
         let instance =
             Instance::new(self.protocol, &net, &signature, budget).map_err(|reason| match reason {
-                NotBuilt::TooLarge(_) => Stop::Work,
+                NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => Stop::Work,
                 NotBuilt::Stopped(stop) => stop,
             })?;
 

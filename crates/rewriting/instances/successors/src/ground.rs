@@ -69,15 +69,18 @@ pub(crate) fn compares_numbers(protocol: &Protocol, expression: &Expr) -> bool {
 /// # Errors
 /// The commands are too large, or the budget is exhausted.
 pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<(Commands, Vec<Label>), NotBuilt> {
-    let mut grounder = Grounder::new(instance, budget);
+    let mut grounder = Grounder::new(instance, "its steps", budget);
     let mut commands = Vec::new();
     for (id, action) in instance.protocol.actions.enumerate() {
+        grounder.enter(format!("the step `{}`", action.name));
         let references = action.parameters.iter().filter(|parameter| parameter.ty.component().is_some());
         let references = references.map(|parameter| instance.values(&parameter.ty).filter_map(component));
         for arguments in references.multi_cartesian_product() {
             grounder.action(Origin::Action(id), action, arguments, &mut commands)?;
         }
     }
+
+    grounder.enter("its interactions".to_owned());
     for (id, interaction) in instance.interactions.enumerate() {
         grounder.start(0)?;
         let mut step = Labeled::new(Origin::Interaction(id), Vec::new());
@@ -103,7 +106,7 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<(Commands, V
 /// # Errors
 /// The command is too large, or the budget is exhausted.
 pub fn initial(instance: &Instance<'_>, budget: &Budget) -> Result<Command, NotBuilt> {
-    let mut grounder = Grounder::new(instance, budget);
+    let mut grounder = Grounder::new(instance, "`init`", budget);
     let mut command = Command::new(TRUE, Vec::new());
     for (id, slot) in instance.slots.enumerate() {
         let value = match &slot.initial {
@@ -128,7 +131,7 @@ pub fn error_condition(
     error: &Expr,
     budget: &Budget,
 ) -> Result<StateCondition, NotBuilt> {
-    let mut grounder = Grounder::new(instance, budget);
+    let mut grounder = Grounder::new(instance, "the property", budget);
     let mut ground = |deadlock| {
         grounder.deadlock = deadlock;
         grounder.term(error).map(|Term { value, fault }| any([fault, value]))
@@ -144,7 +147,8 @@ pub fn error_condition(
 pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
     let mut reasons = vec![is_final(instance)];
     for condition in instance.protocol.termination.iter().chain(&instance.protocol.passive.open) {
-        let Term { value, fault } = Grounder::new(instance, budget).term(condition)?;
+        let Term { value, fault } =
+            Grounder::new(instance, "the condition for termination", budget).term(condition)?;
         reasons.push(all([value, not(fault)]));
     }
     Ok(any(reasons))
@@ -156,7 +160,7 @@ pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Express
 /// The condition is too large, or the budget is exhausted.
 pub fn is_at_bound(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
     let Some(open) = &instance.protocol.passive.open else { return Ok(FALSE) };
-    Ok(Grounder::new(instance, budget).term(open)?.value)
+    Ok(Grounder::new(instance, "the test of its bounds", budget).term(open)?.value)
 }
 
 /// Returns the condition that every component is in a final state.

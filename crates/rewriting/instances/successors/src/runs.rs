@@ -39,7 +39,10 @@ pub fn runs<'a>(
     let mut tests = Vec::<(_, Test<'a>)>::new();
     for (id, written) in (0..).map(AtomId).zip(atoms) {
         match (atom(instance, &system.commands, written, budget), written) {
-            (Err(NotBuilt::TooLarge(_)), Atom::Condition(Expr { kind: ExprKind::Formula(formula), .. })) => {
+            (
+                Err(NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_)),
+                Atom::Condition(Expr { kind: ExprKind::Formula(formula), .. }),
+            ) => {
                 let check = ErrorCheck::new(&instance.protocol.architecture, instance.net, formula);
                 tests.push((
                     id,

@@ -20,7 +20,7 @@ use crate::ground;
 const _: () = assert!(NONE == paramcheck_program::command::NONE);
 
 /// The reason why an instance has no transition system.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoSystem {
     /// The instance is too large, or the budget is exhausted.
     NotBuilt(NotBuilt),

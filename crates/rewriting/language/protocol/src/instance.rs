@@ -40,11 +40,14 @@ const MAX_PARTICIPANTS: usize = 1 << 22;
 pub type State = IndexVec<SlotId, i64>;
 
 /// The reason why an instance was not built.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotBuilt {
     /// The instance exceeds a size limit. The text is a plural noun.
     #[error("the instance has too many {0}")]
     TooLarge(&'static str),
+    /// Expanding the parameters, loops and quantifiers of this part of the model exceeds a size limit.
+    #[error("the instance has too many cases in {0}")]
+    TooManyCases(String),
     /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),

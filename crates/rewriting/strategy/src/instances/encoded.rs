@@ -31,7 +31,7 @@ pub const REDUCTIONS: &[Choice] = &[
 ];
 
 /// The number of states up to which a check uses no symmetry by default, so that it reports their exact number.
-const UNREDUCED_STATES: usize = 10_000;
+const UNREDUCED_STATES: usize = 1_000;
 
 /// A counterexample that the reference semantics has confirmed.
 #[derive(Clone, Debug)]
@@ -151,7 +151,10 @@ impl<'a> Encoded<'a> {
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
         let mut reduction = reduction(options);
-        if options.reduction.is_some() || limits.max_states <= UNREDUCED_STATES {
+        if options.reduction.is_some()
+            || limits.max_states <= UNREDUCED_STATES
+            || !self.symmetry_pays(wanted, limits.budget)
+        {
             return self.search(
                 wanted,
                 reduction,
@@ -167,7 +170,7 @@ impl<'a> Encoded<'a> {
             return brief;
         }
 
-        if is_large && self.symmetry_pays(wanted, limits.budget) {
+        if is_large {
             reduction = Reduction::Symmetry;
         }
         let job = limits.job.map(|job| job.part(reduction));

@@ -23,6 +23,7 @@ use super::encoded::{reduction, search_limits, withdraw};
 use crate::Status;
 use crate::instances::encoded::{Encoded, Prepared, Run, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
+use crate::instances::sizes::{Counts, counts_of};
 use crate::instances::starts::Starts;
 use crate::live::strongest;
 use crate::protocol::bounds::has_all_runs;
@@ -168,9 +169,26 @@ pub struct Observations {
     pub starts: Starts,
     /// The actions that were enabled in some reachable state.
     pub enabled: BTreeSet<ActionId>,
+    /// The sizes of the instances that had too many cases to be grounded, each with the message.
+    ungrounded: Vec<(Counts, Unknown)>,
 }
 
 impl Observations {
+    /// Returns the reason why grounding has failed for `net`, or for an instance with no more components of any type.
+    pub(crate) fn grounding_failure(&self, subject: Subject<'_>, net: &Net) -> Option<&Unknown> {
+        let counts = counts_of(subject.architecture(), net.tree());
+        let is_contained =
+            |failed: &Counts| failed.iter().zip(&counts).all(|(failed, count)| failed <= count);
+        self.ungrounded.iter().find(|(failed, _)| is_contained(failed)).map(|(_, why)| why)
+    }
+
+    /// Records why `net` was not encoded, unless more work or another property could change that.
+    pub(crate) fn record_failure(&mut self, subject: Subject<'_>, net: &Net, why: &Unknown) {
+        if why.reason == Reason::Unsupported && subject.nets().is_none() {
+            self.ungrounded.push((counts_of(subject.architecture(), net.tree()), why.clone()));
+        }
+    }
+
     fn record_enabled(&mut self, encoded: &Encoded<'_>) {
         for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
             self.enabled.extend(command.origin.action());
@@ -293,7 +311,11 @@ impl Sweep<'_> {
         let counter = Query::new(&self.subject.properties[0], &never);
         let mut all = queries.iter().cloned().chain([counter]).collect_vec();
         let states_left = |totals: &Totals| Some(allowance.saturating_sub(totals.states));
-        let totals = self.run(instances, &states_left, &mut all, &mut Observations::default(), budget)?;
+
+        // Symmetric states count separately, unless the user has chosen a reduction.
+        let options = Options { reduction: self.options.reduction.or(Some("none")), ..self.options };
+        let sweep = Sweep { options, ..*self };
+        let totals = sweep.run(instances, &states_left, &mut all, &mut Observations::default(), budget)?;
 
         let incomplete = all.pop().and_then(|counter| counter.gap).map(|gap| gap.why);
         for (query, done) in queries.iter_mut().zip(all) {
@@ -317,10 +339,17 @@ impl Sweep<'_> {
             totals.cost += EXCLUDED_COST;
             return Ok(None);
         }
+        if let Some(why) = seen.grounding_failure(self.subject, net) {
+            return Ok(Some(why.clone()));
+        }
+
         let goals = queries.iter().filter(|query| query.is_open()).map(|query| query.goal).collect_vec();
         let encoded = &match self.subject.encode(net, &goals, limits)? {
             Ok(encoded) => encoded,
-            Err(limit) => return Ok(Some(limit)),
+            Err(limit) => {
+                seen.record_failure(self.subject, net, &limit);
+                return Ok(Some(limit));
+            }
         };
         totals.instances += 1;
         totals.has_initial_state |= encoded.has_initial_state();
@@ -369,11 +398,11 @@ impl Sweep<'_> {
             }
         }
 
-        let searched = match self.is_selected {
-            true if wanted.is_empty() => return None,
-            true => encoded.search_reduced(&wanted, &self.options, limits),
-            // For all sizes, this search also measures the cost of the instance.
-            false => encoded.search(&wanted, reduction(&self.options), limits),
+        let searched = match wanted.is_empty() {
+            false => encoded.search_reduced(&wanted, &self.options, limits),
+            true if self.is_selected => return None,
+            // For all sizes, this search measures the cost of the instance for the temporal properties.
+            true => encoded.search(&[], reduction(&self.options), limits),
         };
 
         for (query, found) in open.into_iter().zip_eq(&searched.found) {

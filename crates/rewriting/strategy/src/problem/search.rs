@@ -20,6 +20,7 @@ use crate::instances::starts::Starts;
 use crate::instances::sweep::{Query, Sweep};
 use crate::live::strongest;
 use crate::problem::Problem;
+use crate::protocol::not_built;
 use crate::subject::Invalid;
 use crate::task::{Ending, Task};
 use crate::work::{INSTANCES, metered};
@@ -165,8 +166,15 @@ impl<'s> Problem<'s> {
         budget: &Budget,
     ) -> Searched {
         let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
-        let Ok(encoded) = self.subject.encode_steps(net, violation, budget) else {
+        if self.seen.borrow().grounding_failure(self.subject, net).is_some() {
             return Ok(Status::Unknown(()));
+        }
+        let encoded = match self.subject.encode_steps(net, violation, budget) {
+            Ok(encoded) => encoded,
+            Err(reason) => {
+                self.seen.borrow_mut().record_failure(self.subject, net, &not_built(reason));
+                return Ok(Status::Unknown(()));
+            }
         };
 
         let wanted = Wanted { property: query.property, violation };

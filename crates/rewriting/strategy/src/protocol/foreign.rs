@@ -73,7 +73,7 @@ fn run_within_bounds(
     });
     let (query, Triples { structure, commands, .. }) = match &encoded {
         Ok(encoded) => encoded,
-        Err(reason) => return Finding::unknown(not_built(*reason)),
+        Err(reason) => return Finding::unknown(not_built(reason.clone())),
     };
     let model = instance.protocol.architecture.name();
     verifier.decide(&Program { model, structure, query, schedule: Schedule::Any }, budget, |replayed| {

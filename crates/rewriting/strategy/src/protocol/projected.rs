@@ -65,7 +65,7 @@ pub fn counterexample(
     let instance = match Instance::new(protocol, &net, &signature(protocol, violation.condition()), budget) {
         Ok(instance) => instance,
         Err(NotBuilt::Stopped(stop)) => return Err(stop),
-        Err(NotBuilt::TooLarge(_)) => return Err(Stop::Work),
+        Err(NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_)) => return Err(Stop::Work),
     };
 
     let markings = reached.trace.markings.iter();

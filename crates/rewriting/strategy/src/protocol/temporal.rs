@@ -7,10 +7,11 @@ use std::collections::VecDeque;
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::closed::closed_set;
-use paramcheck_explicit::ltl::ltl;
+use paramcheck_explicit::ltl::{is_safety, ltl};
 use paramcheck_explicit::monitor::Avoids;
 use paramcheck_explicit::product::Product;
 use paramcheck_explicit::result::{Limits, Order, SearchResult};
+use paramcheck_explicit::stored::Stored;
 use paramcheck_interface::{Bug, Reason, Truth, Unknown};
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
@@ -167,9 +168,12 @@ fn search_obligation(
             return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
         }
     };
+    let stored = &Stored::within(&runs, limits);
     let report = match is_possibility {
-        true => closed_set(&Product::new(&runs, &Avoids(None)), formula::Atom(0), limits).report,
-        false => ltl(&runs, &formula, limits),
+        true => closed_set(&Product::new(stored, &Avoids(None)), formula::Atom(0), limits).report,
+        // A cache would make the threads of a safety search take turns.
+        false if is_safety(&formula) => ltl(&runs, &formula, limits),
+        false => ltl(stored, &formula, limits),
     };
     let has_fault = matches!(report.result, SearchResult::Fault(_));
     let status = match report.result {

@@ -97,7 +97,7 @@ impl From<Stop> for Exit {
 impl From<NotBuilt> for Exit {
     fn from(reason: NotBuilt) -> Self {
         match reason {
-            NotBuilt::TooLarge(_) => Stop::Work.into(),
+            NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => Stop::Work.into(),
             NotBuilt::Stopped(stop) => stop.into(),
         }
     }

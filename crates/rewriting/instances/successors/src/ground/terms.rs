@@ -56,10 +56,22 @@ pub(super) struct Grounder<'a> {
     pub(super) deadlock: Expression,
     budget: &'a Budget,
     size: usize,
+    /// The part of the model that is being grounded, and the largest of the earlier ones.
+    part: Part,
+    largest: Part,
+}
+
+/// A part of the model, for the message about an instance that is too large.
+#[derive(Default)]
+struct Part {
+    name: String,
+    /// The number of subexpressions that were built for it.
+    size: usize,
 }
 
 impl<'a> Grounder<'a> {
-    pub(super) fn new(instance: &'a Instance<'a>, budget: &'a Budget) -> Self {
+    /// Begins with the `part` of the model that has this name in messages.
+    pub(super) fn new(instance: &'a Instance<'a>, part: &str, budget: &'a Budget) -> Self {
         let mut slots = IndexVec::new();
         for (id, slot) in instance.slots.enumerate() {
             slots.push(match &slot.initial {
@@ -75,6 +87,16 @@ impl<'a> Grounder<'a> {
             deadlock: FALSE,
             budget,
             size: 0,
+            part: Part { name: part.to_owned(), size: 0 },
+            largest: Part::default(),
+        }
+    }
+
+    /// Goes on to another part of the model.
+    pub(super) fn enter(&mut self, name: String) {
+        let finished = std::mem::replace(&mut self.part, Part { name, size: 0 });
+        if finished.size > self.largest.size {
+            self.largest = finished;
         }
     }
 
@@ -88,8 +110,10 @@ impl<'a> Grounder<'a> {
     pub(super) fn charge(&mut self, size: usize) -> Result<(), NotBuilt> {
         let before = self.size;
         self.size += size;
+        self.part.size += size;
         if self.size > MAX_SIZE {
-            return Err(NotBuilt::TooLarge("cases in its steps or properties"));
+            let largest = std::cmp::max_by_key(&self.largest, &self.part, |part| part.size);
+            return Err(NotBuilt::TooManyCases(largest.name.clone()));
         }
         if before >> 12 != self.size >> 12 {
             self.budget.check()?;

@@ -5,16 +5,11 @@
 //! its components and the array elements that they index, renames references, and renumbers opaque values. It need not
 //! preserve the initial states.
 //!
-//! The representative of a state is computed by individualization and refinement (McKay and Piperno, *Practical graph
-//! isomorphism, II*, 2014). The *vertices* are the components and the opaque values. Each has a *color*: a hash that
-//! does not depend on how vertices are numbered. A round refines the colors, and sorts the groups of each family by
-//! them. The search ends if the order among tied groups does not affect the state, which is usual after one round.
-//! Otherwise it refines again or, if the colors are stable, singles out each tied component in turn and keeps the
-//! least result.
-//!
-//! Every result is obtained by exchanges, so neither hash collisions nor [`MAX_WORK`] affect soundness. Within that
-//! limit, all states of an orbit have the same representative.
+//! The module [`canonical`] computes the representative of a state.
 
+mod canonical;
+
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -22,23 +17,23 @@ use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::interpreter::Scratch;
+use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
-use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, reference, signature};
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, signature};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, NONE, Protocol, Relation};
 use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
+pub use self::canonical::Buffers;
+use self::canonical::MAX_WORK;
 use super::ProtocolSystem;
 use crate::ground::compares_numbers;
 use crate::nets::system::symmetry::{Family, families};
 
-/// The maximum work for one representative: the number of rounds times the number of slots and vertices.
-const MAX_WORK: usize = 1 << 19;
-
-/// The approximate cost of expanding a state, relative to the unreduced system.
-const WEIGHT: usize = 16;
+/// The number of [operations](Buffers::operations) that count as one unit of [`Hints::weight`].
+const OPERATIONS_PER_WEIGHT: usize = 4;
 
 /// A bijection between the components.
 type Permutation = IndexVec<ComponentId, ComponentId>;
@@ -49,6 +44,8 @@ pub struct Quotient<'a> {
     /// The interchangeable groups, inner families first. There is at least one family.
     pub families: Vec<Family>,
     slots: Vec<SlotShape>,
+    /// For each slot, a frequent value that no exchange changes. Exchanges move a slot only to one with the same blank.
+    blanks: Vec<i64>,
     offsets: IndexVec<ComponentId, Offsets>,
     /// The first color of each vertex. Two components have the same one if exchanges map one to the other.
     orbits: Vec<u64>,
@@ -62,7 +59,9 @@ pub struct Quotient<'a> {
 struct SlotShape {
     /// The number of the slot, minus the offsets of its coordinates. No exchange changes it.
     base: usize,
-    /// The owner, and the indices that are components.
+    /// A hash of the base and the variable, which identifies the slot up to its coordinates.
+    label: u64,
+    /// The owner and the indices, if they are components that some exchange moves.
     coordinates: Vec<Coordinate>,
     content: Content,
 }
@@ -98,14 +97,6 @@ impl Offsets {
     }
 }
 
-/// A state with its components rearranged.
-struct Arranged {
-    /// The value of each slot.
-    values: Vec<i64>,
-    /// For each component, the component of the original state that has taken its place.
-    sources: Permutation,
-}
-
 impl<'a> Quotient<'a> {
     /// Creates the quotient of `system` that preserves `conditions`. Returns `None` if no symmetry is found.
     ///
@@ -128,9 +119,13 @@ impl<'a> Quotient<'a> {
         });
         let offsets: IndexVec<ComponentId, _> = offsets.collect();
         let mut orbits = (0..offsets.len() as u64).collect_vec();
+        let mut is_moved = vec![false; offsets.len()];
+        let mut moved_types = BTreeSet::new();
         for Family { groups } in &families {
             for (first, other) in groups.iter().flat_map(|group| groups[0].iter().zip(group)) {
                 orbits[other.index()] = orbits[first.index()];
+                is_moved[other.index()] = true;
+                moved_types.insert(instance.type_of(*other));
             }
         }
         let sorts = system.sorts.iter().map(|sort| {
@@ -143,27 +138,39 @@ impl<'a> Quotient<'a> {
         });
         let sorts: IndexVec<_, _> = sorts.collect();
         let slots = instance.slots.indices().map(|slot| {
-            let coordinates = coordinates(instance, slot);
+            let mut coordinates = coordinates(instance, slot);
+            coordinates.retain(|coordinate| is_moved[coordinate.component.index()]);
             let offset: usize =
                 coordinates.iter().map(|coordinate| offsets[coordinate.component].of(coordinate)).sum();
             let content = match instance.slot_type(slot).domain {
-                Domain::Component(_) => Content::Reference,
+                Domain::Component(ty) if moved_types.contains(&ty) => Content::Reference,
                 Domain::Sort(sort) => sorts[sort],
                 _ => Content::Fixed,
             };
-            SlotShape { base: slot.index() - offset, coordinates, content }
+            let base = slot.index() - offset;
+            let label = [base as u64, instance.slots[slot].variable.index() as u64].hash();
+            SlotShape { base, label, coordinates, content }
         });
-        let slots = slots.collect();
+        let slots = slots.collect_vec();
+
+        let blanks = slots.iter().enumerate().map(|(slot, shape)| match shape.content {
+            Content::Fixed => system.layout.bounds(FieldId::new(slot)).0,
+            Content::Reference | Content::Opaque(_) => NONE,
+        });
+        let blanks = blanks.collect();
+
         let quotient = Quotient {
             system,
             families,
             slots,
+            blanks,
             offsets,
             orbits,
             initial: Vec::new(),
             is_partial: AtomicBool::new(false),
         };
-        let representative = |state| system.budget.check().map(|()| quotient.representative(state, &mut 0));
+        let buffers = &mut Buffers::default();
+        let representative = |state| system.budget.check().map(|()| quotient.representative(state, buffers));
         let initial = system.initial.iter().map(representative).try_collect()?;
         Ok(Some(Quotient { initial, ..quotient }))
     }
@@ -182,13 +189,13 @@ impl<'a> Quotient<'a> {
         let first = self.initial.iter().position(|state| Some(state) == states().next())?;
         let mut state = self.system.initial[first].clone();
         let mut positions = Vec::new();
+        let buffers = &mut Buffers::default();
         // For each component of the representative, the corresponding component of `state`.
-        let mut names = self.least(&state, &mut 0).sources;
+        let mut names = self.sources(&state, buffers);
         for (from, to) in states().tuple_windows() {
-            let (_, target) = self.step(from, |target| self.representative(target, &mut 0) == *to)?;
-            let Arranged { values, sources } = self.least(&target, &mut 0);
-            names = sources.iter().map(|source| names[*source]).collect();
-            let next = self.pack(&self.renamed(&values, &names));
+            let (_, target) = self.step(from, |target| self.representative(target, buffers) == *to)?;
+            names = self.sources(&target, buffers).iter().map(|source| names[*source]).collect();
+            let next = self.permuted(to, &names, buffers);
             let (action, next) = self.step(&state, |target| *target == next)?;
             positions.push((std::mem::replace(&mut state, next), Some(action)));
         }
@@ -197,7 +204,7 @@ impl<'a> Quotient<'a> {
     }
 
     /// Returns the system's first step from `from` whose target satisfies `test`.
-    fn step(&self, from: &Packed, test: impl Fn(&Packed) -> bool) -> Option<(Action, Packed)> {
+    fn step(&self, from: &Packed, mut test: impl FnMut(&Packed) -> bool) -> Option<(Action, Packed)> {
         let mut found = None;
         self.system.successors(from, None, &mut Scratch::default(), &mut |action, target| {
             found = test(&target).then_some((action, target));
@@ -205,140 +212,11 @@ impl<'a> Quotient<'a> {
         });
         found
     }
-
-    /// Returns the representative of `state`, and adds the cost to `work`.
-    fn representative(&self, state: &Packed, work: &mut usize) -> Packed {
-        self.pack(&self.least(state, work).values)
-    }
-
-    fn pack(&self, values: &[i64]) -> Packed {
-        self.system.layout.pack_values(values).unwrap_or_else(|| unreachable!("exchanges preserve types"))
-    }
-
-    /// Like [`Quotient::representative`], but returns the slots and the permutation.
-    fn least(&self, state: &Packed, work: &mut usize) -> Arranged {
-        let mut values = Vec::new();
-        let mut spent = 0;
-        self.system.layout.unpack_values(state.words(), &mut values);
-        let least = self.search(&values, self.orbits.clone(), &mut spent);
-        *work += spent;
-        if spent >= MAX_WORK {
-            self.is_partial.store(true, Ordering::Relaxed);
-        }
-        least
-    }
-
-    /// Returns the least arrangement of a state among those that refining `colors` leads to.
-    fn search(&self, state: &[i64], mut colors: Vec<u64>, work: &mut usize) -> Arranged {
-        let count = |colors: &[u64]| colors.iter().sorted_unstable().dedup().count();
-        let (mut least, tied) = loop {
-            *work += self.slots.len() + colors.len();
-            let refined = self.refined(state, &colors);
-            let before = std::mem::replace(&mut colors, refined);
-            let arranged = self.arranged(state, &colors);
-            match self.significant_tie(&arranged, &colors).filter(|_| *work < MAX_WORK) {
-                None => return arranged,
-                Some(tied) if count(&colors) <= count(&before) => break (arranged, tied),
-                Some(_) => {}
-            }
-        };
-        for (number, vertex) in
-            colors[..self.offsets.len()].iter().positions(|color| *color == tied).enumerate()
-        {
-            let mut colors = colors.clone();
-            colors[vertex] = [tied].hash();
-            let found = self.search(state, colors, work);
-            if number == 0 || found.values < least.values {
-                least = found;
-            }
-            if *work >= MAX_WORK {
-                break;
-            }
-        }
-        least
-    }
-
-    /// Combines the color of each vertex with the slots in which it occurs, and the colors of their other vertices.
-    fn refined(&self, state: &[i64], colors: &[u64]) -> Vec<u64> {
-        let mut refined = colors.iter().map(|color| [*color].hash()).collect_vec();
-        for (slot, &value) in self.slots.iter().zip(state) {
-            let held = match slot.content {
-                Content::Reference if value != NONE => Some(value as usize),
-                Content::Opaque(first) if value != NONE => Some(first + value as usize),
-                _ => None,
-            };
-            let vertices = slot.coordinates.iter().map(|coordinate| coordinate.component.index()).chain(held);
-            let Some(first) = vertices.clone().next() else { continue };
-            let label = [slot.base as u64, if held.is_some() { 0 } else { value as u64 }].hash();
-            let hash = vertices.clone().fold(label, |hash, vertex| {
-                [hash ^ colors[vertex] ^ u64::from(vertex == first) << 63].hash()
-            });
-            for (position, vertex) in vertices.enumerate() {
-                // A sum does not depend on the order of the slots.
-                refined[vertex] = refined[vertex].wrapping_add([hash.wrapping_add(position as u64)].hash());
-            }
-        }
-        refined
-    }
-
-    /// Sorts the groups of each family by their colors.
-    fn arranged(&self, state: &[i64], colors: &[u64]) -> Arranged {
-        let mut sources: Permutation = self.offsets.indices().collect();
-        for Family { groups } in &self.families {
-            let members = groups.iter().flatten().map(|id| sources[*id]).collect_vec();
-            let color = |id: &ComponentId| colors[id.index()];
-            let sorted = members
-                .chunks(groups[0].len())
-                .sorted_by(|left, right| left.iter().map(color).cmp(right.iter().map(color)));
-            groups.iter().flatten().zip(sorted.flatten()).for_each(|(id, source)| sources[*id] = *source);
-        }
-        let mut images = sources.clone();
-        sources.enumerate().for_each(|(id, source)| images[*source] = id);
-        Arranged { values: self.renamed(state, &images), sources }
-    }
-
-    /// Returns the color of a component whose group is tied with others in a way that affects the state. The choice
-    /// does not depend on how ties were broken, because it prefers inner families.
-    fn significant_tie(&self, Arranged { values, sources }: &Arranged, colors: &[u64]) -> Option<u64> {
-        let color = |id: &ComponentId| colors[sources[*id].index()];
-        let survives_rotation = |groups: &[Vec<ComponentId>]| {
-            let mut images: Permutation = self.offsets.indices().collect();
-            let shifted = groups[1..].iter().chain(&groups[..1]).flatten();
-            groups.iter().flatten().zip(shifted).for_each(|(id, image)| images[*id] = *image);
-            self.renamed(values, &images) == *values
-        };
-        let is_tied = |left: &Vec<_>, right: &Vec<_>| left.iter().map(color).eq(right.iter().map(color));
-        let ties = self.families.iter().flat_map(|family| family.groups.chunk_by(is_tied));
-        // One exchange and one rotation generate all permutations.
-        let significant = ties.filter(|tie| {
-            tie.len() > 1 && !survives_rotation(&tie[..2]) || tie.len() > 2 && !survives_rotation(tie)
-        });
-        significant.map(|tie| (tie[0].len(), color(&tie[0][0]))).min().map(|(_, color)| color)
-    }
-
-    /// Returns the state in which the image of each component takes over its role.
-    fn renamed(&self, state: &[i64], images: &Permutation) -> Vec<i64> {
-        let mut renamed = state.to_vec();
-        for (slot, &value) in self.slots.iter().zip(state) {
-            let offset: usize = slot
-                .coordinates
-                .iter()
-                .map(|coordinate| self.offsets[images[coordinate.component]].of(coordinate))
-                .sum();
-            renamed[slot.base + offset] = match slot.content {
-                Content::Reference => component(value).map_or(NONE, |target| reference(images[target])),
-                _ => value,
-            };
-        }
-        let opaque = self.system.sorts.iter().filter(|sort| !sort.is_ordered);
-        opaque.for_each(|sort| sort.renumber(&mut renamed, &mut Vec::new()));
-        renamed
-    }
 }
 
 impl TransitionSystem for Quotient<'_> {
     type State = Packed;
-    type Scratch = Scratch;
+    type Scratch = (Scratch, Buffers);
 
     fn initial(&self) -> Vec<Packed> {
         self.initial.clone()
@@ -348,29 +226,32 @@ impl TransitionSystem for Quotient<'_> {
         &self,
         from: &Packed,
         _: Option<Action>,
-        scratch: &mut Scratch,
+        (scratch, buffers): &mut Self::Scratch,
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
-        let mut work = 0;
+        buffers.operations = 0;
         let mut stop = None;
         let expanded = self.system.successors(from, None, scratch, &mut |action, target| {
-            stop = (work > MAX_WORK).then(|| self.system.budget.check().err()).flatten();
+            stop = (buffers.operations > MAX_WORK).then(|| self.system.budget.check().err()).flatten();
             if stop.is_some() {
                 ControlFlow::Break(())
             } else {
-                each(action, self.representative(&target, &mut work))
+                each(action, self.representative(&target, buffers))
             }
         });
-        Expanded { halt: stop.map(Halt::Stopped).or(expanded.halt), ..expanded }
+        Expanded {
+            halt: stop.map(Halt::Stopped).or(expanded.halt),
+            extra_work: expanded.extra_work + buffers.operations / OPERATIONS_PER_WEIGHT,
+            ..expanded
+        }
     }
 
-    fn count(&self, from: &Packed, scratch: &mut Scratch) -> Expanded {
+    fn count(&self, from: &Packed, (scratch, _): &mut Self::Scratch) -> Expanded {
         self.system.count(from, scratch)
     }
 
     fn hints(&self) -> Hints {
-        let hints = self.system.hints();
-        Hints { weight: hints.weight * WEIGHT, ..hints }
+        self.system.hints()
     }
 }
 

@@ -272,9 +272,12 @@ impl<'a, S: State> NetSystem<'a, S> {
     ) -> Expanded {
         let Scratch { actions, keys, choices } = scratch;
         self.select(state, actions);
-        self.fire(state, actions.iter().copied(), choices, &mut |action, next| {
+        let expanded = self.fire(state, actions.iter().copied(), choices, &mut |action, next| {
             each(action, self.normalize(next, keys))
-        })
+        });
+
+        // Sorting a successor reads all components.
+        Expanded { extra_work: expanded.enabled.saturating_mul(self.layout.field_count() / 4), ..expanded }
     }
 }
 

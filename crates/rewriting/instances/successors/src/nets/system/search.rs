@@ -144,19 +144,18 @@ pub fn explore_net(
         .unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
 }
 
-/// The number of permutations from which a reduction saves more than the representatives cost.
+/// The number of permutations from which the reduction of a net saves more than the representatives cost.
 const MIN_PERMUTATIONS: usize = 12;
 
-/// Whether the reduction by these families is likely to save time.
-pub fn is_worth_reducing(families: &[Family]) -> bool {
+/// Returns the number of permutations that these families generate.
+pub fn permutations(families: &[Family]) -> usize {
     families.iter().flat_map(|family| 1..=family.groups.len()).fold(1, usize::saturating_mul)
-        >= MIN_PERMUTATIONS
 }
 
 /// Whether symmetry reduction is likely to speed up the search for `errors` in `net`.
 pub fn symmetry_pays(system: &System, net: &Net, errors: &[&ErrorFormula], budget: &Budget) -> bool {
     Symmetry::new(system, net, &Layout::of_net(net), errors, budget)
-        .is_ok_and(|symmetry| is_worth_reducing(symmetry.families()))
+        .is_ok_and(|symmetry| permutations(symmetry.families()) >= MIN_PERMUTATIONS)
 }
 
 /// [`explore_net`] with states of type `S`. Fails if the budget is exhausted before the net is prepared.
