@@ -63,6 +63,8 @@ pub use self::exit::Exit;
 pub use self::host::Machine;
 use self::options::GlobalOptions;
 use self::session::Session;
+#[cfg(target_os = "linux")]
+pub use self::supervisor::memory::limit_reservations;
 
 /// The languages that the program supports. The first is the default for files with an unknown extension.
 pub type Languages = &'static [&'static dyn Language];

@@ -1,5 +1,9 @@
 //! The executable: the command line with all built-in languages. In WebAssembly, it is the checker of the playground.
 
+#[cfg(all(feature = "mimalloc", not(target_family = "wasm")))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 #[cfg(not(target_family = "wasm"))]
 fn main() -> std::process::ExitCode {
     let arguments: Vec<_> = std::env::args_os().collect();
@@ -8,6 +12,9 @@ fn main() -> std::process::ExitCode {
     if let Some(exit) = paramcheck_rewriting_check::mona_worker(&arguments) {
         return exit;
     }
+
+    #[cfg(target_os = "linux")]
+    paramcheck::cli::limit_reservations(&arguments);
     paramcheck::cli::run(paramcheck::languages::ALL, arguments).into()
 }
 

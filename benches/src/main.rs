@@ -88,10 +88,11 @@ fn tables() -> BTreeMap<String, Table> {
     toml_edit::de::from_str(&read("benches/tables.toml")).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Builds the release binary, and returns its path.
+/// Builds the release binary with the allocator of the packages, and returns its path.
 fn build() -> PathBuf {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--release", "--bin", "paramcheck", "--target-dir", "target"]);
+    cargo.args(["--features", "mimalloc"]);
     assert!(cargo.status().expect("cargo starts").success(), "the build has failed");
     root().join("target/release/paramcheck")
 }

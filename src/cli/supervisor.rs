@@ -264,6 +264,7 @@ fn until_late<T>(items: impl IntoIterator<Item = T>, is_late: impl Fn() -> bool)
 pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     files::plain(&TOO_LARGE, format!("{stop}; the result is unknown")).help(match stop {
         Stop::Time => "allow more time with --time-limit",
+        Stop::Memory if Virtual::now().is_some() => "allow more memory with `ulimit` and --memory-limit",
         Stop::Memory => "allow more memory with --memory-limit",
         Stop::Interrupted => "run the command again",
         Stop::Lost => "restart all processes; add --resume if they save checkpoints",

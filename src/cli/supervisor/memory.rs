@@ -33,6 +33,30 @@ static MAX_ADDRESSES: LazyLock<Option<u64>> =
 /// The soft limit on writable memory (`ulimit -d`), in bytes.
 static MAX_DATA: LazyLock<Option<u64>> = LazyLock::new(|| number("/proc/self/limits", "Max data size"));
 
+/// Under `ulimit -v` or `ulimit -d`, restarts the program so that its libraries reserve less virtual memory.
+///
+/// By default, OxiDD reserves 1 GiB for each stack, and mimalloc as much for each arena. They take these sizes only
+/// from the environment, which a running process cannot change without `unsafe`. The user's own values are kept.
+#[cfg(target_os = "linux")]
+pub fn limit_reservations(arguments: &[std::ffi::OsString]) {
+    use std::os::unix::process::CommandExt;
+
+    const MAX_STACK_BYTES: u64 = 1 << 30;
+    let Some(limit) = MAX_ADDRESSES.iter().chain(&*MAX_DATA).min() else { return };
+    let stack = (limit / 32).clamp(paramcheck_base::limits::STACK_BYTES as u64, MAX_STACK_BYTES);
+
+    let mut settings =
+        vec![("OXIDD_STACK_SIZE", stack.to_string()), ("MIMALLOC_ARENA_RESERVE", "32MiB".to_owned())];
+    settings.retain(|(name, _)| std::env::var_os(name).is_none());
+    if !settings.is_empty()
+        && let Ok(program) = std::env::current_exe()
+        && let [name, rest @ ..] = arguments
+    {
+        // If this fails, the program goes on with the defaults.
+        let _ = std::process::Command::new(program).arg0(name).args(rest).envs(settings).exec();
+    }
+}
+
 /// The virtual memory of a process under `ulimit -v` or `ulimit -d`, in bytes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Virtual {

@@ -275,6 +275,21 @@ fn limits_on_virtual_memory_hold_despite_a_larger_memory_limit() {
 }
 
 #[test]
+fn every_engine_works_within_a_limit_on_virtual_memory() {
+    let script = r#"ulimit "$1" 4194304 && exec "$0" examples/ring.rs --size 3..6 --engine "$2""#;
+    for option in ["-v", "-d"] {
+        for engine in ["explicit", "bdd", "ic3"] {
+            let mut shell = Command::new("sh");
+            shell.args(["-c", script, env!("CARGO_BIN_EXE_paramcheck"), option, engine]);
+            shell.current_dir(env!("CARGO_MANIFEST_DIR"));
+
+            let run = super::output(shell.output_watched().unwrap());
+            assert_eq!(run.code, 0, "{option}, {engine}: {run:?}");
+        }
+    }
+}
+
+#[test]
 fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
     let call = ["emit", MUX, "--as", "pnml", "--size", "200", "--time-limit", "0.5"];
     let mut child = command(&call).spawn_watched().unwrap();
