@@ -66,6 +66,7 @@ struct Conflict {
 /// The traversal of a block in the order of its text.
 struct Traversal<'s, 'a, 'b> {
     scope: &'s mut Scope<'a>,
+    initialized: &'b Protocol,
     guard: &'b Expr,
     /// The constructs around the current position.
     frames: Vec<Frame<'b>>,
@@ -79,16 +80,19 @@ struct Traversal<'s, 'a, 'b> {
 }
 
 /// Returns the `block` of a step with this `guard`, with a test before each statement that may have a stale read.
+/// `initialized` is the protocol of `scope` with its initial values.
 ///
 /// # Errors
-/// A read is evidently stale, or the tests are too large.
+/// A read is evidently stale or cannot be tested, or the tests are too large.
 pub(super) fn with_tests(
     scope: &mut Scope<'_>,
+    initialized: &Protocol,
     guard: &Expr,
     block: &[Statement],
 ) -> Lowering<Vec<Statement>> {
     let mut traversal = Traversal {
         scope,
+        initialized,
         guard,
         frames: Vec::new(),
         quantified: Vec::new(),
@@ -210,6 +214,9 @@ impl<'b> Traversal<'_, '_, 'b> {
                 || self.conflicts.iter().any(|known| known.subsumes(&conflict))
             {
                 continue;
+            }
+            if !conflict.is_finite(self.initialized) {
+                return Err(read_after_write(protocol, written, read));
             }
             if self.conflicts.len() == MAX_TESTS || conflict.names().count() > MAX_DEPTH {
                 let message = "the block reads too many variables that it may have assigned";
@@ -352,15 +359,17 @@ impl Conflict {
             } else if self.uses_of(name) == 0 && !scope.protocol.is_actor(&name.ty) {
                 // Only a component type can be empty.
                 self.parts.remove(position);
-            } else if !confines(scope.protocol, &self.condition_from(position + 1), name) {
-                // No step can range over all numbers, as the possible members of a set do. Assume that one of them fits.
-                let names = [name.id];
-                self.parts.remove(position);
-                self.parts
-                    .retain(|part| !part.expressions().iter().any(|expression| expression.uses(&names)));
             }
         }
         Ok(())
+    }
+
+    /// Whether a step can test the condition, because none of its quantifiers needs infinitely many values.
+    fn is_finite(&self, protocol: &Protocol) -> bool {
+        self.parts.iter().enumerate().all(|(position, part)| match part {
+            Part::Exists(name) => confines(protocol, &self.condition_from(position + 1), name),
+            Part::Condition(_) | Part::Equation(_) => true,
+        })
     }
 
     /// Returns a name other than the `inner` ones that an equation gives as the value of `name`. Any other expression

@@ -75,6 +75,8 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         actions: FxHashMap::default(),
     };
 
+    lowerer.initialize(model, report);
+
     let mut follow_ups = Vec::new();
     let mut types = declarations.architecture.types.indices();
     for item in &model.items {
@@ -84,7 +86,6 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
             continue;
         };
         let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
-        lowerer.states(owner, component, report);
         for item in &component.items {
             report.extend(lowerer.statement(owner, item).err());
         }
@@ -225,10 +226,28 @@ struct WrittenTransition<'a> {
 }
 
 impl<'a> Lowerer<'a> {
+    /// Sets the initial values of all variables. Steps need them to tell which sets are finite.
+    fn initialize(&mut self, model: &Model, report: &mut Vec<Diagnostic>) {
+        for variables in items!(model, Variables) {
+            self.scope.enter(Context::Step);
+            report.extend(self.variables(None, variables).err());
+        }
+
+        for (owner, component) in
+            self.scope.protocol.architecture.types.indices().zip(items!(model, Component))
+        {
+            self.states(owner, component, report);
+            for item in &component.items {
+                if let ComponentItem::Variables(variables) = item {
+                    report.extend(self.variables(Some(owner), variables).err());
+                }
+            }
+        }
+    }
+
     fn item(&mut self, item: &Item) -> Lowering<()> {
         self.scope.enter(Context::Step);
         match item {
-            Item::Variables(variables) => self.variables(None, variables)?,
             Item::Action(action) => self.action(action)?,
             Item::Initial(initial) => self.initial_condition(&initial.condition)?,
             Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
@@ -272,7 +291,6 @@ impl<'a> Lowerer<'a> {
 
     fn statement(&mut self, owner: TypeId, item: &ComponentItem) -> Lowering<()> {
         match item {
-            ComponentItem::Variables(variables) => self.variables(Some(owner), variables),
             ComponentItem::Transition(ast::Transition { from, port, to, behavior, span }) => self.transition(
                 owner,
                 &WrittenTransition { from, port: port.as_ref(), to: Some(to), behavior, span: *span },
@@ -285,7 +303,7 @@ impl<'a> Lowerer<'a> {
                 )
             }
             ComponentItem::Final(set) => self.state_set(owner, set).map(drop),
-            ComponentItem::States(_) | ComponentItem::Init(_) => Ok(()),
+            ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Variables(_) => Ok(()),
         }
     }
 
@@ -509,7 +527,7 @@ impl<'a> Lowerer<'a> {
         };
         let Some(written) = &behavior.block else { return Ok(Body { guard, block: Vec::new() }) };
         let block = self.scope.block(written)?;
-        Ok(Body { block: stale::with_tests(&mut self.scope, &guard, &block)?, guard })
+        Ok(Body { block: stale::with_tests(&mut self.scope, self.protocol, &guard, &block)?, guard })
     }
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {

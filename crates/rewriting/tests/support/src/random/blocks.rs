@@ -58,13 +58,18 @@ const SUBJECTS: [Subject; 9] = [
     Subject {
         declaration: "var v[nat]: bool = false;",
         saved: ["@.v[$number]", "@.v[$number] := old;"],
-        assignments: &["@.v[$number] := !@.v[$number];", "for i < x { @.v[i] := on; }", "@.v := @.v;"],
+        assignments: &[
+            "@.v[$number] := !@.v[$number];",
+            "for i < x { @.v[i] := on; }",
+            "for i in some { @.v[i] := on; }",
+            "@.v := @.v;",
+        ],
         conditions: &["@.v[$number]", "(exists e <= y: @.v[e])"],
     },
     Subject {
         declaration: "var v: set of nat = {};",
         saved: ["@.v", "@.v += old;"],
-        assignments: &["@.v += $number;", "@.v -= @.v;", "@.v := {};"],
+        assignments: &["@.v += $number;", "@.v -= @.v;", "for i in some { @.v += i; }", "@.v := {};"],
         conditions: &["$number in @.v", "(forall e in @.v: e < x)"],
     },
     Subject {
@@ -108,7 +113,7 @@ pub fn text(seed: u64) -> String {
     };
 
     let has_numbers = ["nat", "seq"].iter().any(|word| subject.declaration.contains(word));
-    let numbers = if has_numbers { "var x, y: nat = 0;" } else { "" };
+    let numbers = if has_numbers { "var x, y: nat = 0; var some: set of nat = {};" } else { "" };
     let text = format!(
         "type Pair = {{a, b: bool}}; var on: bool = true; var lead: A = any; {numbers}
         component A {{ states a0, a1; init a0; var seen: bool = false; {} {transition} }}
