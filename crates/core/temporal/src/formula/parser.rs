@@ -112,6 +112,8 @@ struct Operand<A> {
     before_arrows: Option<Span>,
     /// The first atom that is outside all temporal operators, and not in a premise.
     initial: Option<Span>,
+    /// Whether it begins like `G a`, without parentheses, so that a reader may extend the `G` over what follows.
+    has_open_always: bool,
 }
 
 /// Facts about the operands parsed so far.
@@ -126,15 +128,26 @@ struct Seen {
 impl Seen {
     fn operand<A>(&self, formula: Formula<A>, span: Span, depth: usize) -> Operand<A> {
         self.deepest.set(self.deepest.get().max(depth));
-        Operand { formula, span, depth, bare: None, before_arrows: None, initial: None }
+        Operand {
+            formula,
+            span,
+            depth,
+            bare: None,
+            before_arrows: None,
+            initial: None,
+            has_open_always: false,
+        }
     }
 
     /// Returns a prefix operator that applies `build` to its operand.
     fn prefix<'f, A>(&'f self, build: impl FnOnce(Formula<A>) -> Formula<A> + 'f) -> Start<'f, Operand<A>> {
         Start::Prefix(Box::new(|inner, span| {
+            let is_literal =
+                inner.depth <= 1 && inner.formula.parts().count() <= 1 && !inner.formula.is_temporal();
             let formula = build(inner.formula);
+            let has_open_always = is_literal && matches!(formula, Formula::Unary(Unary::Globally, _));
             let initial = inner.initial.filter(|_| !formula.is_temporal());
-            Operand { initial, ..self.operand(formula, span, inner.depth + 1) }
+            Operand { initial, has_open_always, ..self.operand(formula, span, inner.depth + 1) }
         }))
     }
 
@@ -153,6 +166,8 @@ impl Seen {
             Infix::Implies if !matches!(right.formula, Formula::True | Formula::False) => right.initial,
             Infix::Implies | Infix::Iff | Infix::Or | Infix::And => left.initial.or(right.initial),
         };
+        let initial = initial.or((is_arrow && left.has_open_always).then_some(span));
+        let has_open_always = left.has_open_always && right.initial.is_some();
 
         let left = left.formula;
         let right = right.formula;
@@ -163,7 +178,13 @@ impl Seen {
             Infix::Iff => Formula::Iff(Box::new(left), Box::new(right)),
             Infix::Temporal(binary) => Formula::Binary(binary, Box::new(left), Box::new(right)),
         };
-        Operand { bare: Some(infix), before_arrows, initial, ..self.operand(formula, span, depth) }
+        Operand {
+            bare: Some(infix),
+            before_arrows,
+            initial,
+            has_open_always,
+            ..self.operand(formula, span, depth)
+        }
     }
 }
 
@@ -232,6 +253,7 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
                 span,
                 bare: None,
                 before_arrows: None,
+                has_open_always: false,
                 ..inner
             }),
         ),

@@ -177,7 +177,7 @@ impl Definitions<'_> {
     }
 
     /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first
-    /// kind whose syntax matches. That is LTL only if it has a temporal operator.
+    /// kind whose syntax matches. That is LTL if and only if it has a temporal operator.
     ///
     /// # Errors
     /// The declaration is invalid. If no syntax matches, the errors are those of the parser that got furthest.
@@ -187,11 +187,15 @@ impl Definitions<'_> {
         let text = if keyword == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
 
         // Liveness comes first, because `terminates` also parses as the name of an error condition.
-        let kinds = match keyword.or(kind) {
-            Some(kind) => vec![kind],
-            None if is_propositional(&text) => vec![Kind::Liveness, Kind::Error],
-            None => vec![Kind::Liveness, Kind::Error, Kind::Ltl],
+        let kinds = match (keyword.or(kind), parser::parse_property(&text).0) {
+            (Some(kind), _) => vec![kind],
+            (None, Some(ltl)) if ltl.formula.contains(&Formula::is_temporal) => {
+                vec![Kind::Liveness, Kind::Ltl]
+            }
+            (None, Some(_)) => vec![Kind::Liveness, Kind::Error],
+            (None, None) => vec![Kind::Liveness, Kind::Error, Kind::Ltl],
         };
+
         let mut failures = Vec::new();
         for &kind in &kinds {
             match self.lower_as(&text, kind) {
@@ -334,11 +338,6 @@ fn keyword(text: &str) -> Option<Kind> {
         "ltl" => Some(Kind::Ltl),
         _ => None,
     }
-}
-
-/// Whether `text` declares an LTL formula that has no temporal operator.
-fn is_propositional(text: &str) -> bool {
-    parser::parse_property(text).0.is_some_and(|ltl| !ltl.formula.contains(&Formula::is_temporal))
 }
 
 /// Whether an error in `text` points at the name of a unary temporal operator.
