@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name, TRUE};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
@@ -238,13 +238,16 @@ pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
 pub(crate) struct Template(pub(crate) Vec<(FieldId, SortId, Mask)>);
 
 /// Returns the templates: first those for the [`hidden_flag`]s, and then one for each value of each finite variable of a
-/// component. Variables with few values come first.
+/// component, and for `none` in each of its references. Variables with few values come first.
 pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
     let Translation { theory, protocol, sources, .. } = translation;
     let variables = theory.fields.enumerate().filter_map(|(id, field)| {
         match (&field.meaning, &field.arguments[..], &field.range) {
             (Meaning::Variable { .. }, &[Some(sort)], Range::Finite(_)) => {
                 Some((id, sort, field.range.all()))
+            }
+            (Meaning::Variable { .. }, &[Some(sort)], Range::Reference { is_optional: true, .. }) => {
+                Some((id, sort, NONE))
             }
             _ => None,
         }
@@ -268,7 +271,8 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
     let values = |&(field, sort, all): &(_, _, Mask)| {
         bits(all).map(move |bit| Template(vec![(field, sort, 1 << bit)]))
     };
-    let singles = variables.iter().sorted_by_key(|(.., all)| *all).flat_map(values);
+    let singles =
+        variables.iter().sorted_by_key(|(field, ..)| theory.fields[*field].range.all()).flat_map(values);
     protocol.architecture.ports.indices().filter_map(flag).unique().chain(singles).collect()
 }
 

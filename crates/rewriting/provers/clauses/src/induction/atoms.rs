@@ -1,7 +1,7 @@
 //! Proposes the derived fields that guesses may use: counts, and [defined atoms](crate::defined). Any definition is sound,
 //! so these are only heuristics.
 //!
-//! Most come from the [`guards`]. A step that has waited for a quorum records only its decision, so an invariant must say
+//! Most come from [`guards`] and errors. A step that has waited for a quorum records only its decision, so an invariant must say
 //! that *some* quorum satisfies the guard. That quorum may also be gone later, or may still be forming. So invariants are
 //! often about a *variant* of the guard's condition: without one of its parts, or with the components that can still
 //! satisfy it. The variants are the same whether the model counts a quorum or has a type of quorums.
@@ -13,7 +13,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, 
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use super::comparisons::{self, Comparison};
-use super::guards::{self, Part, Scope, hiding, quantified_parts};
+use super::guards::{self, Part, Scope, hiding, is_rigid};
 use super::views::{Derived, Polarity};
 use crate::cover::Cover;
 use crate::cube::{Cube, Literal, Pattern, Place};
@@ -53,16 +53,21 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     let mut generator =
         Generator { model, steps, theory: &mut search.theory, found: counts.clone(), taken: 0 };
 
+    let (premises, mut parts): (Vec<_>, Vec<_>) = guards::of_errors(model, &search.properties)
+        .into_iter()
+        .partition(|part| is_rigid(model, &part.formula));
+    parts.extend(steps.iter().flat_map(|step| guards::of_step(model, step)));
+    parts.retain(|part| !is_rigid(model, &part.formula));
+
     // The counts, and the premises of the properties.
     let mut first = generator.take(usize::MAX, Polarity::Both);
     counts.iter().for_each(|count| generator.vary_count(*count));
     first.extend(generator.take(MAX_COUNTS, Polarity::Both));
-    let invariants = search.properties.iter().filter(|property| property.is_invariant());
-    invariants.clone().for_each(|property| generator.error_parts(&property.goal.condition, &[], true));
+    premises.iter().for_each(|premise| generator.add(&premise.formula, &premise.scope));
     first.extend(generator.take(MAX_ATOMS, Polarity::Both));
 
     // A decision implies that it has had a quorum, and that its rivals can no longer get one.
-    steps.iter().for_each(|step| generator.quorums(step));
+    parts.iter().for_each(|part| generator.quorum(part));
     first.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
     first.iter().for_each(|atom| generator.vary_quorum(atom.field));
     first.extend(generator.take(MAX_ATOMS, Polarity::Denied));
@@ -89,8 +94,9 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     // At last, the first atoms may have either value, and any quantified part of the model counts.
     let mut all = existential.clone();
     all[..first.len()].iter_mut().for_each(|atom| atom.polarity = Polarity::Both);
-    invariants.for_each(|property| generator.error_parts(&property.goal.condition, &[], false));
-    steps.iter().for_each(|step| generator.guard_parts(step));
+    for Part { formula, scope, hidden } in parts {
+        generator.add(&hiding(&hidden, formula), &scope);
+    }
     all.extend(generator.take(MAX_ATOMS, Polarity::Both));
     model.fields.indices().for_each(|field| generator.projections(field, true));
     steps.iter().for_each(|step| generator.guard_projections(step));
@@ -169,39 +175,34 @@ impl Generator<'_> {
         }
     }
 
-    /// Whether no step changes the value of a formula.
-    fn is_rigid(&self, formula: &Formula) -> bool {
-        !self.model.steps.iter().any(|step| self.model.affects(step, formula))
-    }
-
-    /// Adds the quantified parts of the conditions of a step, for some values of the parameters that it does not record.
-    fn guard_parts(&mut self, step: &Step) {
-        for Part { formula, hidden } in guards::parts(step) {
-            if !self.is_rigid(&formula) {
-                self.add(&hiding(&hidden, formula), &step.parameters);
-            }
+    /// Adds `exists q: forall n` for a universal part in which `n` may be a member of `q`.
+    fn quorum(&mut self, Part { formula, scope, hidden }: &Part) {
+        let Formula::Forall(member, _, body) = formula else { return };
+        if matches!(**body, Formula::Forall(..)) {
+            return;
         }
-    }
 
-    /// Adds the parts of the conditions of a step that have the form `exists q: forall n`, where `n` may be a member of `q`.
-    fn quorums(&mut self, step: &Step) {
-        for Part { formula, mut hidden } in guards::parts(step) {
-            let Formula::Forall(member, _, body) = &formula else { continue };
-            if self.is_rigid(&formula) || matches!(**body, Formula::Forall(..)) {
-                continue;
-            }
+        // An invariant is about some quorum even if the step records which one it has used.
+        let free = free_names(formula);
+        let mut quorums = hidden.iter().copied().filter(|(name, _)| free.contains(name)).collect_vec();
+        if quorums.len() != 1 {
+            quorums = scope.clone();
+            quorums.retain(|(name, _)| self.tests_membership(body, *member, *name));
+        }
+        if quorums.len() != 1 {
+            return;
+        }
+        self.add(&hiding(&quorums, formula.clone()), scope);
 
-            // An invariant is about some quorum even if the step records which one it has used.
-            let free = free_names(&formula);
-            hidden.retain(|(name, _)| free.contains(name));
-            if hidden.is_empty() {
-                hidden.extend(
-                    step.parameters.iter().filter(|(name, _)| self.tests_membership(body, *member, *name)),
-                );
+        // A step may make an exception for one member, whose vote it is about to store.
+        let uniform = formula.map_literals(&|literal| match *literal {
+            Formula::Same(left, right, is_equal) if [left, right].contains(member) => {
+                Formula::constant(!is_equal)
             }
-            if hidden.len() == 1 {
-                self.add(&hiding(&hidden, formula), &step.parameters);
-            }
+            _ => literal.clone(),
+        });
+        if free_names(&uniform).len() < free.len() && free_names(&uniform).contains(&quorums[0].0) {
+            self.add(&hiding(&quorums, uniform), scope);
         }
     }
 
@@ -265,22 +266,6 @@ impl Generator<'_> {
                 &Formula::target(target, Atom::new(identifier, [element(0)]), hiding(indices, has_copy)),
                 &scope,
             );
-        }
-    }
-
-    /// Adds the universal parts of an error condition. In the property, they say that something exists, or are a premise.
-    /// If `needs_rigid`, only the parts that no step changes count.
-    fn error_parts(&mut self, formula: &Formula, scope: &Scope, needs_rigid: bool) {
-        for part in quantified_parts(formula) {
-            match part {
-                _ if self.is_rigid(part) => self.add(part, scope),
-                Formula::Exists(name, _, body) | Formula::Target(name, _, body) => {
-                    let inner = [scope, &[(*name, self.model.bound_sort(part))]].concat();
-                    self.error_parts(body, &inner, needs_rigid);
-                }
-                _ if needs_rigid => {}
-                _ => self.add(part, scope),
-            }
         }
     }
 
@@ -376,7 +361,9 @@ impl Generator<'_> {
         let is_set = match &field.range {
             _ if !matches!(field.meaning, Meaning::Variable { .. }) => return,
             Range::Reference { .. } => atom.points_to(element(arity)),
-            range if *range == Range::boolean() && !self.is_rigid(&atom.within(TRUE)) => atom.within(TRUE),
+            range if *range == Range::boolean() && !is_rigid(self.model, &atom.within(TRUE)) => {
+                atom.within(TRUE)
+            }
             Range::Finite(_) => return,
         };
         let scope = elements(field.arguments.iter().flatten().copied().chain(field.range.sort()));
@@ -396,7 +383,7 @@ impl Generator<'_> {
     /// Adds "the identifier of x is somewhere", if the atom says that it is in a certain place, as `x.id in y.inbox` does.
     fn project_application(&mut self, field: FieldId) {
         let Some(Formula::Target(target, key, test)) = definition(self.theory, field) else { return };
-        if !comparisons::is_constant(self.model, key.field) || self.is_rigid(&test) {
+        if !comparisons::is_constant(self.model, key.field) || is_rigid(self.model, &test) {
             return;
         }
         let scope = elements(self.theory.fields[field].arguments.iter().flatten().copied());

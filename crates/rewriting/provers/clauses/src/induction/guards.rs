@@ -1,4 +1,5 @@
-//! Brings the steps into a normal form, so that [atoms](super::atoms) do not depend on the spelling of a guard.
+//! Splits guards and error conditions into parts, so that [atoms](super::atoms) do not depend on where and how a condition
+//! is written.
 //!
 //! A step may choose a value by a parameter or by `exists`, and may store it in a variable that nothing reads. All of these
 //! have the same normal form. It only suggests atoms; obligations are about the steps as they are written.
@@ -14,11 +15,18 @@ use crate::defined::{conjuncts, free_names};
 /// Names with their sorts.
 pub(super) type Scope = [(Name, SortId)];
 
-/// A quantifier or a target in a condition of a step.
+/// A quantifier or a target in a condition.
 pub(super) struct Part {
     pub(super) formula: Formula,
-    /// The names on which the effect of the step does not depend. The other free names are parameters.
+    /// The names that may be free in it.
+    pub(super) scope: Vec<(Name, SortId)>,
+    /// Those on which the effect of the step does not depend.
     pub(super) hidden: Vec<(Name, SortId)>,
+}
+
+/// Whether no step changes the value of a formula.
+pub(super) fn is_rigid(model: &Theory, formula: &Formula) -> bool {
+    !model.steps.iter().any(|step| model.affects(step, formula))
 }
 
 /// Returns the steps with a parameter for each existential conjunct of the guard, and without the updates of variables
@@ -28,7 +36,7 @@ pub(super) fn normal_steps(model: &Theory, properties: &[Property<'_>]) -> Vec<S
     let mut steps = model.steps.iter().cloned().collect_vec();
     for step in &mut steps {
         step.updates.retain(|field, _| relevant.contains(field));
-        step.guard = opened(&step.guard, &mut step.parameters);
+        step.guard = opened(model, &step.guard, &mut step.parameters);
     }
     steps
 }
@@ -61,27 +69,39 @@ fn relevant_fields(model: &Theory, properties: &[Property<'_>]) -> FxHashSet<Fie
     relevant
 }
 
-/// Removes the quantifiers of the existential conjuncts of a guard, and appends a parameter for each.
-fn opened(guard: &Formula, parameters: &mut Vec<(Name, SortId)>) -> Formula {
+/// Removes the quantifiers of the existential conjuncts of a guard, and appends a parameter for each. A rigid
+/// conjunct stays as it is.
+fn opened(model: &Theory, guard: &Formula, parameters: &mut Vec<(Name, SortId)>) -> Formula {
     match guard {
-        Formula::And(parts) => Formula::all(parts.iter().map(|part| opened(part, parameters))),
-        Formula::Exists(bound, sort, body) => {
+        Formula::And(parts) => Formula::all(parts.iter().map(|part| opened(model, part, parameters))),
+        Formula::Exists(bound, sort, body) if !is_rigid(model, guard) => {
             // Two conjuncts may bind the same name, but no guard has a constant.
             let parameter = Name::numbered(Name::Constant, parameters.len());
             parameters.push((parameter, *sort));
-            opened(&body.renamed(&|name| if name == *bound { parameter } else { name }), parameters)
+            opened(model, &body.renamed(&|name| if name == *bound { parameter } else { name }), parameters)
         }
         _ => guard.clone(),
     }
 }
 
-/// Returns the quantified parts of the conditions of a step in normal form: the outermost ones, and those that are only
-/// inside existential quantifiers.
-pub(super) fn parts(step: &Step) -> Vec<Part> {
+/// Returns the parts of the errors of the invariants. Each is like the guard of a step that records all its parameters.
+pub(super) fn of_errors(model: &Theory, properties: &[Property<'_>]) -> Vec<Part> {
+    let invariants = properties.iter().filter(|property| property.is_invariant());
+    let mut parts = Vec::new();
+    for case in invariants.flat_map(|property| property.goal.cases()) {
+        let mut parameters = Vec::new();
+        let guard = opened(model, &case, &mut parameters);
+        add_parts(model, &guard, &parameters, &[], &mut parts);
+    }
+    parts
+}
+
+/// Returns the parts of the conditions of a step in normal form.
+pub(super) fn of_step(model: &Theory, step: &Step) -> Vec<Part> {
     let hidden = unrecorded(step);
     let mut parts = Vec::new();
     for condition in step.formulas() {
-        add_parts(condition, &hidden, &mut parts);
+        add_parts(model, condition, &step.parameters, &hidden, &mut parts);
     }
 
     // An unrecorded parameter stands for a quantifier around the conjuncts that mention it.
@@ -93,28 +113,33 @@ pub(super) fn parts(step: &Step) -> Vec<Part> {
         guard = Formula::all(outside.into_iter().chain([quantified]));
     }
     for part in conjuncts(&guard).iter().filter(|part| matches!(part, Formula::Exists(..))) {
-        parts.push(Part { formula: part.clone(), hidden: Vec::new() });
+        parts.push(Part { formula: part.clone(), scope: step.parameters.clone(), hidden: Vec::new() });
     }
 
     // The condition of an update may be about the cell that it assigns.
     parts.retain(|part| {
-        let known = step.parameters.iter().chain(&part.hidden).map(|(name, _)| *name).collect_vec();
+        let known = part.scope.iter().map(|(name, _)| *name).collect_vec();
         free_names(&part.formula).iter().all(|name| known.contains(name))
     });
     parts
 }
 
-fn add_parts(condition: &Formula, hidden: &Scope, parts: &mut Vec<Part>) {
+/// Appends the quantified parts of a condition, except those inside a universal or a rigid one.
+fn add_parts(model: &Theory, condition: &Formula, scope: &Scope, hidden: &Scope, parts: &mut Vec<Part>) {
     for part in quantified_parts(condition) {
-        parts.push(Part { formula: part.clone(), hidden: hidden.to_vec() });
-        if let Formula::Exists(name, sort, body) = part {
-            add_parts(body, &[hidden, &[(*name, *sort)]].concat(), parts);
+        parts.push(Part { formula: part.clone(), scope: scope.to_vec(), hidden: hidden.to_vec() });
+
+        let (Formula::Exists(name, _, body) | Formula::Target(name, _, body)) = part else { continue };
+        if !is_rigid(model, part) {
+            let bound = [(*name, model.bound_sort(part))];
+            let chosen = if matches!(part, Formula::Exists(..)) { &bound[..] } else { &[] };
+            add_parts(model, body, &[scope, &bound].concat(), &[hidden, chosen].concat(), parts);
         }
     }
 }
 
 /// Returns the outermost quantifiers and targets of a formula.
-pub(super) fn quantified_parts(formula: &Formula) -> Vec<&Formula> {
+fn quantified_parts(formula: &Formula) -> Vec<&Formula> {
     match formula {
         Formula::And(parts) | Formula::Or(parts) => parts.iter().flat_map(quantified_parts).collect(),
         Formula::Test(..) | Formula::Same(..) => Vec::new(),
