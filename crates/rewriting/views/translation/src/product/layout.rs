@@ -46,6 +46,8 @@ pub(super) struct Layout<'a> {
     /// The type of the hidden component.
     pub(super) shared: TypeId,
     pub(super) cells: IndexVec<TypeId, Vec<Cell>>,
+    /// The position of the cell with the control state, for each type that has states.
+    control: IndexVec<TypeId, Option<usize>>,
     /// Whether a step or a goal tests the position of a component.
     pub(super) has_positions: bool,
     /// The variables that have cells.
@@ -74,8 +76,15 @@ impl<'a> Layout<'a> {
             has_positions |= goal.contains(&is_position);
             goal.visit(&mut |part| compared.extend(compared_sort(part)));
         }
-        let mut layout = Layout { protocol, shared, cells, has_positions, kept, compared };
+
+        let mut layout =
+            Layout { protocol, shared, cells, control: IndexVec::new(), has_positions, kept, compared };
         kept.iter().try_for_each(|variable| layout.add_cells(*variable))?;
+        for (ty, states) in protocol.states.enumerate() {
+            let cell = states.as_ref().map(|states| Cell::Element(states.variable, Vec::new()));
+            let position = cell.map(|cell| layout.position(ty, &cell));
+            layout.control.push(position);
+        }
         Ok(layout)
     }
 
@@ -198,7 +207,7 @@ impl<'a> Layout<'a> {
     /// Returns the state of a component in the architecture, in which a type without states has one.
     pub(super) fn control_state(&self, ty: TypeId, valuation: &Valuation) -> StateId {
         let position = self.protocol.states[ty].as_ref().and_then(|states| {
-            let value = valuation[self.position(ty, &Cell::Element(states.variable, Vec::new()))];
+            let value = valuation[self.control[ty]?];
             states.values.iter().position(|other| *other == value)
         });
         StateId::new(position.unwrap_or(0))
