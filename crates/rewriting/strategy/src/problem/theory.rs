@@ -6,7 +6,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, smt};
+use paramcheck_rewriting_clauses::{self as clauses, Options, Outcome, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
@@ -14,7 +14,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
 use crate::problem::{Guide, Problem};
-use crate::protocol::clauses::{Claim, search};
+use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK};
 use crate::protocol::ranking::lemmas;
 use crate::subject::Subject;
 use crate::task::{Ending, Obstacle};
@@ -150,7 +150,9 @@ impl<'s> Problem<'s> {
                 Err(_) => return Ok(Err(None)),
             };
 
-        let searched = search(&view.translation, &view.claims, Depth::Full, budget)?;
+        let mut prover =
+            ClauseProver::new(&view.translation, &view.skeleton, &view.claims, Options::default());
+        let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
         let found = searched.outcomes;
         let Claim { name, property } = &view.claims[position];
         if let Outcome::Proved(proof) = &found.outcomes[position]
@@ -166,6 +168,6 @@ impl<'s> Problem<'s> {
             }
         }
         let printer = Printer { translation: &view.translation, theory: &found.theory };
-        Ok(Ok(smt::open_obligations(printer, (name, property), &lemmas, &found.known)))
+        Ok(Ok(smt::open_obligations(printer, (name, property), &lemmas, &prover.known_clauses(budget)?)))
     }
 }

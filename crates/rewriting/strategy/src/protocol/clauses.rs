@@ -32,13 +32,14 @@ use paramcheck_rewriting_translation::theory::Translation;
 use rustc_hash::FxHashMap;
 
 use crate::recheck::accepted;
-use crate::{Decider, InvariantChoice, Proved, Status, Tuning};
+use crate::systems::bounded_exploration::Explorer;
+use crate::{Decider, InvariantChoice};
 
 /// The work limit of the direct engine for one cube, in budget checks.
 const MAX_WORK: u64 = 5_000;
 
 /// The work limit of a search that is not a method of its own.
-pub(super) const SEARCH_WORK: u64 = 30_000;
+pub(crate) const SEARCH_WORK: u64 = 30_000;
 
 /// The direct engine on the skeleton of a theory.
 struct Starts<'a> {
@@ -47,15 +48,13 @@ struct Starts<'a> {
     decided: Rc<RefCell<Decided>>,
 }
 
-/// The results of [`Starts`].
+/// The results of [`Starts`]. Most are about guesses that no proof needs, so a certificate is checked only with its proof.
 #[derive(Default)]
 struct Decided {
     certificates: FxHashMap<Cube, Certificate>,
     /// The abstractions that have been tried, each with the position of its certificate in `refutations`.
     abstractions: FxHashMap<ErrorFormula, Option<usize>>,
     refutations: Vec<Certificate>,
-    /// The first result that has failed its recheck.
-    bug: Option<Bug>,
 }
 
 impl DirectEngine for Starts<'_> {
@@ -65,26 +64,22 @@ impl DirectEngine for Starts<'_> {
             return Ok(Start::Impossible);
         }
 
-        let status = budget.bounded(MAX_WORK, |budget| {
+        let error = &self.skeleton.error(theory, cube);
+        let start = budget.bounded(MAX_WORK, |budget| {
+            let Ok(engine) = self.decider.engine(budget) else { return Start::Unknown };
             let invariants = InvariantChoice { clauses: false, ..Default::default() };
-            let tuning =
-                Tuning { invariants, max_states: 1_000, budget: budget.clone(), ..Tuning::default() };
-            self.decider.decide_derived(&self.skeleton.error(theory, cube), &tuning)
+            let mut explorer = Explorer::new(&self.skeleton.system, error, 1, budget);
+            let outcome = engine.decide(error, &invariants, &mut explorer, budget);
+
+            if let Some(reached) = explorer.reached {
+                return Start::Possible(reached.tree);
+            }
+            let outcome::Outcome::Proved { evidence, .. } = outcome else { return Start::Unknown };
+            decided.certificates.insert(cube.clone(), *evidence);
+            Start::Impossible
         });
         budget.check()?;
-
-        Ok(match status {
-            Ok(Status::Proved(Proved { certificate: Some(certificate), .. })) => {
-                decided.certificates.insert(cube.clone(), certificate);
-                Start::Impossible
-            }
-            Ok(Status::Violated(reached)) => Start::Possible(reached.tree),
-            Ok(_) => Start::Unknown,
-            Err(bug) => {
-                decided.bug.get_or_insert(bug);
-                Start::Unknown
-            }
-        })
+        Ok(start)
     }
 
     fn refute(&mut self, theory: &Theory, abstraction: &Abstraction, budget: &Budget) -> Option<usize> {
@@ -188,7 +183,7 @@ impl<'a> ClauseProver<'a> {
     /// clauses, however many turns they take.
     pub(super) fn advance_jointly(&mut self, budget: &Budget) -> Result<Searched, Bug> {
         let _ = self.prover.advance(budget);
-        let outcomes = self.outcomes()?;
+        let outcomes = self.prover.outcomes();
 
         let mut claims = outcomes.outcomes.iter().zip(&self.is_wanted);
         if claims.any(|(outcome, is_wanted)| *is_wanted && !matches!(outcome, Outcome::Proved(_))) {
@@ -207,12 +202,16 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    fn outcomes(&self) -> Result<Outcomes, Bug> {
-        self.starts.borrow_mut().bug.take().map_or_else(|| Ok(self.prover.outcomes()), Err)
+    /// Checks and returns the clauses that have been proved on the way. There are none if a limit stops the checker.
+    pub(crate) fn known_clauses(&self, budget: &Budget) -> Result<Proof, Bug> {
+        let Outcomes { theory, known, .. } = self.prover.outcomes();
+        let certificate = write(&theory, &known, &self.starts.borrow().certificates);
+        let checked = Invariant::check(&self.translation.theory, &certificate, &budget.for_evidence());
+        Ok(if accepted("the known clauses", checked.map(drop))?.is_ok() { known } else { Proof::default() })
     }
 
     fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {
-        let outcomes = self.outcomes()?;
+        let outcomes = self.prover.outcomes();
         let mut unchecked = Vec::new();
         for (position, outcome) in outcomes.outcomes.iter().enumerate() {
             if let Outcome::Proved(proof) = outcome
@@ -246,7 +245,7 @@ impl<'a> ClauseProver<'a> {
             induction: None,
         };
         let shared = write(theory, &union, &self.starts.borrow().certificates);
-        let invariant = Invariant::check(&self.translation.theory, &shared, &budget);
+        let mut invariant = Invariant::check(&self.translation.theory, &shared, &budget);
 
         // Each certificate adds the argument that its error is excluded.
         for &(position, proof) in proofs {
@@ -257,7 +256,7 @@ impl<'a> ClauseProver<'a> {
                 induction: induction::write(theory, proof, &union.clauses, &self.starts.borrow().refutations),
                 ..shared.clone()
             };
-            let checked = match &invariant {
+            let checked = match &mut invariant {
                 Ok(invariant) => invariant.excludes(name, &property.goal, &certificate, &budget),
                 Err(rejection) => Err(rejection.clone()),
             };

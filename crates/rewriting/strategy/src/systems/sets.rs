@@ -10,22 +10,9 @@ use paramcheck_rewriting_rules::error::NamedError;
 
 use crate::recheck::{accepted, recheck};
 use crate::systems::bounded_exploration::Explorer;
-use crate::{Decider, Proved, Status, Tuning, Unresolved};
+use crate::{Decider, Proved, Status, Unresolved};
 
 impl Decider<'_> {
-    /// Runs the direct engine to its end, on an obligation of another prover.
-    pub(crate) fn decide_derived(&self, error: &NamedError, tuning: &Tuning) -> Result<Status, Bug> {
-        let budget = &tuning.budget;
-        let mut explorer = Explorer::new(self.system, error, 1, budget);
-        match self.engine(budget) {
-            Ok(engine) => {
-                let outcome = engine.decide(error, &tuning.invariants, &mut explorer, budget);
-                self.settle(error, outcome, explorer, budget, |certificate| Some(*certificate))
-            }
-            Err(stop) => Ok(Status::Unknown(Unresolved::because(stop))),
-        }
-    }
-
     /// Checks a certificate. The inner error is the limit that stopped the checker, which is never one on work.
     pub(crate) fn certify(
         &self,

@@ -42,6 +42,8 @@ pub struct Invariant {
     clauses: Clauses,
     /// The certificate that has been accepted for them.
     certificate: ClauseCertificate,
+    /// The proofs of lemmas that have been accepted with these clauses.
+    replayed: induction::Replayed,
 }
 
 /// Checks that `certificate` proves that no instance of `theory` reaches `goal`, whose name is `name`.
@@ -90,7 +92,8 @@ impl Invariant {
             check_skeleton("start", skeleton, &skeleton.error(&theory, cube), &start.certificate, budget)?;
         }
         let clauses = Checker { tableau: Tableau { theory: &theory, budget } }.induction(&proof)?;
-        Ok(Invariant { theory, cubes: proof.clauses, clauses, certificate: certificate.clone() })
+        let replayed = induction::Replayed::default();
+        Ok(Invariant { theory, cubes: proof.clauses, clauses, certificate: certificate.clone(), replayed })
     }
 
     /// Checks the error, for a certificate that has the same clauses. Properties that are proved together share them.
@@ -98,7 +101,7 @@ impl Invariant {
     /// # Errors
     /// A [`Rejection`] that names the first failure.
     pub fn excludes(
-        &self,
+        &mut self,
         name: &str,
         goal: &ErrorStates,
         certificate: &ClauseCertificate,
@@ -113,7 +116,7 @@ impl Invariant {
             return reject("the certificate has other clauses than those that were checked");
         }
         if let Some(proof) = &certificate.induction {
-            return induction::check(&self.theory, &self.cubes, goal, proof, budget);
+            return induction::check(&self.theory, &self.cubes, goal, proof, &mut self.replayed, budget);
         }
         let splits: Vec<_> =
             certificate.splits.iter().map(|split| read::split(&self.theory, split)).try_collect()?;

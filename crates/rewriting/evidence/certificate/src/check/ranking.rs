@@ -215,7 +215,7 @@ impl Obligations {
             Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
             Err(reason) => return reject(reason.to_string()),
         };
-        let invariant = Invariant::check(&translation.theory, first, budget)?;
+        let mut invariant = Invariant::check(&translation.theory, first, budget)?;
         for ((Obligation { name, .. }, goal), proof) in self.all.iter().zip(&goals).zip(proofs) {
             let ClauseCertificate { witnesses, clauses, start, .. } = first.clone();
             let proof = ClauseCertificate { error: name.clone(), witnesses, clauses, start, ..proof.clone() };

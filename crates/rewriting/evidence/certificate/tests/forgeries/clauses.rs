@@ -116,7 +116,7 @@ fn a_cube_must_be_well_typed() {
 fn a_shared_invariant_accepts_only_its_own_clauses() {
     let Problem { theory, goal } = Problem::new("", "false");
     let budget = &Budget::unlimited();
-    let invariant = Invariant::check(&theory, &certificate(&json!({})), budget).unwrap();
+    let mut invariant = Invariant::check(&theory, &certificate(&json!({})), budget).unwrap();
     let result = invariant.excludes("e", &goal, &certificate(&json!({ "clauses": [cube(0, "")] })), budget);
     assert_rejected(result.map_err(|reason| reason.to_string()), "other clauses");
 }

@@ -1,8 +1,10 @@
 //! Forged lemmas and refutations. The forger makes every inference that the checker permits, up to a bound.
 
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use serde_json::{Value, json};
 
-use crate::{ENTRIES, Entry, Problem, SATISFIABLE, assert_rejected, cube};
+use crate::{ENTRIES, Entry, Problem, SATISFIABLE, assert_rejected, certificate, cube};
 
 /// The number of quantifiers that the forger opens.
 const QUANTIFIERS: usize = 10;
@@ -87,6 +89,27 @@ fn a_satisfiable_error_is_not_refuted() {
         );
     }
     forge(&Problem::new("", "(forall p in P: p.a) & (exists p in P: !p.a)"), without_lemma(), &[]).unwrap();
+}
+
+#[test]
+fn an_accepted_lemma_is_reused_only_with_its_premises() {
+    let Problem { theory, goal } = Problem::new("init !x; action go() { x := y; }", "x");
+    let budget = &Budget::unlimited();
+    let mut invariant = Invariant::check(&theory, &certificate(&json!({})), budget).unwrap();
+    let mut check_with = |premise: Value| {
+        let lemmas = [
+            json!({ "formula": { "test": ["x()", "false"] }, "start": [], "steps": [[{ "lemma": 1 }]] }),
+            json!({ "formula": premise, "start": [], "steps": [] }),
+        ];
+        let proof = certificate(&json!({ "induction": { "lemmas": lemmas, "error": [[{ "lemma": 0 }]] } }));
+        invariant.excludes("e", &goal, &proof, budget).map_err(|reason| reason.to_string())
+    };
+
+    // The first lemma follows from a false premise, which is rejected each time.
+    for _ in 0..2 {
+        assert_rejected(check_with(json!({ "test": ["y()", "false"] })), "lemma 1 may be false");
+    }
+    assert_rejected(check_with(json!({ "and": [] })), "may violate lemma 0");
 }
 
 #[test]

@@ -15,6 +15,7 @@ use paramcheck_rewriting_logic::theory::{ErrorStates, MAX_ARITY, Meaning, SortId
 use paramcheck_rewriting_logic::threshold::{
     Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
 };
+use rustc_hash::FxHashMap;
 
 use super::check_skeleton;
 use super::ground::Ground;
@@ -24,12 +25,39 @@ use crate::data::induction::{self as data, Inference};
 /// The maximum number of nested targets in a formula. Each multiplies the size of a weakest precondition.
 const MAX_TARGETS: usize = 12;
 
-/// Checks that no reachable state is in `goal`, given that none is in one of `clauses`.
+/// The accepted proofs of each lemma, for one theory and one list of clauses.
+pub(super) type Replayed = FxHashMap<Formula, Vec<LemmaProof>>;
+
+/// All that the check of a lemma reads from its certificate. It does not depend on the positions of the lemmas.
+#[derive(PartialEq)]
+pub(super) struct LemmaProof {
+    thresholds: Vec<data::Threshold>,
+    /// The lemma, whose refutations of steps refer to `premises`.
+    lemma: data::Lemma,
+    premises: Vec<Formula>,
+}
+
+impl LemmaProof {
+    fn new(proof: &data::Induction, lemmas: &[Formula], mut lemma: data::Lemma) -> Read<LemmaProof> {
+        let mut premises = Vec::new();
+        for inference in lemma.steps.iter_mut().flatten() {
+            if let Inference::Lemma(index) = inference {
+                premises.push(premise(lemmas, *index, "lemma")?.clone());
+                *index = premises.len() - 1;
+            }
+        }
+        Ok(LemmaProof { thresholds: proof.thresholds.clone(), lemma, premises })
+    }
+}
+
+/// Checks that no reachable state is in `goal`, given that none is in one of `clauses`. Skips the proofs of lemmas that
+/// have been `replayed`, and adds the others.
 pub(super) fn check(
     theory: &Theory,
     clauses: &[Cube],
     goal: &ErrorStates,
     proof: &data::Induction,
+    replayed: &mut Replayed,
     budget: &Budget,
 ) -> Read<()> {
     let mut extended = theory.clone();
@@ -48,6 +76,12 @@ pub(super) fn check(
     let checker = Checker { vocabulary, axiom: theory.axiom(), laws: theory.laws(), clauses, budget };
 
     for (index, (lemma, written)) in lemmas.iter().zip(&proof.lemmas).enumerate() {
+        let own = LemmaProof::new(proof, &lemmas, written.clone())?;
+        let accepted = replayed.entry(lemma.clone()).or_default();
+        if accepted.contains(&own) {
+            continue;
+        }
+
         if !checker.refutes(&Obligation::start(theory, lemma), &[], Some(&written.start))? {
             return reject(format!("lemma {index} may be false in an initial state"));
         }
@@ -56,7 +90,9 @@ pub(super) fn check(
                 return reject(format!("`{}` may violate lemma {index}", step.name));
             }
         }
+        accepted.push(own);
     }
+
     for (at, case) in goal.cases().iter().enumerate() {
         if !checker.refutes(&Obligation::error(theory, goal, case), &lemmas, proof.error.get(at))? {
             return reject("the lemmas do not exclude the error");
