@@ -84,6 +84,8 @@ pub struct Tuning {
     pub has_chosen_invariants: bool,
     /// Whether the provers go on beyond their default allowances, until the deadline.
     pub uses_all_time: bool,
+    /// Whether the properties are only conjectures, which get a brief search and no diagnosis.
+    pub has_conjectures: bool,
     /// The names of the methods that get no turn.
     pub skipped: Vec<String>,
     /// The seed for random choices.
@@ -162,6 +164,7 @@ impl Default for Tuning {
             invariants: InvariantChoice::default(),
             has_chosen_invariants: true,
             uses_all_time: false,
+            has_conjectures: false,
             skipped: Vec::new(),
             seed: 0,
             max_states: MAX_STATES,

@@ -103,6 +103,7 @@ fn are_unreachable(
         let totals = sweep.pass(instances, None, &mut queries, &mut Observations::default(), budget);
         totals.map(|_| queries.iter().map(Query::is_open).collect())
     } else {
+        let tuning = &Tuning { has_conjectures: true, ..tuning.clone() };
         let storage = Storage::default();
         let tasks = solve(&Problem::new(subject, tuning, &storage), &ids, budget, &mut |_, _| {});
         tasks.map(|tasks| {

@@ -69,7 +69,7 @@ impl<'p, 's> Searches<'p, 's> {
             wanted: wanted.iter().copied().collect(),
             plain: Some(plain),
             guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
-            lacks_orders: !problem.tuning.skips("clauses/orders"),
+            lacks_orders: !problem.tuning.skips("clauses/orders") && !problem.tuning.has_conjectures,
         })
     }
 
@@ -152,7 +152,8 @@ impl<'p, 's> Search<'p, 's> {
     fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
         let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
         let skipped = skipped.map(str::to_owned).collect();
-        let depth = if view.guide.is_some() { Depth::Broad } else { Depth::Full };
+        let depth =
+            if view.guide.is_some() || problem.tuning.has_conjectures { Depth::Broad } else { Depth::Full };
         let options = clauses::Options { seed: problem.tuning.seed, skipped, depth };
         let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
         for claim in wanted.iter().flat_map(|id| view.position(*id)) {
@@ -179,13 +180,13 @@ impl<'p, 's> Search<'p, 's> {
         }
 
         turn.budget.progress.enter(Phase::Proving);
-        let is_plain = self.view.guide.is_none();
-        let mut searched = if is_plain {
+        let needs_diagnosis = self.view.guide.is_none() && !self.problem.tuning.has_conjectures;
+        let mut searched = if needs_diagnosis {
             self.prover.advance_with_diagnosis(turn.budget)?
         } else {
             self.prover.advance(turn.budget)?
         };
-        if is_plain && (turn.is_last() || self.prover.is_exhausted()) {
+        if needs_diagnosis && (turn.is_last() || self.prover.is_exhausted()) {
             searched = self.prover.diagnose(turn.budget)?;
         }
         self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);

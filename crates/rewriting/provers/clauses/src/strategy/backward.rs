@@ -205,7 +205,7 @@ impl Backward {
             witnesses: blockers(search, &invariants, &[])?,
             max_guesses: GUESSES,
             max_work: if self.is_short { 2 * SHORT_WORK } else { WORK },
-            max_width: max_width(search)?,
+            max_width: max_width(search, &positions)?,
             ..Attempt::default()
         };
         self.standing = match stage {
@@ -449,14 +449,15 @@ fn open(search: &Search<'_>, endings: &[Option<Ending>], is_deadlock: bool) -> V
     .collect()
 }
 
-/// Returns the width at which clauses count as growing without end.
-fn max_width(search: &Search<'_>) -> Result<usize, Stop> {
+/// Returns the width at which the clauses for the properties at these positions count as growing without end.
+fn max_width(search: &Search<'_>, positions: &[usize]) -> Result<usize, Stop> {
     let theory = &search.theory;
     let mut width = WIDTH;
 
     // A clause may name one more component than an error.
-    for property in &search.properties {
-        for region in search.expander().satisfying(&Cube::default(), &property.goal.condition)? {
+    for &position in positions {
+        let error = &search.properties[position].goal.condition;
+        for region in search.expander().satisfying(&Cube::default(), error)? {
             width = width.max(region.cube.width(theory) + 1);
         }
     }
