@@ -6,7 +6,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Detail, Failure, Needs, Output, PropertyId};
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes};
+use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes, Refusal};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::StepId;
@@ -19,7 +19,7 @@ use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::reading::excerpt;
 
 use super::model::RewritingModel;
-use super::{induction, words};
+use super::{induction, sizes, words};
 
 pub(super) const SMT: Output = Output {
     name: "smt",
@@ -57,6 +57,10 @@ pub(super) fn add_obstacle(
     let sampled =
         format!("{} with up to {}", plural(found.samples, "state"), plural(found.size, "component"));
     details.push(Detail::verbose("samples", sampled));
+    if let Some(Refusal { tree, reason }) = found.refusals.first() {
+        let sizes = sizes::of_tree(&translation.theory.architecture, tree);
+        remarks.push(format!("no states were sampled with {sizes} or more, because {reason}"));
+    }
     remarks.extend(false_lemmas(claims, &found.outcomes));
 
     match diagnosis {

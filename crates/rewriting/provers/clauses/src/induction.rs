@@ -25,7 +25,7 @@ mod written;
 pub use counterexample::{Counterexample, Diagnosis, Impasse, Moment};
 use finite::Finite;
 pub(crate) use infer::Inferrer;
-pub(crate) use instances::largest_array;
+pub(crate) use instances::{largest_array, sizes_of};
 use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::Stop;
@@ -34,7 +34,7 @@ use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 pub(crate) use topology::shape_relations;
 pub(crate) use written::Written;
 
@@ -113,6 +113,8 @@ struct Claims {
     arithmetic: Arithmetic,
     /// The obligations that all attempts of the current pass as written have left undecided.
     hard: Vec<Task>,
+    /// The failed inductions along links, by obligation with its premises.
+    link_failures: FxHashMap<Formula, links::Failures>,
 }
 
 /// An obligation without a refutation.
@@ -191,6 +193,7 @@ impl Claims {
             laws: laws(search),
             arithmetic: Arithmetic::default(),
             hard: Vec::new(),
+            link_failures: FxHashMap::default(),
         };
         claims.import_clauses(search);
         for (position, (property, ending)) in search.properties.iter().zip(endings).enumerate() {

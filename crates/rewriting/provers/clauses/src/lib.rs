@@ -42,6 +42,7 @@ use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{ErrorStates, StepId, Theory};
 use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 pub use strategy::Prover;
@@ -133,6 +134,15 @@ pub enum Outcome {
     Unknown(Obstacle, Option<induction::Diagnosis>),
 }
 
+/// An instance that is too large to be sampled. So are those with at least as many components of each type.
+#[derive(Clone, Debug)]
+pub struct Refusal {
+    /// The instance.
+    pub tree: RewritingTree,
+    /// The limit that it exceeds.
+    pub reason: NotBuilt,
+}
+
 /// The results of a [`Prover`].
 #[derive(Clone, Debug)]
 pub struct Outcomes {
@@ -148,6 +158,8 @@ pub struct Outcomes {
     pub size: usize,
     /// The number of reachable samples.
     pub samples: usize,
+    /// The instances that could not be sampled.
+    pub refusals: Vec<Refusal>,
     /// The attempts, in the order in which they began.
     pub attempts: Vec<Record>,
 }

@@ -9,6 +9,7 @@ mod instance;
 mod matching;
 mod novelty;
 
+use std::cell::RefCell;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
@@ -21,15 +22,17 @@ use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::theory::Theory;
+use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_unfolding::structure::Signature;
 
+use crate::Refusal;
 use crate::cube::{Cube, Elements, Pattern, bits};
 use crate::effort::Effort;
-use crate::induction::largest_array;
+use crate::induction::{largest_array, sizes_of};
 use crate::tuning::first_instances::{MAX_INSTANCES, MAX_TREES};
 
 /// The maximum number of cells of one array in an instance.
@@ -44,9 +47,11 @@ pub(crate) struct Samples<'a> {
     pub(crate) translation: &'a Translation<'a>,
     /// The instances, in the order in which they were opened.
     pub(crate) instances: Vec<Sampled>,
+    /// The instances that could not be built. Clones share them, since each failure is expensive.
+    pub(crate) refusals: Rc<RefCell<Vec<Refusal>>>,
     pub(crate) random: Random,
     signature: Rc<Signature>,
-    /// The largest size whose instances have been opened.
+    /// The largest size whose instances have been tried.
     pub(crate) size: usize,
     /// The number of steps of the first walks in a new instance, per component.
     steps: usize,
@@ -74,6 +79,7 @@ impl<'a> Samples<'a> {
         Samples {
             translation,
             instances: Vec::new(),
+            refusals: Rc::default(),
             random: Random::new(seed.wrapping_add(1)),
             signature: Rc::new(signature),
             size,
@@ -102,26 +108,40 @@ impl<'a> Samples<'a> {
 
     /// Opens the instance of `tree`, unless it is open or too large. Returns whether it is new.
     pub(crate) fn open(&mut self, tree: &RewritingTree, effort: &Effort) -> Result<bool, Stop> {
-        let is_too_large =
-            tree.size() > MAX_ELEMENTS || largest_array(&self.translation.theory, tree) > MAX_CELLS;
-        if is_too_large || self.instances.iter().any(|known| known.net.tree() == tree) {
+        if self.is_too_large(tree) || self.instances.iter().any(|known| known.net.tree() == tree) {
             return Ok(false);
         }
-        let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
-            return Ok(false);
+
+        let mut instance = match Sampled::new(self.translation, tree, &self.signature, effort) {
+            Ok(instance) => instance,
+            Err(NotBuilt::Stopped(stop)) => return Err(stop),
+            Err(reason) => {
+                self.refusals.borrow_mut().push(Refusal { tree: tree.clone(), reason });
+                return Ok(false);
+            }
         };
+
         let steps = 300 + self.steps * tree.size();
         instance.explore(self.translation, steps, Focus::RareActions, &mut self.random, effort)?;
         self.instances.push(instance);
         Ok(true)
     }
 
+    /// Whether an instance exceeds a limit, or has at least the components of one that could not be built.
+    fn is_too_large(&self, tree: &RewritingTree) -> bool {
+        let theory = &self.translation.theory;
+        let sizes = sizes_of(theory, tree);
+        let is_contained = |refusal: &Refusal| {
+            sizes_of(theory, &refusal.tree).iter().zip(&sizes).all(|(refused, size)| refused <= size)
+        };
+        tree.size() > MAX_ELEMENTS
+            || largest_array(theory, tree) > MAX_CELLS
+            || self.refusals.borrow().iter().any(is_contained)
+    }
+
     /// Returns the largest size that has been opened, without the components that are values.
     pub(crate) fn user_size(&self) -> usize {
         let system = &self.translation.theory.architecture;
-        if system.bounded.is_empty() {
-            return self.size;
-        }
         self.instances
             .iter()
             .map(|sampled| system.strip_bounds(sampled.net.tree()).size())

@@ -35,7 +35,7 @@ use crate::tuning::resampling::{MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
 use crate::{DirectEngine, Obstacle, Property};
 
-/// The work for one duty. It bounds the time until the search can pause.
+/// The work for one duty, or for its part between two pauses.
 const DUTY_WORK: u64 = 100_000_000;
 
 /// The work for writing the proofs of an attempt.
@@ -107,6 +107,8 @@ impl Ending {
 enum Interrupt {
     /// A new sample refutes the clause that the duty belongs to.
     Refuted,
+    /// A pause is due. The duty stays open, and its new clauses are kept.
+    Paused,
     /// The properties that need the duty end like this.
     Ends(Box<Ending>),
     Stopped(Stop),
@@ -455,6 +457,7 @@ impl<'a> Search<'a> {
                 self.wrong_guesses += 1;
                 self.purge();
             }
+            Err(Interrupt::Paused) => _ = self.purge(),
             Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
             Err(Interrupt::Ends(ending)) => {
                 for root in std::mem::take(&mut self.roots) {

@@ -319,6 +319,16 @@ impl<'a> Prover<'a> {
         let theory = self.search.theory.clone();
         let proved: Vec<_> = self.search.proved_clauses().map(|(id, _)| id).collect();
         let known = self.search.proof_of(&proved);
-        Outcomes { theory, outcomes, known, enabled, size, samples: count, attempts: self.journal.records() }
+        let refusals = self.search.samples.refusals.borrow().clone();
+        Outcomes {
+            theory,
+            outcomes,
+            known,
+            enabled,
+            size,
+            samples: count,
+            refusals,
+            attempts: self.journal.records(),
+        }
     }
 }

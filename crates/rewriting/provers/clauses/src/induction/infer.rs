@@ -4,6 +4,8 @@ mod chains;
 mod rounds;
 mod testing;
 
+use std::collections::VecDeque;
+
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::Refutation;
@@ -12,7 +14,7 @@ use rounds::Course;
 pub(crate) use rounds::Inferrer;
 
 use super::finite::Finite;
-use super::links::AlongLinks;
+use super::links::{AlongLinks, Tried};
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
 use super::{Claim, Claims, Duty, Endings, Failure, Source, Task, atoms, lemmas_of};
@@ -43,6 +45,44 @@ enum Refuted {
     /// It may succeed with a guess that excludes this cube.
     With(Cube),
     No,
+}
+
+/// One attempt at an obligation. Inference can pause between any two.
+enum Stage {
+    /// A brief refutation, which plans the other stages if it fails.
+    Brief,
+    Test(Test),
+    Directed,
+    Links,
+    /// Plans the attempts with least elements. If this chance `is_last`, an error gets them whatever has been wasted.
+    Chain {
+        is_last: bool,
+    },
+    /// The least element at this position.
+    Law(usize),
+    /// The guess that the brief refutation has suggested, if any.
+    Guess(Refuted),
+    Walk,
+    Long,
+}
+
+/// The search for a counterexample in one instance after another.
+#[derive(Clone, Copy)]
+struct Test {
+    /// The limit of the solver in each instance.
+    conflicts: usize,
+    /// The position of the next instance.
+    encoded: usize,
+    /// The work of the agenda when the search began, unless this is its first instance.
+    start: Option<u64>,
+}
+
+/// The remaining attempts at an obligation.
+struct Agenda {
+    task: Task,
+    stages: VecDeque<Stage>,
+    /// The work of the earlier attempts.
+    work: u64,
 }
 
 /// An instance that has an initial state.
@@ -92,80 +132,108 @@ impl Prover<'_, '_> {
         Ok(false)
     }
 
-    /// Refutes an obligation, or adds a guess or a shape clause, or drops a claim.
-    fn work_on(&mut self, task: Task) -> Result<(), Stop> {
-        if self.screen(task)? {
-            return Ok(());
+    /// Makes the next attempt at an obligation. Returns whether that has made progress: it has refuted the obligation, added
+    /// a guess or a shape clause, or dropped a claim. The last attempt always does.
+    fn work_on(&mut self, agenda: &mut Agenda) -> Result<bool, Stop> {
+        let task = agenda.task;
+        let Some(stage) = agenda.stages.pop_front() else { unreachable!("the last attempt makes progress") };
+        match stage {
+            Stage::Brief => Ok(self.screen(task)? || self.refute_briefly(agenda)?),
+            Stage::Test(test) => self.test(agenda, test),
+            Stage::Directed => self.refute_directed(task),
+            Stage::Links => self.along_links(agenda),
+            Stage::Chain { is_last } => {
+                self.plan_chain(agenda, is_last);
+                Ok(false)
+            }
+            Stage::Law(position) => self.try_law(agenda, position),
+            Stage::Guess(refuted) => self.advance(task, refuted),
+            Stage::Walk => {
+                // A wrong guess may hide the counterexample.
+                let count = self.claims.lemmas().count();
+                if self.course.patience <= 4 * PATIENCE {
+                    self.walk()?;
+                }
+                Ok(self.claims.lemmas().count() < count)
+            }
+            Stage::Long => {
+                let long = self.refute(task, &LONG)?;
+                if !self.advance(task, long)? {
+                    self.give_up(task.claim);
+                }
+                Ok(true)
+            }
         }
-
-        let failure = self.claims.duty(task).failure();
-        let brief = self.refute(task, &BRIEF)?;
-        // A concrete state gives a better guess than a structure, which has no derived fields.
-        let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
-
-        if has_failed
-            && (self.test(task, failure, CONFLICTS[1])?
-                || self.along_links(task)?
-                || self.follow_chain(task, false)?)
-            || self.advance(task, brief)?
-            || self.test(task, failure, CONFLICTS[2])?
-            || self.follow_chain(task, true)?
-        {
-            return Ok(());
-        }
-
-        // A wrong guess may hide the counterexample.
-        let count = self.claims.lemmas().count();
-        if self.course.patience <= 4 * PATIENCE {
-            self.walk()?;
-        }
-        if self.claims.lemmas().count() < count {
-            return Ok(());
-        }
-
-        let long = self.refute(task, &LONG)?;
-        if !self.advance(task, long)? {
-            self.give_up(task.claim);
-        }
-        Ok(())
     }
 
-    /// Looks for a counterexample in all instances, and learns from it. If that is slow, there is probably none, so
-    /// the directed refuter gets a turn. Returns whether either has succeeded.
-    fn test(&mut self, task: Task, failure: Failure, conflicts: usize) -> Result<bool, Stop> {
-        let claim = task.claim;
-        let before = self.search.effort.spent();
-        let mut turn = Some(before + BRIEF.work);
-        for encoded in 0..self.encoded.len() {
-            if self.has_counterexample(encoded, claim, failure, conflicts)? {
-                return self.learn(encoded, claim, failure).map(|()| true);
-            }
-            if turn.take_if(|due| self.search.effort.spent() > *due).is_some()
-                && self.refute_directed(task)?
-            {
-                return Ok(true);
-            }
+    fn refute_briefly(&mut self, agenda: &mut Agenda) -> Result<bool, Stop> {
+        let brief = self.refute(agenda.task, &BRIEF)?;
+        if matches!(brief, Refuted::Yes(_) | Refuted::Unless(_)) {
+            return self.advance(agenda.task, brief);
+        }
 
-            // With counts, each further component multiplies the work of the solver.
-            if self.search.has_counts() && self.search.effort.spent() - before > LONG.work / 2 {
-                break;
-            }
+        // A concrete state gives a better guess than a structure, which has no derived fields.
+        let test = |conflicts| Stage::Test(Test { conflicts, encoded: 0, start: None });
+        agenda.stages.extend([
+            test(CONFLICTS[1]),
+            Stage::Links,
+            Stage::Chain { is_last: false },
+            Stage::Guess(brief),
+            test(CONFLICTS[2]),
+            Stage::Chain { is_last: true },
+            Stage::Walk,
+            Stage::Long,
+        ]);
+        Ok(false)
+    }
+
+    /// Looks for a counterexample in the next instance, and learns from it. Returns whether there is one.
+    fn test(&mut self, agenda: &mut Agenda, test: Test) -> Result<bool, Stop> {
+        // With counts, each further component multiplies the work of the solver.
+        let start = test.start.unwrap_or(agenda.work);
+        let work = agenda.work - start;
+        if test.encoded == self.encoded.len() || self.search.has_counts() && work > LONG.work / 2 {
+            return Ok(false);
+        }
+
+        let claim = agenda.task.claim;
+        let failure = self.claims.duty(agenda.task).failure();
+        let before = self.search.effort.spent();
+        if self.has_counterexample(test.encoded, claim, failure, test.conflicts)? {
+            return self.learn(test.encoded, claim, failure).map(|()| true);
+        }
+        agenda.stages.push_front(Stage::Test(Test { encoded: test.encoded + 1, start: Some(start), ..test }));
+
+        // Once the search is slow, there is probably no counterexample.
+        let added = self.search.effort.spent() - before;
+        if (work..work + added).contains(&BRIEF.work) {
+            agenda.stages.push_front(Stage::Directed);
         }
         Ok(false)
     }
 
     /// Tries an induction along links: for the error that needs the obligation, and then for the obligation itself. Returns
     /// whether either is refuted.
-    fn along_links(&mut self, task: Task) -> Result<bool, Stop> {
-        'tasks: for task in self.claims.own_error(self.search, task).into_iter().chain([task]).dedup() {
-            let Some(mut attempt) = AlongLinks::new(self.search, self.claims, task) else { break };
+    fn along_links(&mut self, agenda: &mut Agenda) -> Result<bool, Stop> {
+        let task = agenda.task;
+        'tasks: for aim in self.claims.own_error(self.search, task).into_iter().chain([task]).dedup() {
+            let Some(mut attempt) = AlongLinks::new(self.search, self.claims, aim) else { break };
             for Encoded { instance, finite } in self.encoded.iter_mut() {
                 if !attempt.excludes(self.search, self.claims, *instance, finite)? {
                     continue 'tasks;
                 }
             }
-            if attempt.refute(self.search, self.claims)? {
-                return Ok(true);
+
+            loop {
+                match attempt.try_next(self.search, self.claims)? {
+                    Tried::Refuted => return Ok(true),
+                    Tried::Failed if self.search.effort.is_pause_due() => {
+                        agenda.stages.push_front(Stage::Links);
+                        return Ok(false);
+                    }
+                    Tried::Failed => {}
+                    Tried::Exhausted => break,
+                }
             }
         }
         Ok(false)

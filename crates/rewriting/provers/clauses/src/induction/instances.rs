@@ -211,7 +211,7 @@ pub(super) fn trees(search: &Search<'_>) -> Result<Vec<RewritingTree>, Stop> {
     Ok(closest.sorted().dedup().map(|position| candidates[position].clone()).collect())
 }
 
-fn sizes_of(theory: &Theory, tree: &RewritingTree) -> Sizes {
+pub(crate) fn sizes_of(theory: &Theory, tree: &RewritingTree) -> Sizes {
     let system = &theory.architecture;
     let mut sizes = vec![0; system.types.len()];
     for atom in tree.nodes.iter().flat_map(|node| system.rules[node.rule].instance_atoms()) {

@@ -21,6 +21,23 @@ use crate::tuning::links::{FORMULA_WORK, MAX_FOCUSES, MAX_SETS};
 /// The work of an abstraction, for each subformula of its input.
 const NODE_COST: usize = 200;
 
+/// The failed attempts at one formula.
+#[derive(Default)]
+pub(super) struct Failures {
+    /// The number of focuses that have been tried.
+    count: usize,
+    work: u64,
+}
+
+/// The result of one step of an attempt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tried {
+    Refuted,
+    /// One focus has failed, and there may be others.
+    Failed,
+    Exhausted,
+}
+
 /// An attempt at one obligation.
 pub(super) struct AlongLinks {
     task: Task,
@@ -109,19 +126,38 @@ impl AlongLinks {
         Ok(true)
     }
 
-    /// Asks the direct engine, and records its refutation. Returns whether there is one.
-    pub(super) fn refute(self, search: &mut Search<'_>, claims: &mut Claims) -> Result<bool, Stop> {
-        for chosen in [self.needed.clone(), self.related(search, claims)].into_iter().dedup() {
+    /// Asks the direct engine about the next focus, and records its refutation. A later attempt at the same obligation
+    /// continues with the focus after it.
+    pub(super) fn try_next(&self, search: &mut Search<'_>, claims: &mut Claims) -> Result<Tried, Stop> {
+        for chosen in [self.needed.clone(), self.related(search, claims)] {
             let premises = chosen.iter().map(|position| &self.premises[*position]);
             let formula =
                 claims.obligation(search, self.task).given(premises.clone().map(|(_, premise)| premise));
-            if let Some(links) = decide(search, &formula, &claims.axiom)? {
-                let assumed = premises.map(|(inference, _)| inference.clone());
-                claims.record(self.task, assumed.chain([Inference::Links(links.into())]).collect());
-                return Ok(true);
+            let atoms = formula.atoms().chain(claims.axiom.atoms());
+            let along = atoms.filter_map(|atom| link(&search.theory, atom.field)).unique().collect_vec();
+
+            let failures = claims.link_failures.entry(formula.clone()).or_default();
+            if along.is_empty() || failures.work > FORMULA_WORK {
+                continue;
             }
+            let Some(focus) = focuses(&search.theory, &formula, &along).into_iter().nth(failures.count)
+            else {
+                continue;
+            };
+
+            let before = search.effort.spent();
+            let Some(certificate) = decide(search, &formula, &claims.axiom, &focus)? else {
+                failures.count += 1;
+                failures.work += search.effort.spent() - before;
+                return Ok(Tried::Failed);
+            };
+
+            let assumed = premises.map(|(inference, _)| inference.clone());
+            let links = Inference::Links(Links { along, focus, certificate }.into());
+            claims.record(self.task, assumed.chain([links]).collect());
+            return Ok(Tried::Refuted);
         }
-        Ok(false)
+        Ok(Tried::Exhausted)
     }
 
     /// Returns the needed premises, and the model's invariants that read no further variable. The abstraction or a larger
@@ -151,30 +187,21 @@ fn link(theory: &Theory, field: FieldId) -> Option<FieldId> {
     }
 }
 
-/// Tries one focus after another.
-fn decide(search: &mut Search<'_>, formula: &Formula, axiom: &Formula) -> Result<Option<Links>, Stop> {
-    let atoms = formula.atoms().chain(axiom.atoms());
-    let along = atoms.filter_map(|atom| link(&search.theory, atom.field)).unique().collect_vec();
-    if along.is_empty() {
+/// Returns the number of a certificate that no instance satisfies the abstraction of `formula`.
+fn decide(
+    search: &mut Search<'_>,
+    formula: &Formula,
+    axiom: &Formula,
+    focus: &Focus,
+) -> Result<Option<usize>, Stop> {
+    search.effort.count(NODE_COST * formula.subformulas().count());
+    let Some(abstraction) = Abstraction::new(&search.theory, formula, axiom, focus) else {
+        unreachable!("the focus is well-formed")
+    };
+    if abstraction.sets.len() > MAX_SETS {
         return Ok(None);
     }
-
-    let end = search.effort.spent() + FORMULA_WORK;
-    for focus in focuses(&search.theory, formula, &along) {
-        if search.effort.spent() > end {
-            break;
-        }
-        search.effort.count(NODE_COST * formula.subformulas().count());
-        let Some(abstraction) = Abstraction::new(&search.theory, formula, axiom, &focus) else {
-            unreachable!("the focus is well-formed")
-        };
-        if abstraction.sets.len() <= MAX_SETS
-            && let Some(certificate) = search.refute_abstraction(&abstraction)?
-        {
-            return Ok(Some(Links { along, focus, certificate }));
-        }
-    }
-    Ok(None)
+    search.refute_abstraction(&abstraction)
 }
 
 /// Returns the focuses for a formula, those with the fewest choices first.

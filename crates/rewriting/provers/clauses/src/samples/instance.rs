@@ -55,6 +55,9 @@ const STEP_COST: usize = 50;
 /// The work between two budget checks of the interpreter.
 const INTERPRETER_CHECK_COST: u64 = 20_000;
 
+/// The same for grounding.
+const GROUNDING_CHECK_COST: usize = 20_000;
+
 define_index! {
     /// A sample of one instance. Sample 0 is a placeholder.
     pub(crate) struct SampleId;
@@ -222,24 +225,22 @@ fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cub
 }
 
 impl Sampled {
-    /// Prepares the instance of `tree`, unless it is too large. It has no samples yet.
+    /// Prepares the instance of `tree`. It has no samples yet.
     pub(super) fn new(
         translation: &Translation<'_>,
         tree: &RewritingTree,
         signature: &Rc<Signature>,
         effort: &Effort,
-    ) -> Result<Option<Sampled>, Stop> {
+    ) -> Result<Sampled, NotBuilt> {
         let theory = &translation.theory;
-        let Some(net) = unfold_within(&theory.architecture, tree, MAX_TRANSITIONS) else { return Ok(None) };
-        let Some(instance) =
-            or_stopped(Instance::new(translation.protocol, &net, signature, &effort.budget))?
-        else {
-            return Ok(None);
-        };
-        let Some(system) = or_stopped(ProtocolSystem::without_initial_states(&instance, &effort.budget))?
-        else {
-            return Ok(None);
-        };
+        let net = unfold_within(&theory.architecture, tree, MAX_TRANSITIONS)
+            .ok_or(NotBuilt::TooLarge("transitions"))?;
+        let instance = Instance::new(translation.protocol, &net, signature, &effort.budget)?;
+
+        // The commands show the cost of a success more precisely than the budget checks do.
+        let meter = effort.budget.with_work(u64::MAX);
+        let system = ProtocolSystem::without_initial_states(&instance, &meter)
+            .inspect_err(|_| effort.count(GROUNDING_CHECK_COST * (u64::MAX - meter.work.left()) as usize))?;
         for command in &system.program.commands {
             let guard: usize = command.guard.iter().map(|conjunct| conjunct.size()).sum();
             effort.spend(200 + 20 * (guard + size_of_effects(&command.effects)))?;
@@ -328,7 +329,7 @@ impl Sampled {
             Sample { state: Packed::zero(sampled.system.layout.words()), ghost: Some(ElementSet::MAX) };
         sampled.add(placeholder, Parent::default());
         sampled.forget_ghosts();
-        Ok(Some(sampled))
+        Ok(sampled)
     }
 
     /// Lays out the instance for the reference semantics.

@@ -199,6 +199,7 @@ impl Search<'_> {
                     Some(literal) => {
                         (literal, self.split(context, &region, literal)?.into_iter().flatten().collect())
                     }
+                    None if self.effort.is_pause_due() => return Err(Interrupt::Paused),
                     None => continue,
                 },
             };

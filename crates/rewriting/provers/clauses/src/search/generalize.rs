@@ -160,7 +160,7 @@ impl<'s> Search<'s> {
             Ok(Some(start)) => self.add_shape(shape.clone(), start),
             Ok(None) => {}
             Err(Interrupt::Stopped(stop)) => return Err(stop),
-            Err(Interrupt::Refuted | Interrupt::Ends(_)) => return Ok(false),
+            Err(Interrupt::Refuted | Interrupt::Paused | Interrupt::Ends(_)) => return Ok(false),
         }
         Ok(true)
     }

@@ -17,7 +17,7 @@
 pub mod literal;
 pub mod steps;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use itertools::iproduct;
@@ -39,6 +39,9 @@ const MAX_CHOICES: usize = 1000;
 const MAX_SUBTERMS: usize = 1_000_000;
 /// The maximum number of cached results per operation. A full cache is cleared.
 const MAX_CACHED: usize = 1 << 22;
+
+/// The number of operations on terms between two checks of the budget.
+const WORK_PER_CHECK: usize = 4096;
 
 define_index! {
     /// The index of a term. Within one automaton, equal terms have equal indexes.
@@ -118,7 +121,8 @@ pub struct Terms {
     order: RefCell<FxHashMap<(TermId, TermId), bool>>,
     in_order: FxHashMap<RuleId, Arc<[Step]>>,
     budget: Budget,
-    work: usize,
+    /// The work since the last check of the budget.
+    work: Cell<usize>,
 }
 
 impl Terms {
@@ -152,7 +156,7 @@ impl Terms {
             order: RefCell::default(),
             in_order: FxHashMap::default(),
             budget: budget.clone(),
-            work: 0,
+            work: Cell::new(0),
         }
     }
 
@@ -221,6 +225,8 @@ impl Terms {
         if let Some(&known) = self.order.borrow().get(&(low, high)) {
             return known;
         }
+
+        self.work.set(self.work.get() + 1);
         let result = self.is_below(low, high);
         cache(&mut self.order.borrow_mut(), (low, high), result)
     }
@@ -431,12 +437,13 @@ impl Terms {
 
     /// Records `work`, and checks the budget periodically.
     fn spend(&mut self, work: usize) -> Result<(), NoTerm> {
-        self.work += work;
-        if self.work < 4096 {
-            return Ok(());
+        let unpaid = self.work.get_mut();
+        *unpaid += work;
+        while *unpaid >= WORK_PER_CHECK {
+            *unpaid -= WORK_PER_CHECK;
+            self.budget.check().map_err(NoTerm::Stopped)?;
         }
-        self.work = 0;
-        self.budget.check().map_err(NoTerm::Stopped)
+        Ok(())
     }
 }
 

@@ -10,7 +10,7 @@ use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::Inference;
 use paramcheck_rewriting_logic::theory::{ErrorStates, Meaning};
 
-use super::{Prover, Refuted};
+use super::{Agenda, Prover, Refuted, Stage};
 use crate::induction::topology::impossible_shape;
 use crate::induction::views::Unwanted;
 use crate::induction::{Duty, Task, least};
@@ -27,7 +27,9 @@ pub(super) struct Chains {
     laws: Option<Vec<Least>>,
     /// The work on the obligations for which none has helped.
     wasted: u64,
-    /// The last of these obligations, with the number of claims and clauses at that time.
+    /// The work of the current agenda before its first law.
+    start: u64,
+    /// The last obligation for which none has helped, with the number of claims and clauses at that time.
     last: Option<(Task, usize)>,
 }
 
@@ -41,48 +43,65 @@ enum Aim {
 }
 
 impl Prover<'_, '_> {
-    /// Returns whether a least element has made progress on an obligation. If this chance `is_last`, an error gets
-    /// its attempts whatever has been wasted.
-    pub(super) fn follow_chain(&mut self, task: Task, is_last: bool) -> Result<bool, Stop> {
-        let search = &*self.search;
-        let has_hints =
-            !search.samples.translation.hinted.is_empty() || !least::hinted_orders(search).is_empty();
-        let is_wanted = self.claims.all[task.claim]
-            .property()
-            .is_some_and(|property| search.properties[property].is_wanted);
-        let aims = match self.claims.duty(task) {
-            Duty::Error(..) => &[Aim::Refute][..],
-            Duty::Step(_) if has_hints && is_wanted => &[Aim::Refute],
-            Duty::Step(_) if has_hints => &[Aim::Derive, Aim::Refute],
-            Duty::Step(_) | Duty::Start => return Ok(false),
-        };
+    /// Puts the first law on the agenda, unless the laws have wasted too much work, or have just failed in this situation.
+    pub(super) fn plan_chain(&mut self, agenda: &mut Agenda, is_last: bool) {
+        let share = if self.has_hints() { HINTED_SHARE } else { SHARE };
+        let is_error = matches!(self.claims.duty(agenda.task), Duty::Error(..));
+        let is_due = is_last && is_error || self.course.chains.wasted * share <= self.search.effort.spent();
 
-        let before = search.effort.spent();
-        let share = if has_hints { HINTED_SHARE } else { SHARE };
+        let situation = Some(self.situation(agenda.task));
+        if is_due && !self.aims(agenda.task).is_empty() && self.course.chains.last != situation {
+            self.course.chains.last = situation;
+            self.course.chains.start = agenda.work;
+            agenda.stages.push_front(Stage::Law(0));
+        }
+    }
+
+    fn situation(&self, task: Task) -> (Task, usize) {
+        (task, self.claims.all.len() + self.claims.clauses.len())
+    }
+
+    fn has_hints(&self) -> bool {
+        !self.search.samples.translation.hinted.is_empty() || !least::hinted_orders(self.search).is_empty()
+    }
+
+    fn aims(&self, task: Task) -> &'static [Aim] {
+        let property = self.claims.all[task.claim].property();
+        let is_wanted = property.is_some_and(|property| self.search.properties[property].is_wanted);
+        match self.claims.duty(task) {
+            Duty::Error(..) => &[Aim::Refute],
+            Duty::Step(_) if self.has_hints() && is_wanted => &[Aim::Refute],
+            Duty::Step(_) if self.has_hints() => &[Aim::Derive, Aim::Refute],
+            Duty::Step(_) | Duty::Start => &[],
+        }
+    }
+
+    /// Tries the law at this position, and puts the next one on the agenda. Returns whether the obligation is settled or,
+    /// after the last law, whether there are new claims or clauses.
+    pub(super) fn try_law(&mut self, agenda: &mut Agenda, position: usize) -> Result<bool, Stop> {
+        let task = agenda.task;
+        let mut laws = self.course.chains.laws.get_or_insert_with(|| least::for_chains(self.search)).clone();
         let is_error = matches!(self.claims.duty(task), Duty::Error(..));
-        let is_due = is_last && is_error || self.course.chains.wasted * share <= before;
-        let situation = (task, self.claims.all.len() + self.claims.clauses.len());
-        if !is_due || self.course.chains.last.replace(situation) == Some(situation) {
-            return Ok(false);
+        if position == laws.len() || !is_error && position == MAX_STEP_LAWS {
+            self.course.chains.wasted += agenda.work - self.course.chains.start;
+            return Ok(self.course.chains.last != Some(self.situation(task)));
         }
 
-        let mut laws = self.course.chains.laws.get_or_insert_with(|| least::for_chains(search)).clone();
-        let count = if is_error { laws.len() } else { laws.len().min(MAX_STEP_LAWS) };
-        for position in 0..count {
-            for &aim in aims {
-                let guesses =
-                    if has_hints && position < GUESSING_LAWS && aim == aims[0] { MAX_GUESSES } else { 0 };
-                let is_settled = self.attempt(task, aim, &laws[position], guesses)?;
-                if is_settled {
-                    laws[..=position].rotate_right(1);
-                    self.course.chains.laws = Some(laws);
-                    self.course.chains.last = None;
-                    return Ok(true);
-                }
+        let aims = self.aims(task);
+        for &aim in aims {
+            let may_guess = self.has_hints() && position < GUESSING_LAWS && aim == aims[0];
+            let is_settled =
+                self.attempt(task, aim, &laws[position], if may_guess { MAX_GUESSES } else { 0 })?;
+            if is_settled {
+                laws[..=position].rotate_right(1);
+                self.course.chains.laws = Some(laws);
+                self.course.chains.last = None;
+                return Ok(true);
             }
         }
-        self.course.chains.wasted += self.search.effort.spent() - before;
-        Ok(self.claims.all.len() + self.claims.clauses.len() > situation.1)
+
+        agenda.stages.push_front(Stage::Law(position + 1));
+        Ok(false)
     }
 
     /// Pursues an aim with one law, and adds the shape clauses and up to this many guesses that it lacks. Returns whether

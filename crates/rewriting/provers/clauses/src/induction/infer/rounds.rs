@@ -1,5 +1,5 @@
 //! The course of inference: it opens instances, and then goes through rounds with richer and richer guesses. It can pause
-//! between any two obligations.
+//! between any two attempts at an obligation.
 
 use std::collections::VecDeque;
 
@@ -8,7 +8,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
-use super::{Encoded, Prover};
+use super::{Agenda, Encoded, LONG, Prover, Stage};
 use crate::cube::{Pattern, is_link, is_passive};
 use crate::defined::is_defined;
 use crate::induction::topology::shape_relations;
@@ -22,7 +22,7 @@ use crate::tuning::inference_walks::PATIENCE;
 use crate::tuning::profiles::MAX_EARLY_COMMANDS;
 use crate::witnesses;
 
-/// The work for one instance, or for one obligation. A round ends if an obligation needs more.
+/// The work for one instance, or for one attempt at an obligation. A round ends if an attempt needs more.
 const TASK_WORK: u64 = 100_000_000;
 /// The work for the instances that inference has not opened by the time of a diagnosis.
 const DIAGNOSIS_WORK: u64 = 20_000_000;
@@ -62,6 +62,8 @@ pub(super) struct Course {
     /// The work on obligations after which more samples are due.
     pub(super) until_walk: u64,
     pub(super) patience: u64,
+    /// The obligation whose attempts have begun.
+    agenda: Option<Agenda>,
     /// The attempts with least elements.
     pub(super) chains: Chains,
     /// The guesses that were given up although no sample refutes them.
@@ -370,16 +372,31 @@ impl Prover<'_, '_> {
 
     /// Works on an obligation that a wanted property relies on. Returns whether there is one.
     fn take_obligation(&mut self) -> Result<bool, Stop> {
-        let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) else {
-            return Ok(false);
-        };
         let before = self.search.effort.spent();
-        self.search.effort.spend(100 * self.claims.all.len())?;
-        self.work_on(task)?;
+        let mut agenda = match self.course.agenda.take() {
+            Some(agenda) if !self.claims.all[agenda.task.claim].is_dropped => agenda,
+            _ => {
+                let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) else {
+                    return Ok(false);
+                };
+                self.search.effort.spend(100 * self.claims.all.len())?;
+                Agenda { task, stages: [Stage::Brief].into(), work: 0 }
+            }
+        };
 
-        let spent = self.search.effort.spent() - before;
-        self.course.work_left = self.course.work_left.saturating_sub(spent);
-        self.course.until_walk = self.course.until_walk.saturating_sub(spent);
+        let has_progressed = self.work_on(&mut agenda)?;
+        agenda.work += self.search.effort.spent() - before;
+        if !has_progressed {
+            // A refutation cannot pause, so a long one waits for a turn that can afford it.
+            if let Some(Stage::Directed | Stage::Long) = agenda.stages.front() {
+                self.search.effort.reserve(LONG.work / 2);
+            }
+            self.course.agenda = Some(agenda);
+            return Ok(true);
+        }
+
+        self.course.work_left = self.course.work_left.saturating_sub(agenda.work);
+        self.course.until_walk = self.course.until_walk.saturating_sub(agenda.work);
         if self.course.until_walk == 0 {
             self.walk()?;
             self.find_violations()?;

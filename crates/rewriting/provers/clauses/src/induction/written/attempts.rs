@@ -10,7 +10,7 @@ use paramcheck_rewriting_logic::theory::FieldId;
 
 use crate::cube::{Cube, Pattern};
 use crate::induction::finite::Finite;
-use crate::induction::links::AlongLinks;
+use crate::induction::links::{AlongLinks, Tried};
 use crate::induction::topology::{impossible_shape, shape_relations};
 use crate::induction::{Claims, Duty, Task, least};
 use crate::refute::{Directed, Refuter, Sketch, Structure};
@@ -197,7 +197,14 @@ impl<'s, 'a> Attempts<'s, 'a> {
                 return Ok(Ended::Undecided);
             }
         }
-        Ok(if attempt.refute(self.search, self.claims)? { Ended::Settled } else { Ended::Undecided })
+
+        loop {
+            match attempt.try_next(self.search, self.claims)? {
+                Tried::Refuted => return Ok(Ended::Settled),
+                Tried::Failed => {}
+                Tried::Exhausted => return Ok(Ended::Undecided),
+            }
+        }
     }
 
     /// Tries to derive the obligation's own property from other invariants.
