@@ -153,8 +153,18 @@ fn endless() -> String {
 /// The arguments for [`endless`] in the file `model`. Siphons give no proof, and the search would exhaust any
 /// memory.
 #[cfg(target_os = "linux")]
-fn search(model: &str) -> [&str; 7] {
-    [model, "--error", "two", "--invariants", "siphon", "--max-states", "1000000000000"]
+fn search(model: &str) -> [&str; 9] {
+    [
+        model,
+        "--error",
+        "two",
+        "--invariants",
+        "siphon",
+        "--reduction",
+        "none",
+        "--max-states",
+        "1000000000000",
+    ]
 }
 
 #[test]
