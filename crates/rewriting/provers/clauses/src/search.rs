@@ -251,15 +251,6 @@ impl<'a> Search<'a> {
         all.positions(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref())).collect()
     }
 
-    /// Returns the cubes of the proved clauses.
-    fn proved(&self) -> impl Iterator<Item = &Cube> {
-        self.live
-            .iter()
-            .map(|id| &self.clauses[*id])
-            .filter(|clause| clause.is_proved)
-            .map(|clause| &clause.cube)
-    }
-
     /// Returns the proved invariants.
     pub(crate) fn proved_clauses(&self) -> impl Iterator<Item = (ClauseId, &Cube)> {
         let all = self.live.iter().map(|id| (*id, &self.clauses[*id]));

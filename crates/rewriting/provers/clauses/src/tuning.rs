@@ -92,7 +92,7 @@ pub(crate) mod variants {
 
 /// Random walks that prefer new states and rare actions.
 ///
-/// Without the preference, `lemmas/twopc.rws` takes up to 1.8 times the work, depending on the seed.
+/// Without the preference, `lemmas/twopc.rws` takes over twice the work with two of five seeds.
 pub(crate) mod walks {
     /// The maximum number of steps of one walk.
     pub(crate) const WALK: usize = 30;
@@ -122,7 +122,7 @@ pub(crate) mod draws {
 
 /// Walks that begin at a sample with a rare combination of values.
 ///
-/// Without them, `cubicle/hierarchical_snoop_cygc_nodata.cub` takes 1.7 times the work.
+/// Without them, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with one of five seeds.
 pub(crate) mod outliers {
     /// The percentage of the walks with `Focus::Outliers` that begin at an outlier.
     pub(crate) const OUTLIER_PERCENT: u64 = 60;
@@ -154,8 +154,7 @@ pub(crate) mod swarm {
 
 /// Further walks of the backward search, when its guesses go wrong.
 ///
-/// Without the first kind, `variables/ewd840.rws` takes 1.7 times the work, and without the second, 1.4
-/// times.
+/// Without them, `variables/ewd840.rws` is not proved with one of five seeds.
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;
@@ -165,7 +164,7 @@ pub(crate) mod resampling {
 
 /// Weaker generalization after many wrong guesses.
 ///
-/// Without it, `cubicle/hirr_pvcoherence_nodata.cub` takes 1.9 times the work.
+/// Without it, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with three of five seeds.
 pub(crate) mod caution {
     /// The number of wrong guesses after which the samples count as unreliable.
     pub(crate) const CAUTIOUS_AFTER: usize = 10;
@@ -203,18 +202,10 @@ pub(crate) mod deadlock_splits {
     pub(crate) const MAX_WIDTH: usize = 6;
 }
 
-/// Case distinctions on the values in an error state.
-///
-/// Without them, `examples/variables/chang-roberts.rws` takes 1.5 times the work.
-pub(crate) mod named_values {
-    /// The number of variables of an error state whose values a split may name.
-    pub(crate) const MAX_NAMED: usize = 6;
-}
-
 /// Refutations that use old elements and cheap premises first.
 ///
 /// Generations bound the refutations of inference, as for `relational/paxos.rws`. Without the prices, it takes
-/// 1.8 times the work.
+/// 1.7 times the work with each of five seeds.
 pub(crate) mod generations {
     /// The generation of the elements that most refutations stay within.
     pub(crate) const GENERATION: usize = 2;
@@ -306,7 +297,7 @@ pub(crate) mod inference_walks {
 
 /// Tests of a claim in small instances, before and between its refutations.
 ///
-/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.5 times the work.
+/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.3 to 1.5 times the work with five seeds.
 pub(crate) mod screening {
     /// The work for encoding the steps of one instance.
     pub(crate) const ENCODING_WORK: u64 = 5_000_000;
@@ -321,14 +312,6 @@ pub(crate) mod screening {
     /// The work of a brief refutation, and of a long one.
     pub(crate) const BRIEF_WORK: u64 = 2_000_000;
     pub(crate) const LONG_WORK: u64 = 20_000_000;
-}
-
-/// Giving up a guess that keeps relying on claims without a proof.
-///
-/// Without this, `examples/variables/mcs.rws` takes 1.4 times the work.
-pub(crate) mod setbacks {
-    /// The number of setbacks at which a guess is given up.
-    pub(crate) const MAX_SETBACKS: usize = 2;
 }
 
 /// Rounds of guesses with more and more defined atoms.

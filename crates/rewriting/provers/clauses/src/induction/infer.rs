@@ -17,7 +17,7 @@ use super::finite::Finite;
 use super::links::{AlongLinks, Tried};
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
-use super::{Claim, Claims, Duty, Endings, Failure, Source, Task, atoms, lemmas_of};
+use super::{Claims, Duty, Endings, Failure, Source, Task, atoms};
 use crate::cube::{Cube, Pattern};
 use crate::defined;
 use crate::refute::{Directed, Refuter};
@@ -26,7 +26,6 @@ use crate::search::Search;
 use crate::tuning::generations::GENERATION;
 use crate::tuning::inference_walks::PATIENCE;
 use crate::tuning::screening::{BRIEF_WORK, CONFLICTS, COUNT_SCREENING_WORK, LONG_WORK, SCREENING_WORK};
-use crate::tuning::setbacks::MAX_SETBACKS;
 
 /// The limits of the refuter.
 struct Limits {
@@ -159,7 +158,7 @@ impl Prover<'_, '_> {
             Stage::Long => {
                 let long = self.refute(task, &LONG)?;
                 if !self.advance(task, long)? {
-                    self.give_up(task.claim);
+                    self.reject(task.claim);
                 }
                 Ok(true)
             }
@@ -360,23 +359,6 @@ impl Prover<'_, '_> {
             self.claims.add_lemma(self.search, Source::Guess(cube, pattern), formula);
         }
         is_new
-    }
-
-    /// Rejects a claim that has neither a counterexample nor a proof. It may need an induction along a chain. So may a
-    /// guess that keeps relying on such claims, and there are many variants of them to try.
-    fn give_up(&mut self, claim: usize) {
-        let relies = |other: &Claim| {
-            other.property().is_none() && other.refutations().flat_map(lemmas_of).contains(&claim)
-        };
-        let users = self.claims.all.iter().positions(relies).collect_vec();
-        self.reject(claim);
-        for user in users {
-            self.course.setbacks.push(user);
-            let count = self.course.setbacks.iter().filter(|other| **other == user).count();
-            if count >= MAX_SETBACKS && !self.claims.all[user].is_dropped {
-                self.give_up(user);
-            }
-        }
     }
 
     /// Drops a claim, and prevents that it is guessed again.

@@ -12,13 +12,12 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use super::generalize::Leaf;
 use super::{DutyId, Ending, Interrupt, Origin, Role, Search};
 use crate::cover::{ClauseId, Cover, Escape};
-use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
+use crate::cube::{Cube, Literal, Pattern, Place, set_of};
 use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
 use crate::tuning::deadlock_splits;
 use crate::tuning::ghosts::{GHOST_WALKS, MAX_HITS};
 use crate::tuning::links::MAX_CHECKS;
-use crate::tuning::named_values::MAX_NAMED;
 use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
 
@@ -37,7 +36,7 @@ pub(super) struct Context {
     pub(super) owner: ClauseId,
     pub(super) origin: Origin,
     pub(super) is_deadlock: bool,
-    /// Whether the splits become a part of the proof. They may then also name the targets of references.
+    /// Whether the splits become a part of the proof.
     has_splits: bool,
     /// The number of elements that may be arguments of a witness variable.
     anchors: usize,
@@ -184,7 +183,7 @@ impl Search<'_> {
             let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
             let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
-            for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
+            for literal in witnesses.filter(|_| depth > 0) {
                 covered = self
                     .split(Context { may_guess: false, depth, ..context }, &region, literal)?
                     .map(|used| (literal, used));
@@ -208,27 +207,6 @@ impl Search<'_> {
                 return Ok(Some(used));
             }
         }
-    }
-
-    /// Returns the claims that a variable of an error state has a value that `cube` does not name. Naming it can make a
-    /// lemma about that variable apply.
-    fn unnamed_values(&self, context: Context, cube: &Cube) -> Vec<Literal> {
-        let holds_value = |field: &_| {
-            self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort))
-        };
-        let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
-        let fields = lemmas
-            .flat_map(|lemma| &lemma.literals)
-            .map(|literal| literal.place.field())
-            .filter(holds_value)
-            .unique();
-        let places = fields
-            .flat_map(|field| cube.places(&self.theory, field))
-            .filter(|place| cube.get(*place) & OTHER != 0);
-        places
-            .map(|place| Literal { place, mask: cube.values(&self.theory, place)[0] })
-            .take(MAX_NAMED)
-            .collect()
     }
 
     /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new

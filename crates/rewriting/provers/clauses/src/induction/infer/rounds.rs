@@ -68,8 +68,6 @@ pub(super) struct Course {
     pub(super) chains: Chains,
     /// The guesses that were given up although no sample refutes them.
     pub(super) rejected: Vec<Pattern>,
-    /// Each guess, once for each claim that it has relied on and that was given up.
-    pub(super) setbacks: Vec<usize>,
     /// The relations that shape clauses may use, and the same with their witness variables.
     pub(super) relations: Vec<FieldId>,
     pub(super) topology: Vec<FieldId>,
@@ -217,6 +215,8 @@ impl Prover<'_, '_> {
                 self.claims.drop(position);
             } else if !claim.is_lemma() && !wanted.contains(&property) {
                 claim.is_dropped = true;
+                let needed = self.claims.support(self.claims.roots());
+                self.course.agenda.take_if(|agenda| !needed.contains(&agenda.task.claim));
             }
         }
     }
