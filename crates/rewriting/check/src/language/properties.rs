@@ -3,6 +3,7 @@
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId};
+use paramcheck_rewriting_protocol::codes::HIDDEN_NAME;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
@@ -61,6 +62,9 @@ impl RewritingModel {
         let has_free_witness = definition.has_free_witness;
         let (property, goal) = split(definition);
 
+        if let Some(error) = self.comparison_error(&property.name, &text.text) {
+            return Defined { property: None, diagnostics: vec![error] };
+        }
         if !self.preserves(&goal) {
             let message =
                 "deadlocks and temporal properties cannot be checked in a file with unbounded numbers";
@@ -83,6 +87,21 @@ impl RewritingModel {
             self.defined.push((keyword(property.kind), text.text.clone()));
             Defined { property: Some(self.add(property, goal)), diagnostics }
         })
+    }
+
+    /// Returns an error if the definition `text` may be meant as a comparison of the variable `name`, like `locked = false`.
+    fn comparison_error(&self, name: &str, text: &str) -> Option<Diagnostic> {
+        let is_variable = self.protocol.variables.iter().any(|variable| variable.name == name);
+        let comparison = text.replacen('=', "==", 1);
+        if !is_variable || self.definitions().define(&format!("error {name} = {comparison}"), None).is_err() {
+            return None;
+        }
+
+        let message = format!("`{name}` could be the variable or the name of the property");
+        let error = Diagnostic::new(&HIDDEN_NAME, message, Span::new(0, text.len()), "");
+        Some(
+            error.help(format!("give the property a kind and a name, as in `invariant safe = {comparison}`")),
+        )
     }
 
     /// Whether a proof of `goal` for the protocol is one for the text, whose numbers it may over-approximate.
