@@ -45,4 +45,5 @@ mod data {
     pub(crate) mod transcripts;
     pub(crate) mod variants;
     pub(crate) mod verdicts;
+    pub(crate) mod work;
 }

@@ -1,4 +1,5 @@
-//! Compares each case of the corpus with its entry in `expected.toml`, and replays its counterexamples.
+//! Compares each case of the corpus with its entry in `expected.toml` and with its recorded [`work`], and replays its
+//! counterexamples.
 //!
 //! A test is named after the model's path, followed by `#2`, `#3` and so on for its further cases. The long mode also
 //! tries every format and picture on every model.
@@ -18,12 +19,13 @@ use paramcheck_test_support::{corpus, scale, traces, upstream};
 use serde_json::Value;
 
 use super::harness::{Test, functions};
-use super::outputs;
+use super::{outputs, work};
 
 pub(crate) fn tests() -> Vec<Test> {
     let mut tests = functions![
         every_model_is_listed,
         every_folder_has_a_quick_case,
+        work_is_recorded_only_for_existing_cases,
         formatting_is_idempotent_and_keeps_the_properties,
     ];
     tests.push(Test::new("every_model_of_the_table_is_found", Tier::Quick, find_all).with_upstream(true));
@@ -36,17 +38,23 @@ pub(crate) fn tests() -> Vec<Test> {
     tests
 }
 
+fn name_of(folder: &str, case: &Case) -> String {
+    match case.position {
+        0 => format!("{folder}/{}", case.file),
+        position => format!("{folder}/{}#{}", case.file, position + 1),
+    }
+}
+
 fn test_of(folder: &str, case: Case) -> Test {
     let path = format!("{folder}/{}", case.file);
-    let name = match case.position {
-        0 => path.clone(),
-        position => format!("{path}#{}", position + 1),
-    };
+    let name = name_of(folder, &case);
     let tier = corpus::tier(&case);
     let needs_upstream = upstream::contains(&path);
 
-    let body = move || conforms(&Entry { source: Arc::new(corpus::read(&path)), case });
-    Test::new(name, tier, body).with_upstream(needs_upstream)
+    let test = Test::new(name.clone(), tier, move || {
+        conforms(&name, &Entry { source: Arc::new(corpus::read(&path)), case });
+    });
+    test.with_upstream(needs_upstream)
 }
 
 /// The folders of the corpus, including those whose models are not available.
@@ -118,8 +126,7 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
     }
 }
 
-fn conforms(entry: &Entry) {
-    let name = entry.name();
+fn conforms(name: &str, entry: &Entry) {
     let case = &entry.case;
     let Findings { diagnostics, results, facts } = run(entry);
     for (key, expected) in &case.configuration.facts {
@@ -136,6 +143,10 @@ fn conforms(entry: &Entry) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
+
+    work::compare_with_record(name, &results);
+    results.iter().for_each(|result| work::check_turns(name, result));
+
     if scale::is_long() && case.position == 0 && corpus::tier(case) < Tier::Nightly {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
         one_per_verdict.for_each(|result| outputs::try_all(entry, result));
@@ -147,6 +158,14 @@ fn every_folder_has_a_quick_case() {
         let lowest = corpus::expectations(&folder).cases.iter().map(corpus::tier).min();
         assert!(lowest.is_none_or(|tier| tier == Tier::Quick), "{folder}");
     }
+}
+
+fn work_is_recorded_only_for_existing_cases() {
+    let mut names = Vec::new();
+    for folder in folders() {
+        names.extend(corpus::expectations(&folder).cases.iter().map(|case| name_of(&folder, case)));
+    }
+    work::check_names(&names);
 }
 
 fn every_model_is_listed() {

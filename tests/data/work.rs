@@ -1,0 +1,128 @@
+//! Notices slowdowns without a clock, by comparing the work for each case of the corpus with `tests/cases/work.txt`.
+//!
+//! Each line of that file has a case, a property and its work. Small figures are left out.
+//! `PARAMCHECK_UPDATE=tests/cases/work.txt` rewrites the lines of the cases that are run.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::sync::{LazyLock, Mutex};
+use std::{env, fs};
+
+use itertools::Itertools;
+use paramcheck::CheckResult;
+use paramcheck_test_support::root;
+use serde_json::Value;
+
+const PATH: &str = "tests/cases/work.txt";
+
+/// The work that any property may take, which is about a quarter of a second.
+const FLOOR: u64 = 1_000;
+
+/// The number of states of a fixed size that count as one unit of work.
+const STATES_PER_UNIT: u64 = 50;
+
+/// The work for each property of one case.
+type Figures = BTreeMap<String, u64>;
+
+/// The recorded figures, by the name of their case.
+static RECORD: LazyLock<Mutex<BTreeMap<String, Figures>>> = LazyLock::new(|| {
+    let mut record = BTreeMap::<_, Figures>::new();
+    for line in fs::read_to_string(root().join(PATH)).unwrap().lines() {
+        let (case, property, work) = line.split('\t').collect_tuple().unwrap();
+        record.entry(case.to_owned()).or_default().insert(property.to_owned(), work.parse().unwrap());
+    }
+    Mutex::new(record)
+});
+
+/// The work of one turn of a method.
+#[derive(Debug, Default)]
+struct Turn {
+    method: String,
+    /// The part that the turn has paid for. If the work exceeds its grant, this is the grant.
+    paid: u64,
+    /// The work of its attempts, if the method lists them.
+    attempts: BTreeMap<String, u64>,
+}
+
+fn detail<'r>(result: &'r CheckResult, key: &str) -> &'r Value {
+    result.details.iter().find(|detail| detail.key == key).map_or(&Value::Null, |detail| &detail.value)
+}
+
+fn turns(result: &CheckResult) -> Vec<Turn> {
+    let mut turns = Vec::new();
+    let mut attempts = BTreeMap::new();
+    for entry in detail(result, "attempts").as_array().into_iter().flatten() {
+        let method = entry["method"].as_str().unwrap().to_owned();
+        let work = entry["work"].as_u64().unwrap();
+
+        // A turn comes after its attempts, and only a turn is timed.
+        if entry["time_ms"].is_null() {
+            *attempts.entry(method).or_default() += work;
+        } else {
+            turns.push(Turn { method, paid: work, attempts: std::mem::take(&mut attempts) });
+        }
+    }
+    turns
+}
+
+/// Returns the work for a result, including any that no turn has paid for.
+fn work(result: &CheckResult) -> u64 {
+    let mut total = detail(result, "states").as_u64().map_or(0, |states| states / STATES_PER_UNIT);
+    for (_, turns) in turns(result).into_iter().into_group_map_by(|turn| turn.method.clone()) {
+        let paid: u64 = turns.iter().map(|turn| turn.paid).sum();
+        let done: u64 = turns.iter().flat_map(|turn| turn.attempts.values()).sum();
+        total += paid.max(done);
+    }
+    total
+}
+
+/// Fails if a property of a case has taken more than twice its recorded work.
+pub(super) fn compare_with_record(case: &str, results: &[CheckResult]) {
+    let found: Figures = results.iter().map(|result| (result.property.name.clone(), work(result))).collect();
+    if env::var("PARAMCHECK_UPDATE").is_ok_and(|value| value == PATH) {
+        return update(case, found);
+    }
+
+    let recorded = RECORD.lock().unwrap().get(case).cloned().unwrap_or_default();
+    for (property, work) in found {
+        let limit = recorded.get(&property).map_or(FLOOR, |recorded| 2 * recorded);
+        assert!(
+            work <= limit,
+            "{case}: `{property}` takes {work} units of work, and may take {limit}. If there is a good reason, set \
+             PARAMCHECK_UPDATE={PATH}, and give the reason in the commit"
+        );
+    }
+}
+
+fn update(case: &str, mut found: Figures) {
+    found.retain(|_, work| 2 * *work > FLOOR);
+    let mut record = RECORD.lock().unwrap();
+    record.insert(case.to_owned(), found);
+
+    let mut text = String::new();
+    for (case, figures) in record.iter() {
+        for (property, work) in figures {
+            writeln!(text, "{case}\t{property}\t{work}").unwrap();
+        }
+    }
+    fs::write(root().join(PATH), text).unwrap();
+}
+
+/// Fails if a turn has done more than twice the work that it was granted. The proof as written is exempt, since
+/// inductive invariants must be proved however many there are.
+pub(super) fn check_turns(case: &str, result: &CheckResult) {
+    for turn in turns(result) {
+        let limited = turn.attempts.iter().filter(|(name, _)| !name.ends_with("/as-written"));
+        let done: u64 = limited.map(|(_, work)| work).sum();
+        let property = &result.property.name;
+        assert!(done <= FLOOR.max(2 * turn.paid), "{case}: a turn on `{property}` ends too late: {turn:?}");
+    }
+}
+
+/// Fails if the record has a case that is not among `cases`.
+pub(super) fn check_names(cases: &[String]) {
+    let recorded = RECORD.lock().unwrap().keys().cloned().collect_vec();
+    for case in recorded {
+        assert!(cases.contains(&case), "{PATH} has lines for {case}, which is not a case");
+    }
+}
