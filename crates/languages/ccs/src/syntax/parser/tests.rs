@@ -140,7 +140,7 @@ fn properties_are_parsed() {
 #[test]
 fn ltl_properties_are_parsed() {
     for formula in
-        ["G (did a -> F did b)", "[[tau]] <<true>> (!can 'a W terminated)", "F did a <-> !did b R X did c"]
+        ["G (did a -> F did b)", "[[tau]] <<true>> (!can 'a W terminated)", "(F did a) <-> !did b R X did c"]
     {
         let text = format!("check p = ltl {formula};\n");
         assert_eq!(read(&text, Ccs), text);
