@@ -5,6 +5,7 @@ use paramcheck_temporal::formula::parser::{MAX_DEPTH, Notation, formula};
 use paramcheck_temporal::formula::{Binary, Formula, Modality, Unary};
 use paramcheck_test_support::models::formulas;
 use paramcheck_text::diagnostic::CodeInfo;
+use paramcheck_text::diagnostic::codes::temporal::ONLY_INITIAL_STATE;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::reading::{Codes, Input, ParseResult, Spelled, TokenKind, Vocabulary, read};
 use paramcheck_text::source::SourceFile;
@@ -95,9 +96,9 @@ impl Notation for Plain {
     }
 }
 
-/// Parses all of `text` as a formula, or returns the rendered diagnostics.
+/// Parses all of `text` as a formula, or returns the rendered diagnostics. It may be about the initial state.
 fn parsed(text: &str) -> Result<Formula<String>, String> {
-    let reading = read(Plain, text, |input| match formula::<Plain>(input) {
+    let mut reading = read(Plain, text, |input| match formula::<Plain>(input) {
         Ok((rest, formula)) if rest.is_at_end() => Some(formula),
         Ok((rest, _)) => {
             rest.report_expected("an operator, or the end");
@@ -108,6 +109,7 @@ fn parsed(text: &str) -> Result<Formula<String>, String> {
             None
         }
     });
+    reading.diagnostics.retain(|diagnostic| *diagnostic.code != ONLY_INITIAL_STATE);
     match (reading.value, reading.diagnostics.as_slice()) {
         (Some(formula), []) => Ok(formula),
         (_, diagnostics) => {

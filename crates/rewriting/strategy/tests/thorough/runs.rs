@@ -26,7 +26,8 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 /// Parses and lowers a property.
 fn property(system: &NetModel, text: &str) -> Ltl {
     let (definition, diagnostics) = parse_property(text);
-    assert!(diagnostics.is_empty(), "{text}: {diagnostics:?}");
+    // Some formulas test the initial state on purpose.
+    assert!(diagnostics.iter().all(|found| found.code.id == "W1301"), "{text}: {diagnostics:?}");
     let lowered = lower_ltl(&system.protocol, &definition.expect("it can be read"));
     lowered.unwrap_or_else(|diagnostics| panic!("{text}: {diagnostics:?}")).0
 }

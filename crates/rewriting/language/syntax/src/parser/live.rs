@@ -13,6 +13,7 @@ use super::data::proof_hints;
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
+use super::mistakes::is_word_not;
 use crate::ast::Item;
 use crate::ast::data::Expression;
 use crate::ast::live::{
@@ -101,8 +102,8 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
 
 /// An entry on one side of `~>`.
 enum Entry {
-    /// `Type.*`
-    All(States),
+    /// States that cannot be read as a condition, such as `Type.*`.
+    States(States),
     /// A condition, or a state.
     Expression(Expression),
 }
@@ -147,8 +148,11 @@ fn entry(input: Input<'_>) -> ParseResult<'_, Entry> {
     if let Some(help) = misplaced(input).filter(|_| is_word || matches!(input.word(), "*" | "~")) {
         return input.fail(no_form(input, help));
     }
-    if input.is_ahead(1, Symbol::Dot) && input.is_ahead(2, Symbol::Star) {
-        return states.map(Entry::All).parse(input);
+
+    // A state may be called `not`, and the hints after it are not its operand.
+    let is_state = is_word_not(input) && begins_hints(input.advance());
+    if is_state || input.is_ahead(1, Symbol::Dot) && input.is_ahead(2, Symbol::Star) {
+        return states.map(Entry::States).parse(input);
     }
     expression.map(Entry::Expression).parse(input)
 }
@@ -156,7 +160,7 @@ fn entry(input: Input<'_>) -> ParseResult<'_, Entry> {
 /// Returns the states on one side of `~>`, if each entry has the form of one.
 fn as_states(side: &[Entry]) -> Option<Vec<States>> {
     let read = |entry: &Entry| match entry {
-        Entry::All(states) => Some(states.clone()),
+        Entry::States(states) => Some(states.clone()),
         Entry::Expression(expression) => States::written_as(expression),
     };
     side.iter().map(read).collect()

@@ -80,7 +80,7 @@ fn negation_binds_tightest_then_and_then_or() {
 fn an_atom_of_ltl_is_an_expression_up_to_a_connective() {
     for (formula, atoms, text) in [
         ("G F (n == 0)", 1, "G F n == 0"),
-        ("G ((n + 1) * 2 > m -> F -n < 0)", 2, "G ((n + 1) * 2 > m -> F -n < 0)"),
+        ("G ((n + 1) * 2 > m -> F (-n < 0))", 2, "G ((n + 1) * 2 > m -> F (-n < 0))"),
         ("((a | b) == c) U (a | b)", 3, "(a | b) == c U (a | b)"),
         ("R + W > 2 W 2 <= #busy <-> p.x[0]", 3, "R + W > 2 W 2 <= #busy <-> p.x[0]"),
         ("(exists p in T: p.a & p.b) & X s == []", 2, "(exists p in T: p.a & p.b) & X s == []"),
@@ -88,14 +88,19 @@ fn an_atom_of_ltl_is_an_expression_up_to_a_connective() {
         ("(n == if a then 0 else 1) | next(p, q)", 2, "(n == if a then 0 else 1) | next(p, q)"),
     ] {
         let (property, diagnostics) = parse_property(&format!("p = {formula}"));
-        assert_eq!(diagnostics, [], "{formula}");
+        assert!(diagnostics.iter().all(|found| found.code.id == "W1301"), "{formula}: {diagnostics:?}");
         let property = property.unwrap();
         assert_eq!((property.formula.atoms().len(), property.text.as_str()), (atoms, text));
     }
 
-    for formula in
-        ["exists p in T: p.a & b U c", "forall p in T: F p.a", "G T#1.n == 0", "(F a) == b", "G (n +"]
-    {
+    for formula in [
+        "F -n < 0",
+        "exists p in T: p.a & b U c",
+        "forall p in T: F p.a",
+        "G T#1.n == 0",
+        "(F a) == b",
+        "G (n +",
+    ] {
         assert_eq!(parse_property(&format!("p = {formula}")).1.len(), 1, "{formula}");
     }
 }
