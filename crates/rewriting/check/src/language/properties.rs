@@ -89,18 +89,21 @@ impl RewritingModel {
         })
     }
 
-    /// Returns an error if the definition `text` may be meant as a comparison of the variable `name`, like `locked = false`.
+    /// Returns an error if the definition `text` of `name` begins like a comparison, as `locked = false` does.
     fn comparison_error(&self, name: &str, text: &str) -> Option<Diagnostic> {
-        let is_variable = self.protocol.variables.iter().any(|variable| variable.name == name);
-        let comparison = text.replacen('=', "==", 1);
-        if !is_variable || self.definitions().define(&format!("error {name} = {comparison}"), None).is_err() {
+        let (_, body) = text.split_once('=')?;
+        let value =
+            body.trim_start().split(|letter: char| !letter.is_alphanumeric() && letter != '_').next()?;
+        if !self.protocol.declares(name) || !matches!(value, "true" | "false") {
             return None;
         }
 
-        let message = format!("`{name}` could be the variable or the name of the property");
+        let message = format!("`{name}` could be a part of the condition, or the name of the property");
         let error = Diagnostic::new(&HIDDEN_NAME, message, Span::new(0, text.len()), "");
         Some(
-            error.help(format!("give the property a kind and a name, as in `invariant safe = {comparison}`")),
+            error.help(format!(
+                "give the property a name of its own, as in `invariant safe = {name} == {value}`"
+            )),
         )
     }
 
