@@ -96,7 +96,7 @@ impl Space for Searches<'_> {
             }
         };
 
-        let finding = match outcome.map_err(|reason| model.declined(reason))? {
+        let mut finding = match outcome.map_err(|reason| model.declined(reason))? {
             Outcome::Holds(states) => {
                 Finding { states: states as usize, ..Finding::new(Ok(Status::Proved(Proof::Explored))) }
             }
@@ -120,6 +120,12 @@ impl Space for Searches<'_> {
         let modality = model.written(id).map(|written| &written.modality);
         let covers_all_states = matches!(modality, None | Some(Modality::Always | Modality::FairlyInfinite));
         let fault = (finding.is_proved() && covers_all_states).then(|| finding.clone());
+
+        // The engine counts the states only for a proof.
+        if finding.is_proved() {
+            let states = finding.states;
+            finding.details.push(Detail::verbose("states", plural(states, "state")).with_value(states));
+        }
         Ok(Searched { finding, fault })
     }
 
