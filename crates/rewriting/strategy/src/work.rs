@@ -18,7 +18,9 @@ pub(crate) const LIMITS: Rate = Rate(20);
 /// The reference semantics, and the conjectures from its samples.
 pub(crate) const SAMPLES: Rate = Rate(3);
 /// The translation into a theory, which checks at each subexpression.
-const TRANSLATION: Rate = Rate(256);
+pub(crate) const THEORY: Rate = Rate(256);
+/// The translation into a product.
+pub(crate) const PRODUCT: Rate = Rate(1);
 
 /// Runs an engine within `budget`, and charges its work at `rate`. If the engine runs out of work, so does `budget`.
 pub(crate) fn metered<T>(budget: &Budget, rate: Rate, engine: impl FnOnce(&Budget) -> T) -> T {
@@ -30,14 +32,14 @@ pub(crate) fn metered<T>(budget: &Budget, rate: Rate, engine: impl FnOnce(&Budge
     result
 }
 
-/// Runs a translation into a theory, and then charges its work to `budget`.
+/// Runs a translation, and then charges its work to `budget` at `rate`.
 ///
 /// A translation cannot be resumed and has limits on its size, so the end of a turn does not interrupt it.
-pub(crate) fn translating<T>(budget: &Budget, translate: impl FnOnce(&Budget) -> T) -> T {
+pub(crate) fn translating<T>(budget: &Budget, rate: Rate, translate: impl FnOnce(&Budget) -> T) -> T {
     let meter = budget.with_work(u64::MAX);
     let translated = translate(&meter);
 
-    charge(budget, (u64::MAX - meter.work.left()) / TRANSLATION.0);
+    charge(budget, (u64::MAX - meter.work.left()) / rate.0);
     translated
 }
 
@@ -61,7 +63,7 @@ mod tests {
     fn a_translation_is_charged_but_not_interrupted() {
         for (granted, left) in [(10, 7), (2, 0)] {
             let budget = Budget::unlimited().with_work(granted);
-            assert_eq!(translating(&budget, |budget| budget.spend(3 * TRANSLATION.0)), Ok(()));
+            assert_eq!(translating(&budget, THEORY, |budget| budget.spend(3 * THEORY.0)), Ok(()));
             assert_eq!(budget.work.left(), left);
         }
     }

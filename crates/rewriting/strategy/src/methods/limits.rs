@@ -22,7 +22,7 @@ use crate::live::{below, granted, prove_claim, strongest};
 use crate::methods::{Input, Method, over_inputs};
 use crate::problem::{LiveView, Probe, Problem};
 use crate::task::{Attempt, Ending, LimitProof, Obstacle, Proof, Task};
-use crate::work::{LIMITS, metered};
+use crate::work::{LIMITS, PRODUCT, metered, translating};
 
 /// Starts the searches with all variables that can affect the property, and with only those that it reads.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
@@ -57,7 +57,7 @@ impl<'p, 's> Search<'p, 's> {
         variables: Variables,
         budget: &Budget,
     ) -> Result<Self, Ending> {
-        let view = problem.live_system(task, variables, budget)?;
+        let view = translating(budget, PRODUCT, |budget| problem.live_system(task, variables, budget))?;
         let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
         weaker.retain(|_| !task.live_goal().is_possibility());
         Ok(Search { problem, view, weaker: weaker.into(), searched: FxHashSet::default() })

@@ -18,7 +18,7 @@ use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK};
 use crate::protocol::ranking::lemmas;
 use crate::subject::Subject;
 use crate::task::{Ending, Obstacle};
-use crate::work::translating;
+use crate::work::{THEORY, translating};
 
 /// Safety properties of a theory.
 pub struct TheoryView<'s> {
@@ -37,7 +37,7 @@ impl<'s> TheoryView<'s> {
     /// Translates the model and its safety properties.
     fn new(subject: Subject<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
         let protocol = subject.protocol;
-        let mut translation = translating(budget, |budget| Translation::new(protocol, budget))?;
+        let mut translation = translating(budget, THEORY, |budget| Translation::new(protocol, budget))?;
 
         let mut claims = Vec::new();
         let mut positions = BTreeMap::new();
@@ -95,7 +95,8 @@ impl<'s> TheoryView<'s> {
         wanted: &[PropertyId],
         budget: &Budget,
     ) -> Result<Self, NoTheory> {
-        let mut translation = translating(budget, |budget| Translation::new(&guide.protocol, budget))?;
+        let mut translation =
+            translating(budget, THEORY, |budget| Translation::new(&guide.protocol, budget))?;
 
         let mut claims = Vec::new();
         let mut positions = BTreeMap::new();

@@ -16,7 +16,7 @@ use self_cell::self_cell;
 use super::lemmas;
 use super::restarts::{Restarts, is_decided};
 use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK, Searched};
-use crate::work::translating;
+use crate::work::{THEORY, translating};
 
 /// The conditions that the claims refer to.
 struct Sources {
@@ -63,7 +63,8 @@ pub(super) struct Discharge {
 
 impl Sources {
     fn translate(&self, budget: &Budget) -> Result<Input<'_>, NoTheory> {
-        let (mut translation, goals) = translating(budget, |budget| self.obligations.translate(budget))?;
+        let (mut translation, goals) =
+            translating(budget, THEORY, |budget| self.obligations.translate(budget))?;
 
         let mut claims = Vec::new();
         for ((obligation, deadlock), goal) in self.obligations.all.iter().zip(&self.deadlocks).zip_eq(goals) {
