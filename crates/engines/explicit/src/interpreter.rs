@@ -54,9 +54,6 @@ const TRIES_PER_STATE: usize = 32;
 const MIN_INITIAL_TRIES: usize = 1 << 18;
 const MAX_INITIAL_TRIES: usize = 1 << 26;
 
-/// The number of reads of variables that count as one unit of [`Hints::weight`].
-const READS_PER_WEIGHT: u64 = 4;
-
 /// The fault of a command or a state.
 const RUNTIME_ERROR: FaultId = FaultId(0);
 
@@ -364,13 +361,9 @@ impl TransitionSystem for Interpreter {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
-        scratch.frame.reads = 0;
-        let expanded = self.expand(from, scratch, &mut |action, target| {
+        self.expand(from, scratch, &mut |action, target| {
             target.map_or(ControlFlow::Continue(()), |target| each(action, target))
-        });
-
-        let work = (scratch.frame.reads / READS_PER_WEIGHT) as usize;
-        Expanded { extra_work: work.saturating_sub(self.hints().weight), ..expanded }
+        })
     }
 
     fn hints(&self) -> Hints {

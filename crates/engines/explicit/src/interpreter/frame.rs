@@ -11,8 +11,6 @@ use super::Interpreter;
 pub(super) struct Frame {
     /// The value of each slot, and then of each choice.
     pub(super) values: Vec<i64>,
-    /// The number of reads of variables, as a measure of work.
-    pub(super) reads: u64,
     /// The latest value of each definition, with the version of the values for which it was computed.
     defined: Vec<(u64, i64)>,
     /// The version of the slots.
@@ -47,10 +45,7 @@ impl Frame {
     #[inline]
     pub(super) fn partial(&mut self, system: &Interpreter, expression: &Expression) -> Option<i64> {
         expression.value(&mut |atom| match atom {
-            Reference::Variable(id) => {
-                self.reads += 1;
-                Some(self.values[id.index()])
-            }
+            Reference::Variable(id) => Some(self.values[id.index()]),
             Reference::Defined(id) | Reference::Truth(id) => self.definition(system, *id),
             Reference::Element(..) | Reference::At(..) => None,
         })

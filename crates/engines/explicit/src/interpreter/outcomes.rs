@@ -253,8 +253,6 @@ impl Interpreter {
         }
 
         for sort in self.sorts.iter().filter(|_| compiled.renames) {
-            // Each value is read to be sorted, to be replaced and to be packed.
-            frame.reads += 3 * sort.slots.len() as u64;
             sort.renumber(next, order);
             sort.slots.iter().for_each(|slot| self.set(target.words_mut(), slot.index(), next[slot.index()]));
         }

@@ -20,8 +20,6 @@ pub(crate) struct Effort {
     spent: Cell<u64>,
     /// The part of `spent` that turns have paid for.
     paid: Cell<u64>,
-    /// The value of `spent` up to which they must pay in advance.
-    reserved: u64,
     /// The values of `spent` at the last check of the budget, at the end of the allowance, and at the next pause.
     checked: Cell<u64>,
     limit: Cell<u64>,
@@ -37,7 +35,6 @@ impl Effort {
             turn: budget.clone(),
             spent: Cell::new(0),
             paid: Cell::new(0),
-            reserved: 0,
             checked: Cell::new(0),
             limit: Cell::new(u64::MAX),
             pause: 0,
@@ -59,16 +56,11 @@ impl Effort {
         if self.is_on_credit {
             return self.budget.check();
         }
-        while self.paid.get() <= self.spent.get().max(self.reserved) {
+        while self.paid.get() <= self.spent.get() {
             self.turn.check()?;
             self.paid.set(self.paid.get() + UNITS_PER_CHECK);
         }
         Ok(())
-    }
-
-    /// Makes the next payment include this much future work. If the turn cannot afford that, it ends first.
-    pub(crate) fn reserve(&mut self, units: u64) {
-        self.reserved = self.spent.get() + units;
     }
 
     /// Schedules a pause after this much more work.

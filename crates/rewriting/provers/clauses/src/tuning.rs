@@ -130,18 +130,6 @@ pub(crate) mod outliers {
     pub(crate) const DIRECTED_PERCENT: u64 = 70;
 }
 
-/// Walks that avoid the actions that have produced most samples.
-///
-/// Without them, `cubicle/chandra_toueg.cub` takes 1.7 times the work once a step flips a flag, as in the stability test.
-pub(crate) mod dominant_actions {
-    /// An action is *dominant* if it has more than this multiple of the mean number of results, and more than this
-    /// percentage of the samples.
-    pub(crate) const DOMINANT_FACTOR: usize = 3;
-    pub(crate) const DOMINANT_PERCENT: usize = 10;
-    /// The maximum number of dominant actions in a row, with `Focus::Outliers`.
-    pub(crate) const MAX_DOMINANT: usize = 3;
-}
-
 /// Walks that favor some components and actions.
 ///
 /// Without them, the bug of `inference/rounds.rws` takes 4 times the work.

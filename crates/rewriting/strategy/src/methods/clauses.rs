@@ -152,8 +152,7 @@ impl<'p, 's> Search<'p, 's> {
     fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
         let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
         let skipped = skipped.map(str::to_owned).collect();
-        let depth =
-            if view.guide.is_some() || problem.tuning.has_conjectures { Depth::Broad } else { Depth::Full };
+        let depth = if view.guide.is_some() { Depth::Broad } else { Depth::Full };
         let options = clauses::Options { seed: problem.tuning.seed, skipped, depth };
         let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
         for claim in wanted.iter().flat_map(|id| view.position(*id)) {

@@ -8,7 +8,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
-use super::{Agenda, Encoded, LONG, Prover, Stage};
+use super::{Agenda, Encoded, Prover, Stage};
 use crate::cube::{Pattern, is_link, is_passive};
 use crate::defined::is_defined;
 use crate::induction::topology::shape_relations;
@@ -387,10 +387,6 @@ impl Prover<'_, '_> {
         let has_progressed = self.work_on(&mut agenda)?;
         agenda.work += self.search.effort.spent() - before;
         if !has_progressed {
-            // A refutation cannot pause, so a long one waits for a turn that can afford it.
-            if let Some(Stage::Directed | Stage::Long) = agenda.stages.front() {
-                self.search.effort.reserve(LONG.work / 2);
-            }
             self.course.agenda = Some(agenda);
             return Ok(true);
         }

@@ -9,7 +9,6 @@ use super::{Parent, Sample, SampleId, Sampled, pick};
 use crate::cube::{Cube, Elements};
 use crate::effort::Effort;
 use crate::tuning::caution::LOCAL_WALKS;
-use crate::tuning::dominant_actions::{DOMINANT_FACTOR, DOMINANT_PERCENT, MAX_DOMINANT};
 use crate::tuning::outliers::OUTLIER_PERCENT;
 use crate::tuning::walks::{CANDIDATES, MAX_REPEATS, WALK};
 
@@ -39,22 +38,9 @@ impl Sampled {
     fn take_steps(&mut self, mut at: SampleId, focus: Focus<'_>, random: &mut Random, effort: &Effort) {
         let ghost = self.sample(at).0.ghost;
         let mut repeats = 0;
-        let mut dominant = 0;
         for _ in 0..WALK {
             self.steps += 1;
-            let mut successors = self.options(at, 0, random, effort);
-
-            // An action that is always enabled, such as one that flips a flag, would take up most of the walk.
-            if let Focus::Outliers(_) = focus {
-                if successors.iter().any(|(command, _)| !self.is_dominant(*command)) {
-                    successors.retain(|(command, _)| !self.is_dominant(*command));
-                    dominant = 0;
-                } else if dominant < MAX_DOMINANT {
-                    dominant += 1;
-                } else {
-                    break;
-                }
-            }
+            let successors = self.options(at, 0, random, effort);
 
             let familiarity = |(command, state): &(Action, Packed)| {
                 let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
@@ -79,13 +65,6 @@ impl Sampled {
     /// Returns the number of reachable samples that the action of `command` has led to.
     fn result_count(&self, command: Action) -> usize {
         self.results.get(&self.action(command)).map_or(0, Vec::len)
-    }
-
-    fn is_dominant(&self, command: Action) -> bool {
-        let count = self.result_count(command);
-        let total = self.samples.len();
-        count.saturating_mul(self.results.len()) > DOMINANT_FACTOR * total
-            && 100 * count > DOMINANT_PERCENT * total
     }
 
     /// Walks for about `steps` steps. It stops early if the walks find nothing new for a long time.
