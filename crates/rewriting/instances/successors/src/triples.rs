@@ -10,7 +10,7 @@ use numerals::Numerals;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
 use paramcheck_program::Structure;
-use paramcheck_program::command::{Commands, Names, SlotName, Values};
+use paramcheck_program::command::{Commands, Names, SlotName};
 use paramcheck_program::encode::{Encoder, Meaning, NoEncoding, Shape, global_triple};
 use paramcheck_program::expression::logic::{any, not};
 use paramcheck_program::expression::terms::FALSE;
@@ -19,11 +19,11 @@ use paramcheck_program::goal::StateCondition;
 use paramcheck_program::query::Condition;
 use paramcheck_program::triple::{Action, TripleId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, reference};
-use paramcheck_rewriting_protocol::model::{Initial, NONE};
+use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_rewriting_protocol::semantics::{Origin, UNIT};
 use paramcheck_rewriting_protocol::temporal::Label;
 
-use crate::ground::{self, slot_variable};
+use crate::ground;
 
 /// The maximum number of combinations of initial values that the interpreter of triples enumerates.
 const MAX_COMBINATIONS: usize = 1 << 20;
@@ -51,15 +51,7 @@ impl Triples {
         labels: &[Label],
         budget: &Budget,
     ) -> Result<Triples, NotBuilt> {
-        let mut system = Commands { initial: ground::initial(instance, budget)?, ..commands.clone() };
-        for (id, slot) in instance.slots.enumerate() {
-            if let Initial::OneOf(constant) = &slot.initial
-                && instance.protocol.is_arithmetic(slot.variable)
-            {
-                system.slots[slot_variable(id)] = Values::Listed(constant.clone());
-            }
-        }
-
+        let system = Commands { initial: ground::initial(instance, budget)?, ..commands.clone() };
         let names = InstanceNames { instance, labels };
         let mut encoder = Encoder::new(&system, &names, Shape::Prefix, budget).map_err(not_built)?;
         let mut faults = Vec::new();

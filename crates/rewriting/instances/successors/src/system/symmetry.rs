@@ -111,15 +111,21 @@ impl<'a> Quotient<'a> {
         if families.is_empty() {
             return Ok(None);
         }
+
+        // Numbers are never exchanged. Those that come last need no vertices, so a large bound costs nothing.
+        let components = instance.net.components();
+        let last = components.indices().filter(|id| !instance.is_number(*id)).max();
+        let vertices = components.enumerate().take_while(|(id, _)| Some(*id) <= last);
+
         let mut counts: IndexVec<_, usize> = instance.protocol.states.iter().map(|_| 0).collect();
-        let offsets = instance.net.components().enumerate().map(|(id, component)| {
+        let offsets = vertices.map(|(id, component)| {
             counts[component.component_type] += 1;
             let first_slot = instance.slots.as_slice().partition_point(|slot| slot.owner < Some(id));
             Offsets { first_slot, rank: counts[component.component_type] - 1 }
         });
         let offsets: IndexVec<ComponentId, _> = offsets.collect();
         let mut orbits = (0..offsets.len() as u64).collect_vec();
-        let mut is_moved = vec![false; offsets.len()];
+        let mut is_moved = vec![false; components.len()];
         let mut moved_types = BTreeSet::new();
         for Family { groups } in &families {
             for (first, other) in groups.iter().flat_map(|group| groups[0].iter().zip(group)) {

@@ -209,9 +209,17 @@ impl Encoder<'_, '_> {
         }
     }
 
-    /// Returns the claim that `case` holds for the bit of the value of `source`.
+    /// Returns the claim that `case` holds for the bit of the value of `source`. It is arbitrary if the work runs out.
     fn by_value(&mut self, source: &Atom, scope: &Scope, case: impl Fn(&mut Self, u8) -> Lit) -> Lit {
-        let values = match &self.setting.theory.fields[source.field].range {
+        let Setting { theory, instance, effort } = self.setting;
+        if effort.spend(10).is_err() {
+            return self.constant(false);
+        }
+
+        let place = Place::new(theory, source.field, source.arguments.iter().map(|name| scope.get(*name)));
+        let values = match &theory.fields[source.field].range {
+            // The axiom allows no other value. With a case for each, `x + k` would be exponential in k.
+            _ if let Some(neighbor) = instance.neighbor(place) => neighbor,
             range if range.sort().is_none() => range.all(),
             range => {
                 range.sort().into_iter().fold(NONE, |all, sort| all | Mask::from(self.members(sort)) << 1)

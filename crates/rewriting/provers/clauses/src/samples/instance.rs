@@ -8,6 +8,7 @@ mod swarm;
 pub(super) mod walks;
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
@@ -22,7 +23,7 @@ use paramcheck_explicit::system::{Action, Packed, State as _};
 use paramcheck_program::command::Effect;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::formula::{Mask, TRUE};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, StepId};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, StepId, Theory};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State};
 use paramcheck_rewriting_protocol::model::{ActionId, NONE, Relation};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Origin, UNIT, UNSET};
@@ -37,7 +38,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::matching::WitnessColumn;
 use super::novelty::Novelty;
-use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Place, set_of, target};
+use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Place, bits, set_of, target};
 use crate::effort::Effort;
 
 /// The maximum number of transitions of an instance's architecture.
@@ -74,6 +75,9 @@ impl SampleId {
 pub(super) struct Sample {
     state: Packed,
     ghost: Option<ElementSet>,
+    /// The references that a ghost has in place of some [constants](Content::Constant), by their first column. A cube or
+    /// a solver may know too little about the numbers to agree with the instance.
+    altered: BTreeMap<usize, i64>,
 }
 
 /// The way in which a sample was found.
@@ -85,10 +89,18 @@ pub(super) struct Parent {
     forced: Option<StepId>,
 }
 
+/// The origin of the value of a place.
+#[derive(Clone, Copy)]
+enum Content {
+    Stored(SlotId),
+    /// The [reference](Instance::fixed_number) that the place has in every reachable state.
+    Constant(i64),
+}
+
 /// The storage of a place.
 #[derive(Clone)]
 pub(super) struct Slot {
-    id: SlotId,
+    content: Content,
     /// The columns of its values.
     pub(super) columns: Range<usize>,
     /// The values of a finite type; empty for a reference.
@@ -248,7 +260,7 @@ impl Sampled {
 
         let sorts = net.components().iter().map(|component| SortId::new(component.component_type.index()));
         let whole = Cube { sorts: sorts.collect(), literals: Vec::new() };
-        let mut slots = IndexMap::default();
+        let mut slots: IndexMap<Place, Slot, _> = IndexMap::default();
         let mut count = 0;
         // The columns of opaque and ordered values come last, since they are not features.
         let is_value =
@@ -271,16 +283,14 @@ impl Sampled {
                     .iter()
                     .filter_map(|index| index.or_else(|| arguments.next().map(i64::from)))
                     .collect_vec();
-                let id = instance.slot(
-                    source.variable,
-                    owner.map(|owner| ComponentId::new(owner.into())),
-                    &indices,
-                );
-                let id = id.unwrap_or_else(|| unreachable!("the place exists"));
+                let owner = owner.map(|owner| ComponentId::new(owner.into()));
+                let stored = instance.slot(source.variable, owner, &indices).map(Content::Stored);
+                let constant = instance.fixed_number(source.variable, owner).map(Content::Constant);
+                let content = stored.or(constant).unwrap_or_else(|| unreachable!("the place exists"));
                 let sort = sort.filter(|sort| !theory.is_component(*sort));
                 slots.insert(
                     place,
-                    Slot { id, columns: count..count + columns, values: Rc::clone(&values), sort },
+                    Slot { content, columns: count..count + columns, values: Rc::clone(&values), sort },
                 );
                 count += columns;
                 features += if sort.is_none() { columns } else { 0 };
@@ -291,7 +301,11 @@ impl Sampled {
             .iter()
             .map(|slot| set_of(slot.owner.map(|owner| owner.index() as Element)))
             .collect();
-        slots.iter().for_each(|(place, slot): (&Place, &Slot)| owners[slot.id] = set_of(place.arguments()));
+        for (place, slot) in &slots {
+            if let Content::Stored(id) = slot.content {
+                owners[id] = set_of(place.arguments());
+            }
+        }
         let parameters = translation.protocol.parameters.variables.iter();
         let valuations =
             instance.parameter_values().iter().map(|values| instance.unknowns(values)).collect_vec();
@@ -325,8 +339,11 @@ impl Sampled {
             system: Rc::new(system),
             net: Rc::new(net),
         };
-        let placeholder =
-            Sample { state: Packed::zero(sampled.system.layout.words()), ghost: Some(ElementSet::MAX) };
+        let placeholder = Sample {
+            state: Packed::zero(sampled.system.layout.words()),
+            ghost: Some(ElementSet::MAX),
+            altered: BTreeMap::new(),
+        };
         sampled.add(placeholder, Parent::default());
         sampled.forget_ghosts();
         Ok(sampled)
@@ -345,6 +362,11 @@ impl Sampled {
 
     fn sample(&self, id: SampleId) -> (&Sample, &Parent) {
         self.samples.get_index(id.index()).unwrap_or_else(|| unreachable!("samples are never removed"))
+    }
+
+    /// Returns the sample for a successor of `from`.
+    fn after(&self, from: SampleId, state: Packed, ghost: Option<ElementSet>) -> Sample {
+        Sample { state, ghost, altered: self.sample(from).0.altered.clone() }
     }
 
     pub(crate) fn state(&self, id: SampleId) -> &Packed {
@@ -463,7 +485,12 @@ impl Sampled {
         let mut features = Vec::with_capacity(self.slots.len());
         let mut changed = Vec::new();
         for slot in self.slots.values() {
-            let value = self.values[slot.id.index()];
+            let value = match slot.content {
+                Content::Stored(id) => self.values[id.index()],
+                Content::Constant(reference) => {
+                    *sample.altered.get(&slot.columns.start).unwrap_or(&reference)
+                }
+            };
             let position = match slot.values.is_empty() {
                 true => ((value - NONE) as usize).min(slot.columns.len() - 1),
                 false => slot.values[1..].partition_point(|low| *low <= value),
@@ -518,7 +545,7 @@ impl Sampled {
         let mut successors = self.successors(id, effort);
         successors.retain(|(command, _)| self.action(*command) == action);
         let add = |(command, state)| {
-            self.add(Sample { state, ghost: None }, Parent { from: Some((id, command)), forced: None })
+            self.add(self.after(id, state, None), Parent { from: Some((id, command)), forced: None })
         };
         successors.into_iter().map(add).collect()
     }
@@ -559,7 +586,7 @@ impl Sampled {
         }
         targets.into_iter().find_map(|(command, state)| {
             self.add_if(
-                Sample { state, ghost: Some(present) },
+                self.after(id, state, Some(present)),
                 Parent { from: Some((id, command)), forced: Some(step) },
                 is_wanted,
             )
@@ -622,6 +649,10 @@ impl Sampled {
                 .filter_map(|literal| Some((self.slots.get(&literal.place)?, literal.mask)))
                 .collect_vec();
             effort.spend(10 * self.owners.len())?;
+            let altered = self.altered(&translation.theory, cube, &image, random);
+            let Some(altered) = altered.filter(|altered| altered.is_empty() || !is_initial) else { continue };
+            let ghost = (!is_initial).then(|| set_of(components.iter().copied()));
+
             let drawn = effort.metered(INTERPRETER_CHECK_COST, |budget| {
                 draw(&Interpreter::new(&instance, budget), &wanted, order.len(), is_initial, random, effort)
             });
@@ -632,17 +663,38 @@ impl Sampled {
                         .ok()
                         .flatten()
                         .and_then(|state| self.system.pack(&interpreter.canonical(&state)))
-                        .map(|packed| (packed, components.clone())),
+                        .map(|state| (Sample { state, ghost, altered }, components.clone())),
                 ),
             }
             if states.len() == 8 && !cube.literals.is_empty() {
                 break;
             }
         }
-        Ok(states.into_iter().find_map(|(state, image)| {
-            let ghost = (!is_initial).then(|| set_of(image.iter().copied()));
-            Some((self.add_if(Sample { state, ghost }, Parent::default(), is_wanted)?, image))
-        }))
+        Ok(states
+            .into_iter()
+            .find_map(|(sample, image)| Some((self.add_if(sample, Parent::default(), is_wanted)?, image))))
+    }
+
+    /// Draws other values for the constants that contradict an image of `cube`. Returns `None` if there are none.
+    fn altered(
+        &self,
+        theory: &Theory,
+        cube: &Cube,
+        image: &Elements,
+        random: &mut Random,
+    ) -> Option<BTreeMap<usize, i64>> {
+        let mut altered = BTreeMap::new();
+        for Literal { place, mask } in cube.literals.iter().map(|literal| literal.renamed(image)) {
+            let is_allowed = |reference: &i64| mask >> (reference - NONE) & 1 == 1;
+            if let Some(Slot { content: Content::Constant(reference), columns, .. }) = self.slots.get(&place)
+                && !is_allowed(reference)
+            {
+                let numbers = self.members[theory.fields[place.field()].range.sort()?];
+                let options = bits(numbers.into()).map(i64::from).chain([NONE]).filter(is_allowed);
+                altered.insert(columns.start, pick(&options.collect_vec(), random)?);
+            }
+        }
+        Some(altered)
     }
 }
 
@@ -660,7 +712,15 @@ fn draw(
     let mut state =
         if is_initial { interpreter.partial() } else { instance.slots.iter().map(|_| UNSET).collect() };
     let others = instance.slots.indices().filter(|id| state[*id] == UNSET).map(|id| (id, None)).collect_vec();
-    for (id, wanted) in wanted.iter().map(|entry| (entry.0.id, Some(entry))).chain(others) {
+
+    let mut stored = Vec::new();
+    for entry in wanted {
+        if let Content::Stored(id) = entry.0.content {
+            stored.push((id, Some(entry)));
+        }
+    }
+
+    for (id, wanted) in stored.into_iter().chain(others) {
         let ty = instance.slot_type(id);
         let mut options = match state[id] {
             UNSET if is_initial => interpreter.initial_values(id, &state)?,

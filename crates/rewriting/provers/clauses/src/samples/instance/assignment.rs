@@ -1,5 +1,7 @@
 //! Converts between samples and the values of their places.
 
+use std::collections::BTreeMap;
+
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
@@ -9,7 +11,7 @@ use paramcheck_rewriting_protocol::model::{Initial, NONE};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, UNIT};
 use paramcheck_rewriting_translation::theory::Translation;
 
-use super::{Parent, Sample, SampleId, Sampled};
+use super::{Content, Parent, Sample, SampleId, Sampled};
 use crate::cube::{ElementSet, Literal, Place, SortedElement, bits, set_of};
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -40,6 +42,12 @@ impl Sampled {
         self.slots.keys().copied()
     }
 
+    /// Returns the value of a place that holds the successor or the predecessor of a number.
+    pub(crate) fn neighbor(&self, place: Place) -> Option<Mask> {
+        let Content::Constant(reference) = self.slots.get(&place)?.content else { return None };
+        place.arguments().next().map(|_| 1 << (reference - NONE))
+    }
+
     /// Returns a state of `instance` that the assignment represents. An interval stands for its least value.
     pub(crate) fn concrete(&self, instance: &Instance<'_>, assignment: &Assignment) -> State {
         let values = instance.slots.enumerate().map(|(id, slot)| match &slot.initial {
@@ -49,7 +57,8 @@ impl Sampled {
         // The slots that have no such value have a place.
         let mut state: State = values.map(|value| value.unwrap_or(NONE)).collect();
         for (slot, &bit) in self.slots.values().zip(&assignment.bits) {
-            state[slot.id] = match slot.sort {
+            let Content::Stored(id) = slot.content else { continue };
+            state[id] = match slot.sort {
                 _ if !slot.values.is_empty() => slot.values[usize::from(bit)],
                 Some(_) if bit > 0 => i64::from(bit) * UNIT,
                 _ => i64::from(bit) + NONE,
@@ -72,12 +81,23 @@ impl Sampled {
         let instance = self.instance(translation, effort)?;
         let interpreter = Interpreter::new(&instance, &effort.budget);
         let state = self.concrete(&instance, assignment);
-        if standing == Standing::Initial && interpreter.is_initial(&state) != Ok(true) {
+
+        let mut altered = BTreeMap::new();
+        for (slot, &bit) in self.slots.values().zip(&assignment.bits) {
+            let assigned = i64::from(bit) + NONE;
+            if matches!(slot.content, Content::Constant(reference) if reference != assigned) {
+                altered.insert(slot.columns.start, assigned);
+            }
+        }
+
+        if standing == Standing::Initial
+            && (!altered.is_empty() || interpreter.is_initial(&state) != Ok(true))
+        {
             return Ok(None);
         }
         let Some(state) = self.system.pack(&interpreter.canonical(&state)) else { return Ok(None) };
         let everything = set_of(0..self.sorts.len() as u8);
-        let sample = Sample { state, ghost: (standing != Standing::Initial).then_some(everything) };
+        let sample = Sample { state, ghost: (standing != Standing::Initial).then_some(everything), altered };
         self.add_if(sample.clone(), Parent::default(), &|_, _| standing != Standing::Unlisted);
         Ok(self.samples.get_index_of(&sample).map(SampleId::new))
     }

@@ -11,7 +11,7 @@ use paramcheck_rewriting_logic::theory::{SortId, Step};
 use paramcheck_rewriting_protocol::instance::SlotId;
 use paramcheck_rewriting_translation::theory::Translation;
 
-use super::{Parent, STEP_COST, Sample, SampleId, Sampled, shuffle};
+use super::{Parent, STEP_COST, SampleId, Sampled, shuffle};
 use crate::cube::{Element, ElementSet, Literal};
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -55,7 +55,7 @@ impl Sampled {
 
             let Some((command, state)) = next else { break };
             let parent = Parent { from: Some((at, command)), forced: None };
-            at = self.add(Sample { state, ghost: Some(present) }, parent);
+            at = self.add(self.after(at, state, Some(present)), parent);
         }
     }
 }

@@ -10,7 +10,7 @@ use paramcheck_base::random::Random;
 use paramcheck_rewriting_logic::theory::SortId;
 use paramcheck_rewriting_translation::theory::Translation;
 
-use super::{Parent, Sample, SampleId, Sampled, pick};
+use super::{Parent, SampleId, Sampled, pick};
 use crate::cube::{Cube, ElementSet, Elements, bits};
 use crate::effort::Effort;
 use crate::tuning::swarm::{LENGTH, WALKS_PER_START};
@@ -107,7 +107,7 @@ impl Sampled {
                 .collect_vec();
             let lot = random.below(sums[sums.len() - 1]);
             let (command, state) = successors.swap_remove(sums.partition_point(|sum| *sum <= lot));
-            at = self.add(Sample { state, ghost: None }, Parent { from: Some((at, command)), forced: None });
+            at = self.add(self.after(at, state, None), Parent { from: Some((at, command)), forced: None });
         }
     }
 }

@@ -5,7 +5,7 @@ use paramcheck_base::random::Random;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_translation::theory::Translation;
 
-use super::{Parent, Sample, SampleId, Sampled, pick};
+use super::{Parent, SampleId, Sampled, pick};
 use crate::cube::{Cube, Elements};
 use crate::effort::Effort;
 use crate::tuning::caution::LOCAL_WALKS;
@@ -43,7 +43,7 @@ impl Sampled {
             let successors = self.options(at, 0, random, effort);
 
             let familiarity = |(command, state): &(Action, Packed)| {
-                let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
+                let is_known = self.samples.contains_key(&self.after(at, state.clone(), ghost));
                 let results = match focus {
                     Focus::RareActions => self.result_count(*command),
                     Focus::Outliers(_) => 0,
@@ -54,7 +54,7 @@ impl Sampled {
             let Some((command, state)) = candidates.min_by_key(familiarity) else { break };
 
             let before = self.samples.len();
-            at = self.add(Sample { state, ghost }, Parent { from: Some((at, command)), forced: None });
+            at = self.add(self.after(at, state, ghost), Parent { from: Some((at, command)), forced: None });
             repeats = if self.samples.len() > before { 0 } else { repeats + 1 };
             if repeats == MAX_REPEATS {
                 break;
