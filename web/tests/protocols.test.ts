@@ -164,7 +164,7 @@ scenario("infinite types get a bound each", async (page) => {
   await page.getByLabel("nat up to").selectOption("2");
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size [role=status]", "few holds");
-  await see(page, ".fixed-size [role=status]", "Term up to 4 and nat up to 2");
+  await see(page, ".fixed-size [role=status]", "Term up to 4 and sequences up to length 2");
   await shoot(page, "protocol-bounds");
 });
 
@@ -214,10 +214,10 @@ scenario("a model without components has only bounds", async (page) => {
     page,
     "Open a file",
     "far.rws",
-    "var x: nat = 0; action go() { x += 1; } invariant low = x < 5000;",
+    "var x: nat = 0; action go() { x += 1; } invariant low = x < 50000;",
   );
   await open(page, "low", "unknown");
-  await page.locator(".fixed-size .row select").selectOption("5");
+  await page.getByLabel("nat up to").selectOption("5");
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size [role=status]", "nat up to 5");
 

@@ -14,6 +14,7 @@ use Properties::{All, Liveness, Safety};
 use Role::{Prover, Search, SetProver};
 use Start::{Each, Joint};
 
+mod bounds;
 mod clauses;
 mod equations;
 mod limits;
@@ -25,8 +26,9 @@ mod sets;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 8] = [
+pub(crate) const TABLE: [Row; 9] = [
     Row { name: "search",    share: Some(3),  role: Search,    properties: All,      start: Joint(search::start) },
+    Row { name: "bounds",    share: Some(15), role: Search,    properties: All,      start: Each(bounds::start) },
     Row { name: "mona",      share: None,     role: SetProver, properties: Safety,   start: Each(mona::start) },
     Row { name: "clauses",   share: Some(15), role: Prover,    properties: Safety,   start: Joint(clauses::start) },
     Row { name: "sets",      share: Some(8),  role: SetProver, properties: Safety,   start: Each(sets::start) },

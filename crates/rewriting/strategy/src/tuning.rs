@@ -35,6 +35,18 @@ pub(crate) mod probes {
     pub(crate) const STATE_PARTS: usize = 3;
 }
 
+/// The searches with large bounds.
+pub(crate) mod bounds {
+    /// The least constant for which they begin at once. The search in order of size gets beyond smaller ones by itself.
+    pub(crate) const LARGE_CONSTANT: usize = 3;
+    /// After its first bounds, an instance gets one of this many parts of the limit on states.
+    pub(crate) const RAISED_PARTS: usize = 15;
+    /// The allowance of the random runs in one instance, in states.
+    pub(crate) const RANDOM_STATES: usize = 3_000;
+    /// The number of components and values whose unfolding is one unit of work.
+    pub(crate) const VALUES_PER_UNIT: usize = 100;
+}
+
 /// The words of `--invariants`.
 pub const INVARIANTS: &[Choice] = &[
     Choice { name: "trap", help: "At least one of a set of local states is occupied" },

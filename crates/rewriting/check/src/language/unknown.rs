@@ -7,8 +7,11 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::Limit;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_strategy::instances::sizes::{balanced_counts, counts_of};
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::counters::needs_reduction;
+use paramcheck_rewriting_strategy::instances::sizes::{Counts, balanced_counts, counts_of, is_within};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use paramcheck_rewriting_strategy::problem::Problem;
 use paramcheck_rewriting_strategy::task::{Obstacle, Task};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Unresolved};
@@ -24,7 +27,7 @@ use super::induction::liveness::add_gap;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::proofs::kind_names;
-use super::{clauses, counters, fairness, sizes, words};
+use super::{clauses, counters, fairness, sizes, warnings, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
 const MAX_RECURRING: usize = 12;
@@ -69,10 +72,8 @@ pub(super) fn after_search(
         return CheckResult { advice, ..model.result(property, goal, why.into()) };
     }
 
-    // Every instance within some sizes per type is also within their total. But all those may lack an initial state.
-    let balanced = || balanced_counts(&model.protocol, size).filter(|_| starts.vacuous.is_empty());
     let is_from_smallest = model.selected.is_none() || *covered.start() <= 1;
-    let bound = match sizes::per_type(system, size).or_else(balanced) {
+    let bound = match cited_counts(model, size, starts) {
         Some(counts) if is_from_smallest => sizes::up_to_counts(system, &counts),
         None if is_from_smallest => sizes::up_to(system, size),
         _ => sizes::of_range(system, &covered),
@@ -80,6 +81,28 @@ pub(super) fn after_search(
     why.text += &format!("; no counterexample with {bound}");
     let details = vec![Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)];
     CheckResult { details, ..model.result(property, goal, why.into()) }
+}
+
+/// Returns the sizes per type by which a result describes the instances with up to `size` components.
+fn cited_counts(model: &RewritingModel, size: usize, starts: &Starts) -> Option<Counts> {
+    // Every instance within some sizes per type is also within their total. But all those may lack an initial state.
+    let balanced = || balanced_counts(&model.protocol, size).filter(|_| starts.vacuous.is_empty());
+    sizes::per_type(&model.core.system, size).or_else(balanced)
+}
+
+/// Returns the remark on the actions that have fired neither up to the `explored` size, nor in the `largest` instance.
+fn idle_actions(
+    model: &RewritingModel,
+    seen: &Observations,
+    explored: usize,
+    largest: Option<&RewritingTree>,
+) -> Option<String> {
+    let in_order = cited_counts(model, explored, &seen.starts);
+    let largest = largest.map(|tree| counts_of(&model.core.system, tree));
+    warnings::idle_within_bounds(model, seen, |counts| {
+        let is_within_total = in_order.is_none() && counts.iter().sum::<usize>() <= explored;
+        is_within_total || in_order.iter().chain(&largest).any(|limits| is_within(counts, limits))
+    })
 }
 
 /// Returns the result for a task that no method has decided, and completes its `evidence`.
@@ -93,6 +116,17 @@ pub(super) fn result(
     let system = &model.core.system;
     let covered = *problem.sizes().start()..=task.explored.up_to_size;
     let mut why = task.why(budget);
+
+    // No lemma would help. The driver then reports `fault` with its trace, unless the run has been stopped.
+    if let Some(faulty) = problem.seen.borrow().faulty.as_ref().filter(|_| !model.is_fault(task.property)) {
+        let text = format!("a runtime error is reachable with {}", sizes::of_tree(system, faulty));
+        if budget.check().is_ok() && why.reason != Reason::Unsupported {
+            let why = Unknown::new(Reason::RuntimeError, format!("not proved, because {text}"));
+            return model.result(task.property, task.goal, why.into());
+        }
+        why.text += &format!("; {text}");
+    }
+
     if problem.lacks_start()
         && !problem.seen.borrow().starts.vacuous.is_empty()
         && matches!(why.reason, Reason::StateLimit | Reason::WorkLimit)
@@ -106,17 +140,22 @@ pub(super) fn result(
     }
 
     let explored = std::mem::take(&mut result.details);
-    if let Some(largest) = problem.largest_cleared(task, budget)
+    let largest = problem.largest_cleared(task, budget);
+    if let Some(largest) = largest
         && let Status::Unknown { unknown } = &mut result.status
     {
         let start = if explored.is_empty() { "; no counterexample" } else { ", nor" };
         unknown.text += &format!("{start} in an instance with {}", sizes::of_tree(system, largest));
     }
 
+    if model.protocol.has_passive_types() && (largest.is_some() || !explored.is_empty()) {
+        result.remarks.extend(idle_actions(model, &problem.seen.borrow(), task.explored.up_to_size, largest));
+    }
+
     // If the model has been reduced, or must be, the other methods have failed because of its counters.
     let is_by_counters = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Counters(_));
     let needs_counters = task.obstacles.iter().any(is_by_counters)
-        && (problem.reduced().is_some() || !model.protocol.counters.bounds.is_empty());
+        && (problem.reduced().is_some() || needs_reduction(&model.protocol));
     for obstacle in task.obstacles.iter().filter(|obstacle| !needs_counters || is_by_counters(obstacle)) {
         add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
     }

@@ -20,6 +20,7 @@ use paramcheck_rewriting_rules::codes::warnings::VACUOUS_LEADS_TO;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{Count, ErrorFormula};
 use paramcheck_rewriting_rules::live::Liveness;
+use paramcheck_rewriting_strategy::instances::sizes::Counts;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
 use paramcheck_rewriting_strategy::problem::{Problem, Storage};
@@ -244,6 +245,22 @@ pub(super) fn idle_actions(
         warnings.push(warning.help("check its guard: the properties may hold vacuously"));
     }
     warnings
+}
+
+/// Returns the remark on the actions that no search has seen enabled in an instance whose size `is_cited` by a result.
+pub(super) fn idle_within_bounds(
+    model: &RewritingModel,
+    seen: &Observations,
+    is_cited: impl Fn(&Counts) -> bool,
+) -> Option<String> {
+    let mut names = Vec::new();
+    for (id, action) in model.protocol.actions.enumerate() {
+        if !is_switched_off(action) && !seen.enabling_sizes(id).any(&is_cited) {
+            names.push(format!("`{}`", action.name));
+        }
+    }
+    (!names.is_empty())
+        .then(|| format!("{} never fired in the searches within these bounds", words::listed(&names)))
 }
 
 /// Whether constants alone disable an action, as in `when BUG == 1`. That is intended.

@@ -39,6 +39,11 @@ pub fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
     created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]))
 }
 
+/// Whether no count exceeds its limit.
+pub fn is_within(counts: &[usize], limits: &[usize]) -> bool {
+    counts.iter().zip_eq(limits).all(|(count, limit)| count <= limit)
+}
+
 /// Returns the components that `rules` create directly.
 pub fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
     let mut counts = vec![0; system.types.len()];
@@ -58,18 +63,6 @@ pub(crate) fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
 
     let first = least_admitted(protocol, &vec![1; system.types.len()]).max(smallest);
     first..=(first + SEARCHED_SIZES).min(MAX_SIZE)
-}
-
-/// Returns the smallest allowed instance with the default bounds, if a large constant of the model raises them.
-pub(crate) fn beyond_constants(protocol: &Protocol) -> Option<RewritingTree> {
-    if protocol.passive.numerals.is_empty() {
-        return None;
-    }
-
-    let system = &protocol.architecture;
-    let smallest = telling_instances(protocol, 1).into_iter().next()?;
-    let components = system.strip_bounds(&smallest).into_owned();
-    Some(system.with_bounds(components, &system.default_bounds()))
 }
 
 /// Returns the size of the largest instance, if no rule is recursive and that size is at most [`MAX_SIZE`].
@@ -149,8 +142,7 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     }
     wanted.push(largest.clone());
 
-    let existing =
-        derivations(system, |counts| counts.iter().zip(&largest).all(|(count, most)| count <= most));
+    let existing = derivations(system, |counts| is_within(counts, &largest));
     let mut trees = Vec::new();
     for wanted in wanted {
         let mut near = existing.keys().k_smallest_by_key(MAX_NEAR, |counts| distance(counts, &wanted));

@@ -23,7 +23,7 @@ use super::encoded::{reduction, search_limits, withdraw};
 use crate::Status;
 use crate::instances::encoded::{Encoded, Prepared, Run, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
-use crate::instances::sizes::{Counts, counts_of};
+use crate::instances::sizes::{Counts, counts_of, is_within};
 use crate::instances::starts::Starts;
 use crate::live::strongest;
 use crate::protocol::bounds::has_all_runs;
@@ -169,6 +169,10 @@ pub struct Observations {
     pub starts: Starts,
     /// The actions that were enabled in some reachable state.
     pub enabled: BTreeSet<ActionId>,
+    /// For each action, the sizes of the instances in which an explicit search has found it enabled.
+    enabling_sizes: BTreeMap<ActionId, BTreeSet<Counts>>,
+    /// The first instance in which a runtime error was reached.
+    pub faulty: Option<RewritingTree>,
     /// The sizes of the instances that had too many cases to be grounded, each with the message.
     ungrounded: Vec<(Counts, Unknown)>,
 }
@@ -177,9 +181,7 @@ impl Observations {
     /// Returns the reason why grounding has failed for `net`, or for an instance with no more components of any type.
     pub(crate) fn grounding_failure(&self, subject: Subject<'_>, net: &Net) -> Option<&Unknown> {
         let counts = counts_of(subject.architecture(), net.tree());
-        let is_contained =
-            |failed: &Counts| failed.iter().zip(&counts).all(|(failed, count)| failed <= count);
-        self.ungrounded.iter().find(|(failed, _)| is_contained(failed)).map(|(_, why)| why)
+        self.ungrounded.iter().find(|(failed, _)| is_within(failed, &counts)).map(|(_, why)| why)
     }
 
     /// Records why `net` was not encoded, unless more work or another property could change that.
@@ -189,9 +191,17 @@ impl Observations {
         }
     }
 
+    /// Returns the sizes of the instances in which `action` was enabled.
+    pub fn enabling_sizes(&self, action: ActionId) -> impl Iterator<Item = &Counts> {
+        self.enabling_sizes.get(&action).into_iter().flatten()
+    }
+
     fn record_enabled(&mut self, encoded: &Encoded<'_>) {
-        for command in encoded.commands().iter().flat_map(|commands| commands.system.enabled_so_far()) {
-            self.enabled.extend(command.origin.action());
+        let Some(Prepared { instance, system }) = encoded.commands() else { return };
+        let counts = counts_of(&instance.protocol.architecture, encoded.net.tree());
+        for action in system.enabled_so_far().filter_map(|command| command.origin.action()).dedup() {
+            self.enabled.insert(action);
+            self.enabling_sizes.entry(action).or_default().insert(counts.clone());
         }
     }
 }
@@ -360,6 +370,9 @@ impl Sweep<'_> {
         let searched = self.check_safety(encoded, queries, limits);
         if let Some(searched) = &searched {
             totals.add(searched, encoded);
+            if searched.faulty > 0 {
+                seen.faulty.get_or_insert_with(|| net.tree().clone());
+            }
         }
 
         let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));

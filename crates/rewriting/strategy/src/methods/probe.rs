@@ -12,7 +12,6 @@ use paramcheck_rewriting_successors::nets::system::Reach;
 
 use crate::Status;
 use crate::instances::encoded::Finder;
-use crate::instances::sizes::beyond_constants;
 use crate::methods::{Method, Turn};
 use crate::problem::{Probe, Problem};
 use crate::recheck::recheck;
@@ -94,7 +93,6 @@ impl Search<'_, '_> {
     fn jobs(&self, task: &Task<'_>, probes: &[Probe]) -> Vec<Job> {
         let mut trees = self.problem.telling_instances(task);
         trees.extend(task.suspects.iter().filter(|tree| !task.is_cleared(tree)).cloned());
-        trees.extend(beyond_constants(self.problem.subject.protocol));
 
         let mut jobs = Vec::new();
         for tree in trees.into_iter().unique().sorted_by_key(RewritingTree::size) {

@@ -15,9 +15,9 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
-use crate::instances::sizes::telling_instances;
+use crate::instances::sizes::{is_within, telling_instances};
 use crate::instances::starts::Starts;
-use crate::instances::sweep::{Query, Sweep};
+use crate::instances::sweep::{Query, Sweep, Unsearched};
 use crate::live::strongest;
 use crate::problem::Problem;
 use crate::protocol::not_built;
@@ -124,7 +124,23 @@ impl<'s> Problem<'s> {
         first.max(task.explored.up_to_size + 1)..=last
     }
 
-    /// Searches one instance, at the cost of at most this many `states`.
+    /// Searches one instance exhaustively, at the cost of at most this many `states`.
+    pub(crate) fn search_tree(
+        &self,
+        tree: &RewritingTree,
+        query: &mut Query<'_>,
+        states: usize,
+        budget: &Budget,
+    ) -> Result<(), Invalid> {
+        let system = self.subject.architecture();
+        let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
+            query.gap = Some(Unsearched { why: Unknown::state_limit(states), size: tree.size() });
+            return Ok(());
+        };
+        self.search(Enumeration::one(system, net), std::slice::from_mut(query), states, budget)
+    }
+
+    /// Like [`Problem::search_tree`], with a choice of the engine.
     pub(crate) fn search_instance(
         &self,
         tree: &RewritingTree,
@@ -133,22 +149,22 @@ impl<'s> Problem<'s> {
         probe: Probe,
         budget: &Budget,
     ) -> Searched {
-        let system = self.subject.architecture();
-        let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
-            return Ok(Status::Unknown(()));
-        };
-
         let (engine, work_per_state) = match probe {
             Probe::RandomRuns => ("random", RANDOM_WORK_PER_STATE),
             Probe::Ic3 => ("ic3", IC3_WORK_PER_STATE),
             Probe::Exhaustive => {
-                self.search(Enumeration::one(system, net), std::slice::from_mut(&mut query), states, budget)?;
+                self.search_tree(tree, &mut query, states, budget)?;
                 return Ok(match query.result {
                     Some(violated) => Status::Violated(violated?),
                     None if query.is_open() => Status::Proved(()),
                     None => Status::Unknown(()),
                 });
             }
+        };
+
+        let system = self.subject.architecture();
+        let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
+            return Ok(Status::Unknown(()));
         };
 
         let states = states.min(self.tuning.sweep_states()) as u64;
@@ -199,7 +215,17 @@ impl<'s> Problem<'s> {
         let protocol = self.subject.protocol;
         let explored = task.explored.up_to_size / protocol.architecture.types.len().max(1);
         let counts = [USUAL_COUNT, USUAL_COUNT + 1, explored + 1].into_iter();
-        counts.flat_map(|count| telling_instances(protocol, count)).find(|tree| !task.is_cleared(tree))
+        let system = &protocol.architecture;
+        let raised = |tree| system.rebounded(&tree, &system.beyond_constants(system.bounds(&tree)));
+        let is_below = |tree: &RewritingTree, cleared: &RewritingTree| {
+            system.strip_bounds(tree) == system.strip_bounds(cleared)
+                && is_within(&system.bounds(tree), &system.bounds(cleared))
+        };
+
+        let mut trees = counts.flat_map(|count| telling_instances(protocol, count)).map(raised);
+        trees.find(|tree| {
+            !task.is_cleared(tree) && !task.cleared.iter().any(|cleared| is_below(tree, cleared))
+        })
     }
 
     /// Returns the best counterexample within reach, which may be the one that was `found`.
@@ -243,12 +269,9 @@ impl<'s> Problem<'s> {
             }
         }
 
-        let system = self.subject.architecture();
-        let mut queries = [self.query(task)];
-        if let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) {
-            self.search(Enumeration::one(system, net), &mut queries, states, budget)?;
-        }
-        Ok(queries[0].result.take().transpose()?.map(|violated| violated.beyond(gap.size)))
+        let mut query = self.query(task);
+        self.search_tree(tree, &mut query, states, budget)?;
+        Ok(query.result.transpose()?.map(|violated| violated.beyond(gap.size)))
     }
 
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
@@ -273,8 +296,9 @@ impl<'s> Problem<'s> {
     pub fn largest_cleared<'t>(&self, task: &'t Task<'_>, budget: &Budget) -> Option<&'t RewritingTree> {
         let budget = &budget.for_evidence();
         let beyond = task.cleared.iter().filter(|tree| tree.size() > task.explored.up_to_size);
-        for tree in beyond.sorted_by_key(|tree| tree.size()).rev() {
-            let net = try_unfold(self.subject.architecture(), tree, MAX_TRANSITIONS, budget).ok()?;
+        let system = self.subject.architecture();
+        for tree in beyond.sorted_by_key(|tree| (system.strip_bounds(tree).size(), tree.size())).rev() {
+            let net = try_unfold(system, tree, MAX_TRANSITIONS, budget).ok()?;
             let mut starts = Starts::default();
             if starts.probe(self.subject, &net, budget).is_ok() && starts.smallest_nonvacuous.is_some() {
                 return Some(tree);

@@ -1,0 +1,124 @@
+//! Collects the facts about an ideal protocol from which bounds are chosen. No verdict's truth depends on them.
+
+use std::sync::Arc;
+
+use paramcheck_rewriting_rules::bounds::{BoundedType, MAX_BOUND};
+use paramcheck_rewriting_rules::component::TypeId;
+
+use crate::model::passive::NAT;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Protocol, Type};
+
+/// The greatest constant that raises a default bound. Beyond it, an instance would be too large to explore or draw.
+const MAX_CONSTANT: usize = 255;
+
+/// The greatest number of elements that raised bounds may give the numeric indices of one variable.
+const MAX_ELEMENTS: usize = 4_096;
+
+/// Completes the description of each type of numbers.
+pub(super) fn survey(protocol: &mut Protocol) {
+    let mut bounded = protocol.architecture.bounded.clone();
+    for numbers in bounded.iter_mut().filter(|numbers| numbers.is_numeric()) {
+        numbers.max_searched = max_searched(protocol, numbers.ty);
+        numbers.is_length = is_length(protocol, numbers.ty);
+        note_constants(protocol, numbers);
+    }
+    Arc::make_mut(&mut protocol.architecture).bounded = bounded;
+}
+
+/// Computes [`BoundedType::greatest_constant`] and [`BoundedType::scale`].
+fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
+    let numerals = protocol.passive.numerals.keys().filter(|numeral| numeral.ty == numbers.ty);
+    let mut compared = Vec::from_iter(numerals.map(|numeral| numeral.value as usize));
+    let mut all = compared.clone();
+
+    let is_number = |part: &Expr| part.ty.component() == Some(numbers.ty);
+    let mut note = |part: &Expr| match &part.kind {
+        ExprKind::Compare(_, sides) if sides.iter().any(is_number) => {
+            compared.extend(sides.iter().map(greatest_offset));
+            all.extend(sides.iter().map(|side| magnitude(protocol, side)));
+        }
+        _ if is_number(part) => all.push(magnitude(protocol, part)),
+        _ => {}
+    };
+
+    protocol.visit(&mut note);
+    for property in &protocol.properties {
+        property.error.visit(&mut note);
+    }
+    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+        side.visit(&mut note);
+    }
+
+    let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter(|it| *it < limit).max();
+    numbers.greatest_constant =
+        greatest_below(numbers.max_searched.min(MAX_CONSTANT + 1), compared).unwrap_or(0);
+    numbers.scale = greatest_below(numbers.max_searched, all).unwrap_or(0);
+}
+
+/// Computes [`BoundedType::max_searched`].
+fn max_searched(protocol: &Protocol, numbers: TypeId) -> usize {
+    // Indices of other types of numbers count too, because their bounds may be raised as well.
+    let mut dimensions = 0;
+    for variable in protocol.variables.iter() {
+        if variable.indices.iter().any(|index| index.component() == Some(numbers)) {
+            let numeric = variable.indices.iter().filter(|index| protocol.natural(index).is_some());
+            dimensions = dimensions.max(numeric.count() as u32);
+        }
+    }
+
+    let is_small = |bound: &usize| (bound + 1).saturating_pow(dimensions) <= MAX_ELEMENTS;
+    (0..=MAX_BOUND).rfind(is_small).unwrap_or(0)
+}
+
+/// Computes [`BoundedType::is_length`].
+fn is_length(protocol: &Protocol, numbers: TypeId) -> bool {
+    let is_number = |ty: &Type| ty.component() == Some(numbers);
+    let mut has_sequence = false;
+    for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_arithmetic(*id)) {
+        let is_sequence = protocol.cells(id).is_some();
+        let is_indexed = protocol.length_of(id).is_none() && variable.indices.iter().any(is_number);
+        if is_indexed || is_number(&variable.ty) && !is_sequence {
+            return false;
+        }
+        has_sequence |= is_sequence;
+    }
+
+    let mut parameters = protocol.actions.iter().flat_map(|action| &action.parameters);
+    has_sequence
+        && protocol.architecture.types[numbers].name == NAT
+        && protocol.parameters.limits.is_empty()
+        && !parameters.any(|parameter| is_number(&parameter.ty))
+}
+
+/// Returns an upper bound on the magnitude of the constant part of an ideal number.
+fn greatest_offset(number: &Expr) -> usize {
+    match &number.kind {
+        ExprKind::Constant(value) => absolute(*value),
+        ExprKind::Arithmetic(_, both) => greatest_offset(&both[0]).saturating_add(greatest_offset(&both[1])),
+        ExprKind::If(parts) => greatest_offset(&parts[1]).max(greatest_offset(&parts[2])),
+        _ => 0,
+    }
+}
+
+/// Estimates the magnitude of an ideal number in a state whose unbounded numbers are small.
+fn magnitude(protocol: &Protocol, number: &Expr) -> usize {
+    let of = |operand| magnitude(protocol, operand);
+    match (&number.kind, &number.ty.domain) {
+        (ExprKind::Constant(value), _) => absolute(*value),
+        (ExprKind::Arithmetic(Arithmetic::Multiply, both), _) => {
+            of(&both[0]).max(1).saturating_mul(of(&both[1]).max(1))
+        }
+        (ExprKind::Arithmetic(_, both), _) => of(&both[0]).saturating_add(of(&both[1])),
+        (ExprKind::If(parts), _) => of(&parts[1]).max(of(&parts[2])),
+        (ExprKind::Read(place), _) if protocol.parameters.variables.contains(&place.variable) => {
+            let name = &protocol.variables[place.variable].name;
+            protocol.names.constants.fixed_parameter(name).map_or(0, absolute)
+        }
+        (_, Domain::Range { high, .. }) if absolute(*high) < MAX_BOUND => absolute(*high),
+        _ => 0,
+    }
+}
+
+fn absolute(value: i64) -> usize {
+    usize::try_from(value.unsigned_abs()).unwrap_or(usize::MAX)
+}
