@@ -201,6 +201,7 @@ impl Arguments {
             // `--trace` writes the first counterexample, which must not depend on where the output goes.
             keeps_order: !std::io::stdout().is_terminal() || self.presentation.json || trace_path.is_some(),
         };
+        let mut suggested = Vec::new();
         task.run(session, &mut |session, mut result, budget| {
             session.raise(result.verdict().into());
             result.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
@@ -231,6 +232,9 @@ impl Arguments {
                 });
             }
             let explanation = self.explain(session, subject, &result, budget)?;
+            if !session.is_json() {
+                omit_repeated_command(&mut result, &mut suggested);
+            }
             let style = session.style(self.full.full);
             let mut lines = text::result(&result, &style, &|command| input.format_command(command));
             lines.extend(explanation.iter().map(|explanation| text::explanation(explanation, &style)));
@@ -286,6 +290,16 @@ impl Arguments {
             return Ok(());
         };
         Ok(files::save(path, Mode::Replace, "the certificate to ", &text)?)
+    }
+}
+
+/// Drops the advice of a result if it is only a command that has been `suggested` for an earlier one.
+fn omit_repeated_command(result: &mut Arc<CheckResult>, suggested: &mut Vec<Vec<String>>) {
+    let [advice] = &result.advice[..] else { return };
+    if suggested.contains(&advice.command) {
+        Arc::make_mut(result).advice.clear();
+    } else if !advice.command.is_empty() {
+        suggested.push(advice.command.clone());
     }
 }
 

@@ -113,7 +113,7 @@ pub fn verdict_line(result: &CheckResult, color: bool) -> String {
 /// Like [`verdict_line`], but indented and wrapped. Continuation lines are aligned with the claim.
 fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
     let margins = Margins { indent: CLAIM_INDENT, width: style.width };
-    let claim = printable::escape(&claim(result));
+    let claim = printable::escape(&claim_below_heading(result));
     let method = format!("({}", printable::escape(&method(result)));
     let time = format!("{:TIME_WIDTH$}", time(result.elapsed) + ")");
     let evidence = format!(" {method}{time}");
@@ -156,12 +156,7 @@ pub fn verdict(verdict: Verdict, color: bool) -> String {
 pub fn claim(result: &CheckResult) -> String {
     let name = &result.property.name;
     let is_error = result.property.kind == Kind::Error;
-    // Fairness cannot affect a safety property.
-    let fairness =
-        result.scope.settings.fairness.filter(|_| matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
-    let mut shown = result.scope.clone();
-    shown.settings.fairness = fairness;
-    let scope = scope(&shown);
+    let scope = scope(&relevant_scope(result));
     let is_comparison = result.property.kind == Kind::Equivalence;
     match &result.status {
         Status::Proved { .. } if is_comparison => format!("{name} holds: {}", result.property.formula),
@@ -174,20 +169,44 @@ pub fn claim(result: &CheckResult) -> String {
     }
 }
 
+/// Like [`claim`], but an unknown result does not repeat the bounded instances that the heading names.
+fn claim_below_heading(result: &CheckResult) -> String {
+    let is_bounded = result.scope.bounds.iter().any(|bound| bound.max.is_some());
+    let (Status::Unknown { unknown }, true) = (&result.status, is_bounded) else { return claim(result) };
+
+    let mut parts = vec![result.property.name.clone()];
+    parts.extend(qualifications(&relevant_scope(result)));
+    format!("{}: {}", parts.join(", "), unknown.text)
+}
+
+/// Returns the scope of a result, without the fairness that cannot affect a safety property.
+fn relevant_scope(result: &CheckResult) -> Scope {
+    let mut scope = result.scope.clone();
+    scope.settings.fairness.take_if(|_| !matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
+    scope
+}
+
 /// Formats a scope as a phrase, omitting default settings: `with n=3, under weak fairness`.
 pub fn scope(scope: &Scope) -> String {
     let settings = &scope.settings;
-    let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
     let extent = match &scope.extent {
         _ if !scope.bounds.is_empty() => Some(bounded_extent(scope)),
         Extent::AllSizes if settings.replicated.is_empty() => Some("for all sizes".to_owned()),
         Extent::AllSizes => Some(format!("for any number of {}", settings.replicated.iter().join(" and "))),
         Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
         Extent::Instance { components, .. } => Some(format!("with {components}")),
-        Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),
+        Extent::System => settings.parameters.is_empty().then(|| "in this system".to_owned()),
     };
     let mut parts = Vec::from_iter(extent.map(|extent| extent + &symbolic(scope)));
-    parts.extend((!parameters.is_empty()).then(|| format!("with {parameters}")));
+    parts.extend(qualifications(scope));
+    parts.join(", ")
+}
+
+/// Formats the parts of a scope that follow its extent.
+fn qualifications(scope: &Scope) -> Vec<String> {
+    let settings = &scope.settings;
+    let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
+    let mut parts = Vec::from_iter((!parameters.is_empty()).then(|| format!("with {parameters}")));
     parts.extend(
         (settings.schedule != Schedule::Any).then(|| format!("scheduled {}", settings.schedule.name())),
     );
@@ -201,7 +220,7 @@ pub fn scope(scope: &Scope) -> String {
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
     parts.extend(scope.assumption.map(|assumed| assumption(assumed).to_owned()));
-    parts.join(", ")
+    parts
 }
 
 /// Formats the extent of a result about a model with infinite types.
@@ -242,7 +261,7 @@ pub fn qualified_verdict(result: &CheckResult) -> String {
 }
 
 /// Formats the values of the symbolic parameters as a suffix of the extent: ` and all T with #Node > 3 * T`.
-fn symbolic(scope: &Scope) -> String {
+pub fn symbolic(scope: &Scope) -> String {
     let clause = |lead: &str, text: String| if text.is_empty() { text } else { format!(" {lead} {text}") };
     match &scope.symbolic {
         None => String::new(),

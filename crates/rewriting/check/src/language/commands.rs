@@ -30,7 +30,12 @@ use super::{
 impl Model for RewritingModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
-        let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
+        let mut title =
+            self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
+        if self.selected.is_some() && self.protocol.has_passive_types() {
+            title += &paramcheck_driver::text::symbolic(&self.scope());
+        }
+
         let statistics = Statistics::of(self.shown_system());
         let text = if self.trivial.is_some() {
             statistics.to_string()

@@ -4,12 +4,13 @@
 //! initial state. So an [`Engine`] returns only [`Provisional`] results. [`conclude`] is the only function that unwraps
 //! one, and [`Concluder`], which calls it, is the only [`Checker`] of rewriting systems.
 
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text;
 use paramcheck_interface::{
-    Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, PropertyId,
-    Reason, Status, Unknown, Verdict,
+    Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Inclusion, Options,
+    PropertyId, Reason, Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
@@ -257,8 +258,14 @@ impl Checker for Concluder<'_> {
     ) -> Result<Vec<Decided>, Failure> {
         let model = self.model;
         let fault_position = properties.iter().position(|id| Some(*id) == model.find(FAULT));
-        let mut call =
-            Call { checker: self, budget, fault: None, hidden_step: None, warnings: FxHashMap::default() };
+        let mut call = Call {
+            checker: self,
+            properties,
+            budget,
+            fault: None,
+            hidden_step: None,
+            warnings: FxHashMap::default(),
+        };
 
         // If the engine works on `fault` anyway, early proofs wait for it.
         let mut waiting = Vec::new();
@@ -303,6 +310,7 @@ impl Checker for Concluder<'_> {
 /// The state of one call to a [`Concluder`].
 struct Call<'a> {
     checker: &'a Concluder<'a>,
+    properties: &'a [PropertyId],
     budget: &'a Budget,
     fault: Option<Provisional>,
     /// The result of [`default_bounds::hidden_step`], once it is needed.
@@ -337,11 +345,29 @@ impl Call<'_> {
 
         let text = format!("no counterexample within the default bounds, but {}", excess.text);
         let mut result = withdrawn(result, Unknown::new(excess.reason, text));
-        let mut command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];
+        let mut command = vec!["check".to_owned()];
+        command.extend(self.property_options());
         command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
         let hint = "raise these bounds to search further, or give them to accept the result:";
         result.advice.push(Advice { text: hint.to_owned(), command });
         Ok(result)
+    }
+
+    /// Returns the options that select all properties of this call.
+    fn property_options(&self) -> Vec<String> {
+        let model = self.checker.model;
+        let mut options = Vec::new();
+        let mut is_default = true;
+        for (position, property) in model.properties.iter().enumerate() {
+            let is_selected = self.properties.contains(&PropertyId::new(position));
+            is_default &= is_selected == (property.inclusion != Inclusion::OnRequest);
+            if is_selected {
+                let request = model.request(property);
+                is_default &= request == property.name;
+                options.extend(["--property".to_owned(), request]);
+            }
+        }
+        if is_default { Vec::new() } else { options }
     }
 
     fn hidden_step(&mut self) -> Result<Option<Unknown>, Failure> {
