@@ -7,7 +7,7 @@ syntax keyword rwsDeclaration component states init final link error critical sy
 syntax keyword rwsControl new forbid ν
 syntax keyword rwsFormula wsks ex1 ex2 all1 all2 in notin sub
 syntax keyword rwsConstant deadlock forbidden true false none self
-syntax keyword rwsType bool nat
+syntax keyword rwsType bool int nat
 syntax match rwsNumber /\<\d\+\>/
 syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/

@@ -28,11 +28,11 @@ export function BoundControls({ types, chosen, onBounds }: Props) {
   if (!bounds) return null;
   return (
     <>
-      {types.map(({ name, is_natural, max }) => (
+      {types.map(({ name, is_natural, is_integer, max }) => (
         <NumberChoice
-          label={is_natural ? `${name} up to` : `Values of ${name}`}
+          label={is_natural ? `${name} up to` : is_integer ? `${name} within ±` : `Values of ${name}`}
           value={bounds[name]!}
-          among={around(Math.max(bounds[name]!, max ?? 0)).slice(is_natural ? 0 : 1)}
+          among={around(Math.max(bounds[name]!, max ?? 0)).slice(is_natural || is_integer ? 0 : 1)}
           choose={(bound) => onBounds({ ...bounds, [name]: bound })}
         />
       ))}

@@ -190,8 +190,13 @@ pub struct Scope {
 pub struct Bound {
     /// The name of the type.
     pub name: String,
-    /// Whether its values are natural numbers. Otherwise they are opaque.
+    /// Whether its values are natural numbers.
     pub is_natural: bool,
+    /// Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque.
+    pub is_integer: bool,
+    /// Whether the model uses these numbers only for sequences. That affects only the wording.
+    #[serde(skip)]
+    pub is_length: bool,
     /// The greatest number, or the number of opaque values; absent if the type is unbounded.
     pub max: Option<usize>,
 }
@@ -200,8 +205,11 @@ impl fmt::Display for Bound {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.name;
         match self.max {
+            None if self.is_length => write!(formatter, "sequences of any length"),
+            Some(max) if self.is_length => write!(formatter, "sequences up to length {max}"),
             None => write!(formatter, "unbounded {name}"),
             Some(max) if self.is_natural => write!(formatter, "{name} up to {max}"),
+            Some(max) if self.is_integer => write!(formatter, "{name} from {} to {max}", -(max as i64)),
             Some(1) => write!(formatter, "1 value of {name}"),
             Some(max) => write!(formatter, "{max} values of {name}"),
         }

@@ -8,14 +8,15 @@ mod guess;
 mod tuning;
 
 use std::collections::BTreeSet;
+use std::slice;
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
+    Arithmetic, Body, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::Samples;
-use paramcheck_rewriting_translation::counters::Equation;
+use paramcheck_rewriting_translation::counters::{Equation, Reduction};
 use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
 use crate::subject::Subject;
@@ -25,8 +26,8 @@ use crate::subject::Subject;
 pub struct Equations {
     /// The invariants that contain them, as texts.
     pub invariants: Vec<String>,
-    /// A variable of a type `0..#C` that has none.
-    pub missing: Option<VariableId>,
+    /// The variables of a type `0..#C` that have none.
+    pub missing: Vec<VariableId>,
 }
 
 /// Whether a variable is an integer with too many values for the other methods to track it exactly.
@@ -35,7 +36,62 @@ fn is_wide(protocol: &Protocol, variable: VariableId) -> bool {
     high.abs_diff(low) >= MAX_VALUES as u64 && !protocol.parameters.variables.contains(&variable)
 }
 
-/// Returns the variables of a type `0..#C`, and those to which a step assigns a sum or a difference.
+/// Whether one of the `bodies` assigns to `variable` a value in which it is an operand of `operator`.
+fn is_updated<'a>(
+    bodies: impl IntoIterator<Item = &'a Body>,
+    variable: VariableId,
+    operator: Arithmetic,
+) -> bool {
+    let is_update = |part: &Expr| {
+        let ExprKind::Arithmetic(used, both) = &part.kind else { return false };
+        *used == operator && both.iter().any(|operand| operand.kind.variable() == Some(variable))
+    };
+
+    let mut is_found = false;
+    for body in bodies {
+        Statement::visit(&body.block, &mut |statement| {
+            if let Statement::Assign { place, value: Some(value) } = statement {
+                is_found |= place.variable == variable && value.contains(&is_update);
+            }
+        });
+    }
+    is_found
+}
+
+/// Whether a step increments a variable of a type `0..#C`, so that only an equation can exclude an overflow.
+pub(crate) fn needs_equation(protocol: &Protocol, counter: VariableId) -> bool {
+    is_updated(protocol.bodies(), counter, Arithmetic::Add)
+}
+
+/// Whether nothing can be proved about a model until an equation has eliminated one of its counters.
+pub fn needs_reduction(protocol: &Protocol) -> bool {
+    protocol.counters.bounds.keys().any(|counter| needs_equation(protocol, *counter))
+}
+
+fn is_natural(protocol: &Protocol, variable: VariableId) -> bool {
+    protocol.natural(&protocol.variables[variable].ty).is_some()
+}
+
+/// Whether a natural number is used like a counter. A statistic, which only grows and is never tested, is not.
+fn may_count(protocol: &Protocol, variable: VariableId) -> bool {
+    let bodies = protocol.passive.ideal.as_deref().unwrap_or_default();
+    let reads = |condition: &Expr| condition.mentions(|other| other == variable);
+
+    let mut is_tested = protocol.properties.iter().any(|property| reads(&property.error));
+    for body in bodies {
+        is_tested |= reads(&body.guard);
+        Statement::visit(&body.block, &mut |statement| {
+            is_tested |= matches!(statement, Statement::If(test, ..) if reads(test));
+        });
+    }
+
+    let is_incremented = is_updated(bodies, variable, Arithmetic::Add);
+    let is_decremented = is_updated(bodies, variable, Arithmetic::Subtract);
+    (is_decremented || is_incremented && is_tested) && Reduction::can_replace(protocol, variable)
+}
+
+/// Returns the variables of a type `0..#C`, those of a range to which a step assigns a sum or a difference, and the
+/// natural numbers that may count components.
 pub(crate) fn candidates(protocol: &Protocol) -> BTreeSet<VariableId> {
     let is_sum =
         |part: &Expr| matches!(part.kind, ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, _));
@@ -53,6 +109,9 @@ pub(crate) fn candidates(protocol: &Protocol) -> BTreeSet<VariableId> {
             _ => {}
         });
     }
+
+    let naturals = protocol.variables.indices().filter(|variable| is_natural(protocol, *variable));
+    found.extend(naturals.filter(|variable| may_count(protocol, *variable)));
     found
 }
 
@@ -82,7 +141,7 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
 
     // A wrong guess for a small range must not prevent the proof for a variable that needs its equation.
     if !equations.invariants.is_empty() || all.iter().any(|variable| is_wide(protocol, *variable)) {
-        open.retain(|variable| is_wide(protocol, *variable));
+        open.retain(|variable| is_wide(protocol, *variable) || is_natural(protocol, *variable));
     }
     if open.is_empty() {
         return Ok(equations);
@@ -93,8 +152,12 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
     let samples = samples.graphs(budget)?;
     for &counter in &open {
         match guess::equation(protocol, counter, &open, &samples, budget)? {
+            // The provers know natural numbers, so an unusable guess for one is just dropped.
+            Some(text)
+                if is_natural(protocol, counter)
+                    && Reduction::new(protocol, slice::from_ref(&text)).is_err() => {}
             Some(text) => equations.invariants.push(text),
-            None if protocol.counters.bounds.contains_key(&counter) => equations.missing = Some(counter),
+            None if protocol.counters.bounds.contains_key(&counter) => equations.missing.push(counter),
             None => {}
         }
     }

@@ -18,7 +18,7 @@ mod theory;
 
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
-pub(crate) use search::Probe;
+pub(crate) use search::{Probe, USUAL_COUNT};
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 

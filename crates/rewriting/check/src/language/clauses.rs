@@ -17,6 +17,7 @@ use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::NoTheory;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
 
 use super::model::RewritingModel;
 use super::{induction, sizes, words};
@@ -62,6 +63,7 @@ pub(super) fn add_obstacle(
         remarks.push(format!("no states were sampled with {sizes} or more, because {reason}"));
     }
     remarks.extend(false_lemmas(claims, &found.outcomes));
+    remarks.extend(approximations(model, &translation.approximated));
 
     match diagnosis {
         Some(diagnosis) => {
@@ -72,6 +74,21 @@ pub(super) fn add_obstacle(
         }
         _ => remarks.push(obstacle_text(printer, obstacle)),
     }
+}
+
+/// Returns the remark that names the computations whose results the theory does not know, if there are any.
+fn approximations(model: &RewritingModel, spans: &[Span]) -> Option<String> {
+    /// The maximum number of expressions that are quoted.
+    const MAX_QUOTED: usize = 3;
+
+    let quote = |span: &Span| format!("`{}`", excerpt(Rewriting, &model.core.source.text, *span));
+    let mut quoted = spans.iter().map(quote).unique().collect_vec();
+    if quoted.len() > MAX_QUOTED {
+        let others = plural(quoted.split_off(MAX_QUOTED).len(), "other expression");
+        quoted.push(others);
+    }
+    (!quoted.is_empty())
+        .then(|| format!("for all sizes, the prover does not compute {}", words::listed(&quoted)))
 }
 
 /// Returns a remark on each violated invariant whose own verdict is not reported.

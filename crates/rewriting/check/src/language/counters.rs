@@ -50,11 +50,13 @@ pub(super) fn add_gap<'a, 's>(
     let view = || problem.reduced().unwrap_or_else(|| unreachable!("the model has been reduced"));
     result.details.extend(problem.reduced().map(|view| Detail::new("equations", view.invariants.join("\n"))));
 
+    for counter in problem.reduced().iter().flat_map(|view| view.reduction.protocol.counters.bounds.keys()) {
+        result.remarks.push(no_equation(protocol, *counter));
+    }
+
     match gap {
         CounterGap::NoEquation(counter) => {
-            result
-                .remarks
-                .push(format!("no count was found that {} equals", words::variable(protocol, *counter)));
+            result.remarks.push(no_equation(protocol, *counter));
             result.advice.push(state_equation(protocol, *counter));
             None
         }
@@ -86,6 +88,10 @@ pub(super) fn add_gap<'a, 's>(
 
         CounterGap::Property(obstacles) => Some((&view().properties, obstacles)),
     }
+}
+
+fn no_equation(protocol: &Protocol, counter: VariableId) -> String {
+    format!("no count was found that {} equals", words::variable(protocol, counter))
 }
 
 /// Whether the clause engine has given up without a state to show. Its partial model would list every generated count.
@@ -124,6 +130,7 @@ fn widen_range(protocol: &Protocol, view: &ReducedView<'_>, claim: Claim) -> Opt
         if let ExprKind::Sum(counted, _) = &value.kind
             && claim == Claim::InRange
             && counted.ty.component().is_some()
+            && protocol.variables[*variable].ty.ends().is_some()
             && !protocol.counters.bounds.contains_key(variable)
         {
             let name = words::variable(protocol, *variable);

@@ -194,15 +194,13 @@ impl<'a> Reference<'a> {
     }
 
     fn value(&self, entry: Entry, state: &State) -> Value {
+        let entry = self.instance.present_scalar(entry, state).unwrap_or(entry);
         let ty = self.instance.slot_type(entry.first);
-        if self.instance.protocol.natural(ty).is_some()
-            && !entry.is_sequence
-            && let Some(number) = component(state[entry.first])
-        {
-            return Value::Int(self.instance.ordinal(number) as i64);
+        if self.instance.protocol.is_unbounded_number(ty) && !entry.is_sequence {
+            return Value::Int(state[entry.first] - self.instance.zero(ty));
         }
         match ty.domain {
-            Domain::Bool if !entry.is_set => Value::Bool(state[entry.first] != 0),
+            Domain::Bool if !entry.is_set && !entry.has_flag => Value::Bool(state[entry.first] != 0),
             Domain::Range { .. } => Value::Int(state[entry.first]),
             _ => Value::Text(self.instance.entry_value(entry, state)),
         }
@@ -356,6 +354,11 @@ impl<'a> Reference<'a> {
         Ok(offers)
     }
 
+    /// Whether a partial state leaves some slot of an entry open.
+    fn is_unset(&self, entry: Entry, partial: &State) -> bool {
+        self.instance.entry_slots(entry).any(|slot| partial[slot] == UNSET)
+    }
+
     /// Sets the first slots of an entry.
     fn fill(&self, state: &mut State, entry: Entry, values: &[i64]) {
         self.instance.entry_slots(entry).zip(values).for_each(|(slot, value)| state[slot] = *value);
@@ -395,7 +398,10 @@ impl Semantics for Reference<'_> {
             Variable {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
                 name: (!is_state).then(|| instance.entry_name(entry)),
-                internal: instance.constant(entry.first).is_some(),
+                internal: instance
+                    .entry_leaves(entry)
+                    .iter()
+                    .all(|leaf| instance.constant(leaf.first).is_some()),
                 is_channel: entry.is_sequence || entry.is_set,
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
@@ -481,7 +487,7 @@ impl Semantics for Reference<'_> {
         }
         let mut state = self.interpreter.partial();
         for (&entry, chosen) in self.entries.iter().zip(chosen) {
-            if let Some(chosen) = chosen.as_ref().filter(|_| state[entry.first] == UNSET) {
+            if let Some(chosen) = chosen.as_ref().filter(|_| self.is_unset(entry, &state)) {
                 let values = self.instance.entry_named(entry, &chosen.to_string()).ok_or_else(|| {
                     let owner = self.instance.slots[entry.first].owner.map(|owner| self.name(owner) + ".");
                     Halt::Rejected(format!(
@@ -495,7 +501,7 @@ impl Semantics for Reference<'_> {
         }
         let no_state = || Halt::Rejected("no initial state has these values".to_owned());
         for (variable, &entry) in self.entries.iter().enumerate() {
-            if state[entry.first] != UNSET {
+            if !self.is_unset(entry, &state) {
                 continue;
             }
             let mut values = Vec::new();

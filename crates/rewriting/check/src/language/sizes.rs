@@ -48,7 +48,9 @@ pub(super) fn bounds(system: &System, bounds: Option<&[usize]>) -> Vec<Bound> {
         let name = system.types[bounded.ty].name.clone();
         result.push(Bound {
             name,
-            is_natural: bounded.is_natural,
+            is_natural: bounded.is_natural(),
+            is_integer: bounded.is_numeric() && !bounded.is_natural(),
+            is_length: bounded.is_length,
             max: bounds.map(|bounds| bounds[position]),
         });
     }

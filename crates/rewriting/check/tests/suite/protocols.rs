@@ -34,7 +34,7 @@ use paramcheck_text::source::SourceFile;
 use crate::suite::ALL;
 
 /// The searches that would find a counterexample before a wrong proof.
-const SEARCHES: &str = "search,probe";
+const SEARCHES: &str = "search,bounds,probe";
 
 fn source(text: &str) -> Arc<SourceFile> {
     Arc::new(SourceFile::new("model.rws", text))

@@ -256,10 +256,10 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
         .map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound)))
         .collect_vec();
 
-    // Only the default bounds include the constants of the model.
-    let defaults = system.default_bounds();
-    if defaults != system.bounds_from(BOUNDS[0]) {
-        instances.extend(own_trees.first().map(|smallest| system.with_bounds(smallest.clone(), &defaults)));
+    // These bounds are too low for a step that stores or reaches a large constant.
+    let large = system.beyond_constants(system.default_bounds());
+    if large != system.bounds_from(BOUNDS[0]) {
+        instances.extend(own_trees.first().map(|smallest| system.with_bounds(smallest.clone(), &large)));
     }
     Ok(instances)
 }

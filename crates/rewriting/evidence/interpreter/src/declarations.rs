@@ -13,7 +13,7 @@ use paramcheck_rewriting_syntax::ast::{
 };
 use paramcheck_text::reading::Ident;
 
-use crate::value::{MAX_CHOICES, NAT, Sort, Type};
+use crate::value::{MAX_CHOICES, NAT, Sort, Type, Value};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
 
 /// The declarations of a text. Lists are in source order.
@@ -21,6 +21,8 @@ use crate::{Halt, Outcome, TOO_LARGE, undefined};
 pub(crate) struct Declarations<'a> {
     pub(crate) constants: BTreeMap<&'a str, i64>,
     types: BTreeMap<&'a str, &'a TypeBody>,
+    /// The types that are followed by `?`.
+    optional: Vec<&'a data::Type>,
     /// The states, and the values of enumerations.
     pub(crate) symbols: BTreeSet<&'a str>,
     pub(crate) components: BTreeMap<&'a str, ComponentType<'a>>,
@@ -159,7 +161,7 @@ impl<'a> Declarations<'a> {
             Item::Type(definition) => {
                 self.types.insert(text(&definition.name), &definition.body);
                 match &definition.body {
-                    TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => {}
+                    TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => {}
                     TypeBody::Alias(ty) => self.add_symbols(ty),
                     TypeBody::Record(all) => all.iter().for_each(|fields| self.add_symbols(&fields.domain)),
                 }
@@ -251,6 +253,10 @@ impl<'a> Declarations<'a> {
         match ty {
             data::Type::Enumeration(names) => self.symbols.extend(names.iter().map(text)),
             data::Type::Set(member) | data::Type::Sequence(member) => self.add_symbols(member),
+            data::Type::Optional(content) => {
+                self.optional.push(content);
+                self.add_symbols(content);
+            }
             data::Type::Named(_) | data::Type::Range(_) | data::Type::Members(_) | data::Type::Below(..) => {}
         }
     }
@@ -260,8 +266,32 @@ impl<'a> Declarations<'a> {
         self.components.values().any(|ty| ty.states.contains(&name))
     }
 
-    /// Whether some variable with this name holds a set, possibly in a field.
+    /// Checks that two values can be compared by order. `none` is the least ordered value, but it is not a number.
+    pub(crate) fn check_order(&self, left: &Value<'a>, right: &Value<'a>) -> Outcome<()> {
+        match (left, right) {
+            (Value::None, Value::Integer(_)) | (Value::Integer(_), Value::None) => return Err(Halt::Fault),
+            (Value::None, Value::None) => {}
+            _ => return Ok(()),
+        }
+
+        // The result depends on static types, which the interpreter does not know.
+        if !self.types.values().any(|body| **body == TypeBody::Ordered) {
+            return Err(Halt::Fault);
+        }
+        for content in &self.optional {
+            if !matches!(self.ty(content)?, Type::Component(_) | Type::Data(_) | Type::Record(_)) {
+                return Err(Halt::Undefined("the order of `none` and `none`".to_owned()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether some variable or field of an optional record with this name holds a set, possibly in a field.
     pub(crate) fn may_be_set(&self, name: &str) -> bool {
+        if self.optional.iter().any(|content| self.ty(content).is_ok_and(|ty| ty.has_set_in(name))) {
+            return true;
+        }
+
         let fields = self.components.values().flat_map(|ty| &ty.variables);
         self.shared.iter().chain(fields).any(|variables| {
             variables.declared.iter().any(|declared| declared.name.text == name)
@@ -269,11 +299,11 @@ impl<'a> Declarations<'a> {
         })
     }
 
-    /// Whether some component type has an array with this name.
-    pub(crate) fn may_be_array(&self, name: &str) -> bool {
+    /// Whether some component type has an array with this name, and with more than the `given` number of indices.
+    pub(crate) fn may_be_array(&self, name: &str, given: usize) -> bool {
         let mut all =
             self.components.values().flat_map(|ty| &ty.variables).flat_map(|variables| &variables.declared);
-        all.any(|declared| declared.name.text == name && !declared.indices.is_empty())
+        all.any(|declared| declared.name.text == name && declared.indices.len() > given)
     }
 
     /// Returns the sum of the absolute constants in all guards and definitions, or more than can be enumerated.
@@ -317,15 +347,12 @@ impl<'a> Declarations<'a> {
             }
             data::Type::Enumeration(names) => Ok(Type::Enumeration(names.iter().map(text).collect())),
             data::Type::Sequence(element) => Ok(Type::Sequence(Box::new(self.ty(element)?))),
+            data::Type::Optional(content) => {
+                Ok(Type::Optional(Box::new(self.ty(content)?.content().clone())))
+            }
             data::Type::Set(member) => Ok(Type::Set(Box::new(self.ty(member)?))),
             data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder ranges over a set"),
         }
-    }
-
-    /// Returns the meaning of a type that may be followed by `?`.
-    pub(crate) fn optional_type(&self, written: &'a data::Type, is_optional: bool) -> Outcome<Type<'a>> {
-        let ty = self.ty(written)?;
-        Ok(if is_optional { Type::Optional(Box::new(ty)) } else { ty })
     }
 
     pub(crate) fn named_type(&self, name: &'a str) -> Outcome<Type<'a>> {
@@ -333,11 +360,12 @@ impl<'a> Declarations<'a> {
             Some(TypeBody::Opaque) => Ok(Type::Data(Sort { name, is_ordered: false })),
             Some(TypeBody::Ordered) => Ok(Type::Data(Sort { name, is_ordered: true })),
             Some(TypeBody::Natural) => Ok(Type::Natural(name)),
+            Some(TypeBody::Integer) => Ok(Type::Integer(name)),
             Some(TypeBody::Alias(ty)) => self.ty(ty),
             Some(TypeBody::Record(written)) => {
                 let mut fields = Vec::new();
                 for group in written {
-                    let ty = self.optional_type(&group.domain, group.is_optional)?;
+                    let ty = self.ty(&group.domain)?;
                     fields.extend(group.names.iter().map(|name| (text(name), ty.clone())));
                 }
                 Ok(Type::Record(fields))
@@ -345,6 +373,7 @@ impl<'a> Declarations<'a> {
             None if self.components.contains_key(name) => Ok(Type::Component(name)),
             None if name == "bool" => Ok(Type::Bool),
             None if name == NAT => Ok(Type::Natural(NAT)),
+            None if name == "int" => Ok(Type::Integer(name)),
             None => Err(undefined("type", name)),
         }
     }
@@ -353,7 +382,7 @@ impl<'a> Declarations<'a> {
     pub(crate) fn signature(&self, written: &'a [Parameters]) -> Outcome<Vec<(&'a str, Type<'a>)>> {
         let mut parameters = Vec::new();
         for group in written {
-            let ty = self.optional_type(&group.domain, group.is_optional)?;
+            let ty = self.ty(&group.domain)?;
             parameters.extend(group.names.iter().map(|name| (text(name), ty.clone())));
         }
         Ok(parameters)

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_rewriting_syntax::ast::data::{
-    self, Arithmetic, Binder, Definition, Expression, Kind, Operator, Quantifier,
+    self, Aggregate, Arithmetic, Binder, Definition, Expression, Kind, Operator, Quantifier,
 };
 use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
@@ -143,7 +143,11 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Call(name, arguments) => match self.interpreter.declarations.definitions.get(text(name)) {
                 Some(definition) => self.call(definition, arguments),
                 None if !self.interpreter.declarations.links.contains_key(text(name)) => {
-                    function(text(name), self.values(arguments)?)
+                    let arguments = self.values(arguments)?;
+                    if let ("min" | "max", [left, right]) = (text(name), &arguments[..]) {
+                        self.interpreter.declarations.check_order(left, right)?;
+                    }
+                    function(text(name), arguments)
                 }
                 None => self.relation(arguments, |all| Ok(architecture.links.contains(&(text(name), all)))),
             },
@@ -167,7 +171,10 @@ impl<'a, 's> Scope<'a, 's> {
             }
             Kind::Count(term) => self.count(term).map(Value::Integer),
             Kind::Size(set) => Ok(Value::Integer(self.value(set)?.elements()?.len() as i64)),
-            Kind::Cardinality(binder, body) => self.tally(binder, body, true).map(Value::Integer),
+            Kind::Aggregate(Aggregate::Count, binder, body) => {
+                self.tally(binder, body, true).map(Value::Integer)
+            }
+            Kind::Aggregate(Aggregate::Sum, binder, body) => self.sum(binder, body).map(Value::Integer),
             Kind::Quantified(Quantifier::Forall, binder, body) => {
                 Ok(Value::Bool(self.tally(binder, body, false)? == 0))
             }
@@ -195,8 +202,13 @@ impl<'a, 's> Scope<'a, 's> {
         match operator {
             Operator::Implies => Ok(Value::Bool(!self.holds(left)? || self.holds(right)?)),
             Operator::Iff => Ok(Value::Bool(self.holds(left)? == self.holds(right)?)),
+            Operator::Compare(Comparison::Equal) => self.are_equal(left, right).map(Value::Bool),
+            Operator::Compare(Comparison::NotEqual) => Ok(Value::Bool(!self.are_equal(left, right)?)),
             Operator::Compare(comparison) => {
-                Ok(Value::Bool(compare(*comparison, &self.value(left)?, &self.value(right)?)))
+                let left = self.value(left)?;
+                let right = self.value(right)?;
+                self.interpreter.declarations.check_order(&left, &right)?;
+                Ok(Value::Bool(compare(*comparison, &left, &right)))
             }
             Operator::Arithmetic(operator) => arithmetic(*operator, self.value(left)?, self.value(right)?),
             Operator::Related(relation) => {
@@ -285,25 +297,31 @@ impl<'a, 's> Scope<'a, 's> {
         }
     }
 
-    /// Returns the array that an expression names, if it names one.
-    pub(crate) fn array(&mut self, expression: &'a Expression) -> Outcome<Option<Variable<'a>>> {
+    /// Returns the array that an expression names, if it names one with more than the `given` number of indices.
+    pub(crate) fn array(
+        &mut self,
+        expression: &'a Expression,
+        given: usize,
+    ) -> Outcome<Option<Variable<'a>>> {
         let variable = match &expression.kind {
             Kind::Name(name) if self.local(text(name)).is_none() => self.variable(text(name)),
-            Kind::Field(owner, name) if self.interpreter.declarations.may_be_array(text(name)) => {
+            Kind::Field(owner, name) if self.interpreter.declarations.may_be_array(text(name), given) => {
                 match self.value(owner)? {
                     Value::Record(_) => None,
                     owner => Some(Variable { owner: Some(owner.component()?), name: text(name) }),
                 }
             }
-            Kind::Parenthesized(inner) => return self.array(inner),
+            Kind::Parenthesized(inner) => return self.array(inner, given),
             _ => None,
         };
-        Ok(variable.filter(|variable| self.interpreter.arrays.contains_key(variable)))
+        Ok(variable.filter(|variable| {
+            self.interpreter.arrays.get(variable).is_some_and(|types| types.len() > given)
+        }))
     }
 
     /// Evaluates an element of an array or of a sequence.
     fn indexed(&mut self, base: &'a Expression, indices: &'a [Expression]) -> Outcome<Value<'a>> {
-        if let Some(array) = self.array(base)? {
+        if let Some(array) = self.array(base, 0)? {
             let place = self.interpreter.place(array, &self.values(indices)?)?;
             return self.current(&place);
         }
@@ -355,6 +373,16 @@ impl<'a, 's> Scope<'a, 's> {
         Ok(count)
     }
 
+    /// Returns the sum of `body` over all choices for the names of `binder`.
+    fn sum(&mut self, binder: &'a Binder, body: &'a Expression) -> Outcome<i64> {
+        let mut sum: i64 = 0;
+        self.for_each(binder, &mut |scope| {
+            sum = sum.checked_add(scope.value(body)?.integer()?).ok_or(TOO_LARGE)?;
+            Ok(())
+        })?;
+        Ok(sum)
+    }
+
     /// Calls `each` with every choice for the names of `binder`.
     pub(crate) fn for_each(
         &mut self,
@@ -385,6 +413,7 @@ impl<'a, 's> Scope<'a, 's> {
             | data::Type::Range(_)
             | data::Type::Enumeration(_)
             | data::Type::Set(_)
+            | data::Type::Optional(_)
             | data::Type::Sequence(_) => self.values_of(&self.interpreter.declarations.ty(domain)?),
         }
     }
@@ -466,6 +495,7 @@ pub(crate) fn function<'a>(name: &str, arguments: Vec<Value<'a>>) -> Outcome<Val
         ("take", [Value::Sequence(all), Value::Integer(count)]) => usize::try_from(*count)
             .ok()
             .map(|count| Value::Sequence(all.iter().take(count).cloned().collect())),
+        ("take", [_, Value::None]) => None,
         _ => return Err(undefined("function", name)),
     };
     result.ok_or(Halt::Fault)
@@ -476,6 +506,7 @@ pub(crate) fn arithmetic<'a>(operator: Arithmetic, left: Value<'a>, right: Value
         (Arithmetic::Add, Value::Set(left)) => Ok(Value::Set(&left | &right.members()?)),
         (Arithmetic::Subtract, Value::Set(left)) => Ok(Value::Set(&left - &right.members()?)),
         (Arithmetic::Multiply, Value::Set(left)) => Ok(Value::Set(&left & &right.members()?)),
+        _ if operator.divides() && matches!(right, Value::Integer(..=0)) => Err(Halt::Fault),
         (_, left) => operator.apply(left.integer()?, right.integer()?).map(Value::Integer).ok_or(TOO_LARGE),
     }
 }

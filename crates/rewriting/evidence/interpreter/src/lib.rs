@@ -24,6 +24,7 @@
 //! because they only see texts that lowering has accepted.
 
 mod architecture;
+mod arrays;
 pub mod comparison;
 mod declarations;
 mod expression;

@@ -86,7 +86,7 @@ pub(crate) struct SyntaxInterpreter<'a> {
 
 impl<'a> Place<'a> {
     pub(crate) fn field(&self, name: &'a str) -> Outcome<Place<'a>> {
-        if let Type::Record(fields) = &self.ty
+        if let Type::Record(fields) = self.ty.content()
             && let Some((_, ty)) = fields.iter().find(|(field, _)| *field == name)
         {
             return Ok(self.part(Selector::Field(name), ty));
@@ -111,12 +111,13 @@ impl<'a> Place<'a> {
         Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..self.clone() }
     }
 
-    /// Returns the value of the place, given that of its element.
+    /// Returns the value of the place, given that of its element. It is `none` in a record that has not been created.
     pub(crate) fn select<'s>(&self, element: &'s Value<'a>) -> &'s Value<'a> {
         let mut value = element;
         for selector in &self.path {
             value = match (value, selector) {
-                (Value::Record(fields), Selector::Field(name)) => &fields[name],
+                (Value::Record(fields), Selector::Field(name)) => fields.get(name).unwrap_or(&Value::None),
+                (Value::None, _) => value,
                 (Value::Sequence(elements), Selector::Position(position)) => &elements[*position],
                 _ => unreachable!("a place has the type of its value"),
             };
@@ -124,7 +125,7 @@ impl<'a> Place<'a> {
         value
     }
 
-    /// Stores a value in that of the place's element. While an initial state is built, this creates the records around it.
+    /// Stores a value in that of the place's element. This creates the missing records around it.
     pub(crate) fn store(&self, element: &mut Value<'a>, new: Value<'a>) -> Outcome<()> {
         let mut value = element;
         for selector in &self.path {
@@ -230,7 +231,7 @@ impl<'a> SyntaxInterpreter<'a> {
         let bound = self.counter_bound(&variables.domain);
         let ty = match bound {
             Some(bound) => Type::Range(0, bound),
-            None => self.declarations.optional_type(&variables.domain, variables.is_optional)?,
+            None => self.declarations.ty(&variables.domain)?,
         };
 
         let overrides = owner.map_or(&[][..], |owner| self.architecture.components[owner].values);
@@ -249,7 +250,7 @@ impl<'a> SyntaxInterpreter<'a> {
 
             // An infinite array starts with a constant, which its elements beyond the bounds keep.
             let is_constant = matches!(initial.kind, Kind::Number(0))
-                || types.iter().any(|ty| matches!(ty, Type::Natural(_) | Type::Data(_)));
+                || types.iter().any(|ty| matches!(ty, Type::Natural(_) | Type::Integer(_) | Type::Data(_)));
             for indices in tuples(&types, self.architecture.universe(0), &[])? {
                 let place = self.add(Variable { owner, name }, indices, ty.clone());
                 if bound.is_some() && !is_constant {
@@ -346,10 +347,14 @@ impl<'a> SyntaxInterpreter<'a> {
 
     /// Whether a write chooses among more values than the instance has.
     pub(crate) fn is_free(&self, Write { place, effect }: &Write<'a>) -> bool {
-        let ty = if let Type::Optional(inner) = &place.ty { inner } else { &place.ty };
-        match (effect, ty) {
-            (Effect::Any, Type::Natural(_)) => true,
-            (Effect::Any, Type::Data(sort)) => self.architecture.capacities.contains_key(sort.name),
+        matches!(effect, Effect::Any) && self.is_unbounded(&place.ty)
+    }
+
+    fn is_unbounded(&self, ty: &Type<'a>) -> bool {
+        match ty.content() {
+            Type::Record(fields) => fields.iter().any(|(_, ty)| self.is_unbounded(ty)),
+            Type::Natural(_) | Type::Integer(_) => true,
+            Type::Data(sort) => self.architecture.capacities.contains_key(sort.name),
             _ => false,
         }
     }

@@ -300,8 +300,8 @@ impl<'a> Scope<'a, '_> {
 
     fn execute(&mut self, statement: &'a StatementKind, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
         match statement {
-            StatementKind::Assign(sides) if let Some(array) = self.array(&sides[0]).transpose() => {
-                match array.and_then(|array| self.copy(array, &sides[1], writes)) {
+            StatementKind::Assign(sides) if let Some(array) = self.row(&sides[0]).transpose() => {
+                match array.and_then(|array| self.copy(&array, &sides[1], writes)) {
                     Err(Halt::Fault) if self.interpreter.has_empty_type() => Err(deferred_fault()),
                     outcome => outcome,
                 }
@@ -355,7 +355,7 @@ impl<'a> Scope<'a, '_> {
                     .place(Variable { owner: Some(owner.component()?), name: text(name) }, &[]),
             },
             Kind::Index(base, indices) => {
-                if let Some(array) = self.array(base)? {
+                if let Some(array) = self.array(base, 0)? {
                     return self.interpreter.place(array, &self.values(indices)?);
                 }
                 let length = self.value(base)?.elements()?.len();
@@ -363,29 +363,6 @@ impl<'a> Scope<'a, '_> {
             }
             _ => Err(Halt::Undefined("an expression that is used as a variable".to_owned())),
         }
-    }
-
-    /// Appends the writes that copy the array `source`. Beyond the bounds, the two arrays may already agree.
-    fn copy(
-        &mut self,
-        target: Variable<'a>,
-        source: &'a Expression,
-        writes: &mut Vec<Write<'a>>,
-    ) -> Outcome<()> {
-        let interpreter = self.interpreter;
-        let source = self.array(source)?.ok_or_else(|| undefined("value of the array", target.name))?;
-
-        let types = &interpreter.arrays[&target];
-        for indices in tuples(types, interpreter.architecture.universe(MARGIN), &[])? {
-            let place = interpreter.place(target, &indices)?;
-            let value = self.current(&interpreter.place(source, &indices)?)?;
-            let fits = types.iter().zip(&indices).all(|(ty, index)| interpreter.architecture.fits(ty, index));
-            if fits || value != *interpreter.read(&place, self.state) {
-                store(place, value, writes)?;
-            }
-        }
-        self.progress.copied.borrow_mut().push(target);
-        Ok(())
     }
 
     /// Appends the writes of `place := source`, where the source or some of its fields may be `any`.
@@ -435,7 +412,9 @@ impl<'a> Scope<'a, '_> {
             Arithmetic::Add if members.iter().all(|value| member.contains(value)) => Effect::Insert(members),
             Arithmetic::Add => return Err(Halt::Fault),
             Arithmetic::Subtract => Effect::Remove(members),
-            Arithmetic::Multiply | Arithmetic::Modulo => unreachable!("only `+=` and `-=` are statements"),
+            Arithmetic::Multiply | Arithmetic::Divide | Arithmetic::Modulo => {
+                unreachable!("only `+=` and `-=` are statements")
+            }
         };
         writes.push(Write { place, effect });
         Ok(())
@@ -443,7 +422,7 @@ impl<'a> Scope<'a, '_> {
 }
 
 /// Appends the writes that store a value. One outside the type of the place is a runtime error.
-fn store<'a>(place: Place<'a>, value: Value<'a>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
+pub(crate) fn store<'a>(place: Place<'a>, value: Value<'a>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
     match value {
         _ if !place.ty.contains(&value) => return Err(Halt::Fault),
         Value::Record(fields) => {

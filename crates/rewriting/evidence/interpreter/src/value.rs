@@ -60,6 +60,8 @@ pub(crate) enum Type<'a> {
     Sequence(Box<Type<'a>>),
     /// The natural numbers, under this name.
     Natural(&'a str),
+    /// The integers, under this name.
+    Integer(&'a str),
 }
 
 /// The values that an enumeration lists.
@@ -82,9 +84,13 @@ impl<'a> Architecture<'a> {
             (Type::Natural(name), Value::Integer(number)) | (_, Value::Opaque(name, number)) => {
                 *number < self.capacities[name]
             }
+            (Type::Integer(name), Value::Integer(number)) => {
+                number.saturating_abs() <= self.capacities[name] / 2
+            }
             (Type::Record(types), Value::Record(fields)) => {
                 types.iter().all(|(name, ty)| self.fits(ty, &fields[name]))
             }
+            (Type::Optional(content), _) => self.fits(content, value),
             (Type::Set(ty), Value::Set(members)) => members.iter().all(|member| self.fits(ty, member)),
             (Type::Sequence(ty), Value::Sequence(elements)) => {
                 (elements.len() as i64) < self.capacities[NAT]
@@ -96,9 +102,12 @@ impl<'a> Architecture<'a> {
 }
 
 impl<'a> Value<'a> {
-    /// Returns the error for a value that is used as if it had another type.
+    /// Returns the error for a value that is used as if it had another type. For `none`, that is a runtime error.
     pub(crate) fn misused(&self, expected: &str) -> Halt {
-        Halt::Undefined(format!("the value {self:?} as {expected}"))
+        match self {
+            Value::None => Halt::Fault,
+            _ => Halt::Undefined(format!("the value {self:?} as {expected}")),
+        }
     }
 
     pub(crate) fn truth(self) -> Outcome<bool> {
@@ -127,7 +136,6 @@ impl<'a> Value<'a> {
     pub(crate) fn component(&self) -> Outcome<usize> {
         match self {
             Value::Component(component) => Ok(*component),
-            Value::None => Err(Halt::Fault),
             other => Err(other.misused("a component")),
         }
     }
@@ -167,8 +175,19 @@ pub(crate) fn canonical(mut values: Vec<Value<'_>>) -> Vec<Value<'_>> {
 }
 
 impl<'a> Type<'a> {
+    /// Returns the type without its `?`.
+    pub(crate) fn content(&self) -> &Type<'a> {
+        if let Type::Optional(content) = self { content } else { self }
+    }
+
+    /// Whether some field with this name, at any depth, holds a set.
+    pub(crate) fn has_set_in(&self, name: &str) -> bool {
+        let Type::Record(fields) = self.content() else { return false };
+        fields.iter().any(|(field, ty)| *field == name && ty.has_set() || ty.has_set_in(name))
+    }
+
     pub(crate) fn has_set(&self) -> bool {
-        match self {
+        match self.content() {
             Type::Record(fields) => fields.iter().any(|(_, ty)| ty.has_set()),
             other => matches!(other, Type::Set(_)),
         }
@@ -187,6 +206,7 @@ impl<'a> Type<'a> {
                 matches!(value, Value::Data(Sort { name, .. }, _) | Value::Opaque(name, _) if *name == sort.name)
             }
             Type::Natural(_) => matches!(value, Value::Integer(0..)),
+            Type::Integer(_) => matches!(value, Value::Integer(_)),
             Type::Sequence(ty) => {
                 let Value::Sequence(elements) = value else { return false };
                 elements.iter().all(|element| ty.contains(element))
@@ -222,6 +242,10 @@ impl<'a> Type<'a> {
                 None => sort.values(known),
             },
             Type::Natural(name) => limited((0..architecture.capacities[name] + margin).map(Value::Integer)),
+            Type::Integer(name) => {
+                let greatest = architecture.capacities[name] / 2 + margin;
+                limited((-greatest..=greatest).map(Value::Integer))
+            }
             Type::Sequence(_) => Err(Halt::Undefined("the choice of a sequence".to_owned())),
             Type::Optional(inner) => limited([Value::None].into_iter().chain(inner.values(universe, known)?)),
             Type::Record(fields) => {

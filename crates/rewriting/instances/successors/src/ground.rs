@@ -7,6 +7,8 @@
 //! Every expression has a value in every state. Runtime errors are separate conditions, which fold to `false` where
 //! the types exclude them.
 
+mod arithmetic;
+mod numbers;
 mod terms;
 
 use itertools::Itertools;
@@ -347,6 +349,7 @@ impl Grounder<'_> {
 
                 Statement::Fail(..) => faults.push(TRUE),
                 Statement::Let(local, value) => {
+                    self.magnitudes.insert(local.id, self.magnitude(value));
                     let Term { value, fault } = self.term(value)?;
                     if is_deeper(&value, MAX_LET_DEPTH) {
                         return Err(NotBuilt::TooLarge("nested operations in a `let`"));

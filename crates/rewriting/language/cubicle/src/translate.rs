@@ -465,10 +465,13 @@ impl<'a> Translator<'a> {
             None => self.any(sort, variable.name.span),
         };
         let indices = vec![Sort::PROC.translated(variable.name.span); variable.dimensions.saturating_sub(1)];
+        let mut domain = sort.translated(at);
+        if sort == Sort::PROC && self.outsider.is_some() {
+            domain = data::Type::Optional(Box::new(domain));
+        }
         data::Variables {
             declared: vec![data::Declared { name: variable.name.clone(), indices }],
-            domain: sort.translated(at),
-            is_optional: sort == Sort::PROC && self.outsider.is_some(),
+            domain,
             initial: Some(initial),
             span,
         }

@@ -1,10 +1,12 @@
 //! The static part of one instance: its storage, its relations and its interactions.
 //!
 //! A *slot* holds one value: a scalar variable or an array element, shared or of one component. Shared slots come
-//! first, then those of each component. A state has one value per slot.
+//! first, then those of each component. A state has one value per slot. The variables that only serve the arithmetic of
+//! natural numbers are [constants](Instance::fixed_number), and have no slots.
 
 mod parameters;
 
+use std::ops::RangeInclusive;
 use std::sync::OnceLock;
 
 use itertools::Itertools;
@@ -200,9 +202,13 @@ impl<'a> Instance<'a> {
         instance.add_interactions();
         let overrides = instance.read_rules();
 
-        let variables = protocol.variables.indices().into_group_map_by(|id| protocol.variables[*id].owner);
+        let stored = protocol.variables.indices().filter(|id| !protocol.is_arithmetic(*id));
+        let variables = stored.into_group_map_by(|id| protocol.variables[*id].owner);
         for owner in [None].into_iter().chain(net.components().indices().map(Some)) {
-            budget.check()?;
+            // Numbers have no slots, and there can be thousands.
+            if owner.is_none_or(|owner| !instance.is_number(owner)) {
+                budget.check()?;
+            }
             for &variable in variables.get(&owner.map(|owner| instance.type_of(owner))).into_iter().flatten()
             {
                 let initial = owner.and_then(|owner| overrides.get(&(owner, variable)).copied());
@@ -289,17 +295,7 @@ impl<'a> Instance<'a> {
     ) -> Result<(), NotBuilt> {
         let initial = match (initial, owner) {
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
-            (Initial::Number(number), _) => {
-                let ty = &self.protocol.variables[variable].ty;
-                let value = self.values(ty).filter(|value| *value != NONE).nth(*number);
-                assert!(value.is_some() || ty.is_optional, "every instance has the initial values");
-                Initial::OneOf(vec![value.unwrap_or(NONE)])
-            }
-            (Initial::Neighbor(distance), Some(owner)) => {
-                let neighbor = self.ordinal(owner).checked_add_signed(*distance);
-                let neighbor = neighbor.and_then(|number| self.members[self.type_of(owner)].get(number));
-                Initial::OneOf(vec![neighbor.copied().unwrap_or(NONE)])
-            }
+            (Initial::Number(number), _) => Initial::OneOf(vec![self.initial_number(variable, *number)]),
             _ if self.protocol.counters.bounds.contains_key(&variable) => {
                 self.initial_count(variable).map_or(Initial::Any, |value| Initial::OneOf(vec![value]))
             }
@@ -321,6 +317,38 @@ impl<'a> Instance<'a> {
         Ok(())
     }
 
+    /// Returns the reference to the number with which a variable starts.
+    fn initial_number(&self, variable: VariableId, number: i64) -> i64 {
+        let ty = &self.protocol.variables[variable].ty;
+        let value = self.reference_to(ty, number);
+        assert!(value.is_some() || ty.is_optional, "every instance has the initial values");
+        value.unwrap_or(NONE)
+    }
+
+    /// Returns the value of a variable that is [arithmetic](Protocol::is_arithmetic), and `None` for any other.
+    pub fn fixed_number(&self, variable: VariableId, owner: Option<ComponentId>) -> Option<i64> {
+        match (&self.protocol.variables[variable].initial, owner) {
+            (Initial::Number(number), None) if self.protocol.is_arithmetic(variable) => {
+                Some(self.initial_number(variable, *number))
+            }
+            (Initial::Neighbor(distance), Some(owner)) => {
+                let neighbor = self.ordinal(owner).checked_add_signed(*distance);
+                let neighbor = neighbor.and_then(|number| self.members[self.type_of(owner)].get(number));
+                Some(neighbor.copied().unwrap_or(NONE))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the references to the numbers of a type, which are consecutive.
+    pub fn numbers(&self, ty: &Type) -> RangeInclusive<i64> {
+        let Some(ty) = ty.component() else { unreachable!("numbers are components") };
+        let members = &self.members[ty];
+        let last = members.len() - 1;
+        assert_eq!(members[last] - members[0], last as i64);
+        members[0]..=members[last]
+    }
+
     /// Returns the type of a component.
     pub fn type_of(&self, component: ComponentId) -> TypeId {
         self.net.components()[component].component_type
@@ -329,6 +357,17 @@ impl<'a> Instance<'a> {
     /// Returns the position of a component among those of its type. That of a natural number is its value.
     pub fn ordinal(&self, component: ComponentId) -> usize {
         self.members[self.type_of(component)].partition_point(|other| *other < reference(component))
+    }
+
+    /// Returns the reference to the number 0 of a passive type. That to the number `n` is greater by `n`.
+    pub fn zero(&self, ty: &Type) -> i64 {
+        let (first, last) = self.numbers(ty).into_inner();
+        if self.protocol.is_signed(ty) { first.midpoint(last) } else { first }
+    }
+
+    /// Returns the reference to a number of a passive type, unless it is beyond the bound.
+    pub fn reference_to(&self, ty: &Type, number: i64) -> Option<i64> {
+        self.zero(ty).checked_add(number).filter(|reference| self.numbers(ty).contains(reference))
     }
 
     /// Returns the type of a variable's values in this instance.

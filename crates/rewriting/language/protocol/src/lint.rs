@@ -14,7 +14,7 @@ use rustc_hash::FxHashSet;
 use crate::codes;
 use crate::lower::architecture::states;
 use crate::lower::items;
-use crate::model::{Expr, Initial, Protocol, Statement};
+use crate::model::{Expr, FLAG, Initial, Protocol, Statement};
 
 /// Adapts the warnings about the architecture of `model` to the protocol, which also has actions and `final when`.
 pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Diagnostic> {
@@ -55,13 +55,24 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
         });
     }
 
+    // A flag stands for the whole optional value.
+    for (id, variable) in protocol.variables.enumerate() {
+        if varying.contains(&id) || variable.initial.constant().is_none() {
+            varying.extend(protocol.enclosing_flag(id));
+        }
+    }
+
     let mut report = Vec::from_iter(unused_fairness(model));
     for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_state(*id)) {
-        if protocol.is_arithmetic(id) || protocol.length_of(id).is_some() {
+        if protocol.is_arithmetic(id)
+            || protocol.length_of(id).is_some()
+            || protocol.enclosing_flag(id).is_some()
+        {
             continue;
         }
+        let name = variable.name.trim_end_matches(FLAG);
         let warning = |code, what| {
-            Diagnostic::new(code, format!("variable `{}` is never {what}", variable.name), variable.span, "")
+            Diagnostic::new(code, format!("variable `{name}` is never {what}"), variable.span, "")
         };
         if !read.contains(&id) {
             report.push(

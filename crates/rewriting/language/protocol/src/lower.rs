@@ -3,22 +3,24 @@
 //! 1. The crate `rules` lowers the rules to the architecture.
 //! 2. `declarations` builds the symbol tables, the `types` and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement`, `stale` and `expression`.
-//!    Records, sets and sequences exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
+//!    Records, sets, sequences and `optional` values exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
 //!    `temporal` lowers the fairness declarations. [`history`] adds the variables for `longer`, and [`hints`] resolves `by`.
 //! 4. The module `lint` of this crate adds warnings.
 //! 5. `encoding` expresses natural numbers by the components that `passive` has added to the architecture.
 //!
 //! Lowering translates each construct by its definition, and leaves optimization to the engines.
 //!
-//! Each item reports only its first error. A pass runs only if the earlier ones have reported none.
+//! Names and types are checked even after an error; see `recovery`. The later passes need a valid model.
 
 pub(crate) mod architecture;
+mod assignment;
 mod assumptions;
 mod binders;
 mod counters;
 mod counts;
 mod declarations;
 mod encoding;
+mod equality;
 pub(crate) mod expression;
 mod faults;
 mod filters;
@@ -26,8 +28,10 @@ pub mod hints;
 pub mod history;
 mod numbers;
 mod operators;
+mod optional;
 mod passive;
 mod places;
+mod recovery;
 mod sequences;
 mod sets;
 pub mod slice;
@@ -156,9 +160,10 @@ fn passes(
 
     // The declarations.
     let mut protocol = declarations::declare(&model, system, &extension, constants, report);
-    require_valid(report)?;
-    steps::check_definitions(&model, &protocol, report);
-    require_valid(report)?;
+    if !declarations::are_usable(&protocol, report) {
+        return Err(Reported);
+    }
+    steps::check_definitions(&model, &mut protocol, report);
 
     // The steps. History variables are declared before them, and their updates are added afterwards.
     let mut histories = Vec::new();
@@ -166,7 +171,7 @@ fn passes(
         histories.extend(or_report(history::declare(&mut protocol, definition), report)?);
     }
     steps::lower(&model, &mut protocol, report);
-    require_valid(report)?;
+    require_valid(report).inspect_err(|_| check_responses(&model, &protocol, report))?;
     for history in histories {
         or_report(history.record(&mut protocol), report)?;
     }
@@ -196,6 +201,17 @@ fn passes(
     report.extend(about_rules);
     report.extend(warnings);
     Ok(protocol)
+}
+
+/// Adds the errors in the liveness properties of an invalid model, except those that they inherit from other properties.
+fn check_responses(model: &ast::Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
+    for written in items!(model, Response) {
+        if let Err(error) = temporal::ideal_response(protocol, written)
+            && report.iter().all(|known| known.message != error.message)
+        {
+            report.push(error);
+        }
+    }
 }
 
 /// Returns the hint `did you mean …?` if one of `names` resembles `name`.

@@ -16,8 +16,9 @@ mod types;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub(crate) use expression::is_same;
-pub use expression::{Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement};
+pub use expression::{
+    Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement, is_same,
+};
 use paramcheck_base::define_index;
 use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
@@ -28,7 +29,7 @@ use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_rewriting_rules::system::System;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_text::source::Span;
-pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, subset_members};
+pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, UNBOUNDED, subset_members};
 
 define_index! {
     /// A variable, shared or of a component type.
@@ -44,6 +45,15 @@ define_index! {
     /// An opaque or ordered type.
     pub struct SortId;
 }
+
+/// The name of each parameter that lowering adds to a step, to decide whether an `any` is `none`.
+pub const CHOICE: &str = "any";
+
+/// The end of the name of the Boolean variable or parameter that records whether an optional value is present.
+pub const FLAG: &str = "?";
+
+/// The runtime error of an optional value that is used while it is absent.
+pub(crate) const ABSENT: &str = "the value is none";
 
 /// A rewriting system with variables.
 #[derive(Clone, Debug)]
@@ -72,7 +82,7 @@ pub struct Protocol {
     pub termination: Option<Expr>,
     /// The numbers that ordered types stand for. Only an importer sets them.
     pub numbers: crate::numbers::Numbers,
-    /// The types of natural numbers, and the opaque types that are indices.
+    /// The unbounded types of numbers, and the opaque types that are indices.
     pub passive: passive::Passive,
     /// The variables of a type `0..#C`.
     pub counters: counters::Counters,
@@ -148,8 +158,8 @@ pub enum Initial {
     OneOf(Vec<i64>),
     /// The component that has the variable.
     Owner,
-    /// This natural number. For a [numeral](passive::Passive::numerals) beyond the bound, it is `none`.
-    Number(usize),
+    /// This number of an unbounded type. For a [numeral](passive::Passive::numerals) beyond the bound, it is `none`.
+    Number(i64),
     /// The natural number at this distance from the one that has the variable, or `none` if the instance lacks it.
     Neighbor(isize),
 }
@@ -347,6 +357,8 @@ impl Protocol {
     pub fn has_own_fault(&self, expression: &Expr) -> bool {
         match expression.kind.own_fault() {
             OwnFault::Never => false,
+            OwnFault::Absent(_) => true,
+            OwnFault::Division(_) => true,
             OwnFault::Access(place) => self.is_unsafe(place),
         }
     }

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use crate::model::notation::{DataType, Elements};
-use crate::model::{ActionId, Domain, Protocol, Type, VariableId};
+use crate::model::{ActionId, Domain, FLAG, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
 pub(crate) fn subscript(indices: &[String]) -> String {
@@ -13,14 +13,64 @@ pub(crate) fn subscript(indices: &[String]) -> String {
 impl DataType {
     /// Formats a value, taking the text of each leaf from `leaves`.
     pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
-        let DataType::Record(fields) = self else {
-            return leaves.next().unwrap_or_else(|| unreachable!("every leaf has a text"));
-        };
-        format!(
-            "{{{}}}",
-            fields.iter().map(|(name, field)| format!("{name}: {}", field.text(leaves))).join(", ")
-        )
+        self.complete_text(leaves, &mut true)
     }
+
+    /// Like [`DataType::text`], and clears `is_complete` if a required reference is `none`.
+    fn complete_text(&self, leaves: &mut dyn Iterator<Item = String>, is_complete: &mut bool) -> String {
+        if let DataType::Record(fields) = self {
+            let mut fields = fields
+                .iter()
+                .map(|(name, field)| format!("{name}: {}", field.complete_text(leaves, is_complete)));
+            return format!("{{{}}}", fields.join(", "));
+        }
+
+        let first = leaves.next().unwrap_or_else(|| unreachable!("every leaf has a text"));
+        match self {
+            DataType::Optional(content) => {
+                let mut is_present = first != "false";
+                let text = content.complete_text(leaves, &mut is_present);
+                if is_present { text } else { "none".to_owned() }
+            }
+            DataType::Scalar(Type { domain: Domain::Component(_) | Domain::Sort(_), is_optional: false }) => {
+                *is_complete &= first != "none";
+                first
+            }
+            _ => first,
+        }
+    }
+
+    /// The inverse of [`DataType::text`]. An unused leaf has no text.
+    pub(crate) fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
+        match self {
+            DataType::Optional(_) if text == "none" => Some(vec![None; self.leaves().len()]),
+            DataType::Optional(content) => Some([vec![Some("true")], content.leaf_texts(text)?].concat()),
+            DataType::Record(fields) => {
+                let mut items = list_items(text.strip_prefix('{')?.strip_suffix('}')?).into_iter();
+                let mut leaves = Vec::new();
+                for (name, field) in fields {
+                    let value = items.next()?.strip_prefix(name.as_str())?.strip_prefix(": ")?;
+                    leaves.extend(field.leaf_texts(value)?);
+                }
+                items.next().is_none().then_some(leaves)
+            }
+            DataType::Scalar(_) | DataType::Set(_) | DataType::Sequence(_) => Some(vec![Some(text)]),
+        }
+    }
+}
+
+/// Splits a list at the commas that are not inside brackets.
+pub(crate) fn list_items(list: &str) -> Vec<&str> {
+    let mut depth = 0_isize;
+    let is_separator = |character| {
+        match character {
+            '{' | '[' => depth += 1,
+            '}' | ']' => depth -= 1,
+            _ => {}
+        }
+        character == ',' && depth == 0
+    };
+    list.split_terminator(is_separator).map(str::trim_start).collect()
 }
 
 impl Protocol {
@@ -53,9 +103,12 @@ impl Protocol {
     pub(crate) fn data_type_name(&self, ty: &DataType) -> String {
         match ty {
             DataType::Scalar(ty) => self.type_name(ty),
-            DataType::Record(_) => {
-                ty.text(&mut ty.leaves().into_iter().map(|(_, leaf)| self.data_type_name(leaf)))
+            DataType::Record(fields) => {
+                let mut fields =
+                    fields.iter().map(|(name, ty)| format!("{name}: {}", self.data_type_name(ty)));
+                format!("{{{}}}", fields.join(", "))
             }
+            DataType::Optional(content) => self.data_type_name(content) + "?",
             DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
             DataType::Sequence(Some(element)) => format!("seq of {}", self.data_type_name(element)),
             DataType::Sequence(None) => "[]".to_owned(),
@@ -101,7 +154,16 @@ impl Protocol {
         let member = self.member_text(variable, indices).map(|member| member + " in ");
         let length = self.cells(variable).map(|_| "#".to_owned());
         let owner = owner.map(|owner| format!("{owner}."));
-        member.into_iter().chain(length).chain(owner).chain([self.part_text(variable, indices)]).collect()
+        let mut part = self.part_text(variable, indices);
+        if let Some(optional) = part.strip_suffix(FLAG) {
+            part = format!("{optional} != none");
+        }
+        member.into_iter().chain(length).chain(owner).chain([part]).collect()
+    }
+
+    /// Whether [`Protocol::place_text`] has the precedence of a comparison, because `variable` is a set or a flag.
+    pub fn is_written_as_test(&self, variable: VariableId) -> bool {
+        self.is_set(variable) || self.variables[variable].name.ends_with(FLAG)
     }
 
     /// Whether only the encoding of numbers and sequences has `variable`, or a count has replaced it.
@@ -111,10 +173,14 @@ impl Protocol {
             || self.counters.eliminated.contains(&variable)
     }
 
-    /// Formats the type of a variable's values. The length of a sequence stands for the sequence.
+    /// Formats the type of a variable's values. The length of a sequence stands for the sequence, and a flag for its
+    /// optional value.
     pub fn value_type_name(&self, variable: VariableId) -> String {
         if let Some(bound) = self.counters.bounds.get(&variable) {
             return format!("0..#{}", self.architecture.types[*bound].name);
+        }
+        if let Some(optional) = self.names.notation.optionals.get(&variable) {
+            return self.data_type_name(optional);
         }
         match self.names.notation.sequences.get(&variable) {
             Some(elements) => format!("seq of {}", self.data_type_name(&elements.ty)),

@@ -1,7 +1,7 @@
 //! Separates the user's components from the passive ones, which stand for the values of infinite types.
 //!
 //! A rewriting tree creates both. Users see it as a tree of their own rules, and a *bound* for each infinite type: its
-//! greatest natural number, or its number of opaque values.
+//! greatest number, or its number of opaque values.
 
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
@@ -17,7 +17,7 @@ use crate::tree::{RewritingTree, TreeNode};
 /// The least bound of a type for which the user gives none.
 pub const DEFAULT_BOUND: usize = 3;
 /// The greatest bound that can be selected.
-const MAX_BOUND: usize = 10_000;
+pub const MAX_BOUND: usize = 10_000;
 
 /// A component type whose components are values. These types, their predicates and their rules come last in a system.
 /// Each rule of the root, which no rule calls, ends with one atom for each of the predicates.
@@ -25,18 +25,60 @@ const MAX_BOUND: usize = 10_000;
 pub struct BoundedType {
     /// The type.
     pub ty: TypeId,
-    /// The predicate that creates the values. Its first rule creates the fewest; its second creates one, and recurs.
+    /// The predicate that creates the values. Its first rule creates the fewest; its second raises the bound by 1, and recurs.
     pub predicate: PredicateId,
-    /// Whether the values are the natural numbers from 0. Otherwise they are opaque.
-    pub is_natural: bool,
+    /// The kind of its values.
+    pub kind: ValueKind,
     /// The greatest constant that the model compares with these numbers, or 0. Huge ones do not count.
     pub greatest_constant: usize,
+    /// The greatest constant below `max_searched` that the model stores in these numbers, adds to them or compares them with.
+    pub scale: usize,
+    /// The greatest bound that a search may choose. It is low if the numbers index large arrays.
+    pub max_searched: usize,
+    /// Whether these numbers are only the lengths of sequences, and the positions in them.
+    pub is_length: bool,
+}
+
+/// The values of an infinite type, of which an instance with the bound K has some.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ValueKind {
+    /// K values without an order.
+    Opaque,
+    /// The numbers from 0 to K.
+    Natural,
+    /// The numbers from -K to K.
+    Integer,
+}
+
+impl ValueKind {
+    /// Returns the number of values within a bound.
+    pub fn count(self, bound: usize) -> usize {
+        match self {
+            ValueKind::Opaque => bound,
+            ValueKind::Natural => bound + 1,
+            ValueKind::Integer => 2 * bound + 1,
+        }
+    }
 }
 
 impl BoundedType {
+    /// Whether the values are numbers.
+    pub fn is_numeric(self) -> bool {
+        self.kind != ValueKind::Opaque
+    }
+
+    /// Whether the values are natural numbers.
+    pub fn is_natural(self) -> bool {
+        self.kind == ValueKind::Natural
+    }
+
     /// Returns the bound of an instance with `count` values.
     pub fn bound(self, count: usize) -> usize {
-        count - usize::from(self.is_natural)
+        match self.kind {
+            ValueKind::Opaque => count,
+            ValueKind::Natural => count - 1,
+            ValueKind::Integer => count / 2,
+        }
     }
 }
 
@@ -62,6 +104,14 @@ impl System {
         let mut bounds = self.bounds_from(DEFAULT_BOUND);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
             *bound = (bounded.greatest_constant + 1).max(*bound);
+        }
+        bounds
+    }
+
+    /// Returns the least bounds that exceed the [scale](BoundedType::scale) of each type, and are not below `bounds`.
+    pub fn beyond_constants(&self, mut bounds: Vec<usize>) -> Vec<usize> {
+        for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
+            *bound = (bounded.scale + 1).max(*bound);
         }
         bounds
     }
@@ -135,6 +185,11 @@ impl System {
             }
         }
         tree
+    }
+
+    /// Returns the instance with the components of `tree`, and these `bounds`.
+    pub fn rebounded(&self, tree: &RewritingTree, bounds: &[usize]) -> RewritingTree {
+        self.with_bounds(self.strip_bounds(tree).into_owned(), bounds)
     }
 
     fn creates_values(&self, rule: RuleId) -> bool {

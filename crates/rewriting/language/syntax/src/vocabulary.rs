@@ -38,7 +38,7 @@ impl Vocabulary for Rewriting {
         ("==>", "write `=>` for implication, or `when guard { … }` for a guarded command"),
         ("/\\", "write `&`"),
         ("\\/", "write `|`"),
-        ("/=", "write `!=`"),
+        ("/=", "write `!=` to compare, or `x := x / y;` to divide"),
         ("\\A", "write `forall i in Proc: …`"),
         ("\\E", "write `exists i in Proc: …`"),
         ("\\in", "write `in`"),
@@ -68,9 +68,6 @@ impl Vocabulary for Rewriting {
             '∀' => "write `forall i in Proc: …`, or `all1` or `all2` inside `wsks { … }`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
             '\u{2018}' | '\u{2019}' | '\u{2032}' => "write the prime as `'`",
-            '/' => {
-                "there is no division: multiply the other side, as in `2 * count(…) > #Node`; comments begin with `//`"
-            }
             '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
             _ => return None,
         })
@@ -143,6 +140,7 @@ define_spellings! {
         Tilde = "~",
         Equal = "=",
         Hash = "#",
+        Slash = "/",
         Percent = "%",
         Optional = "?",
         /// Used only in terms that denote rewriting trees.

@@ -352,6 +352,9 @@ impl Printer<'_> {
                         intervals(&place, source, values.bits()),
                         intervals(&place, source, !values.bits()),
                     ),
+                    Domain::Bool if let Some(optional) = place.strip_suffix(" != none") => {
+                        Text::compare(optional, ["!=", "=="], "none").negated_if(values.bits() == FALSE)
+                    }
                     Domain::Bool if self.translation.protocol.is_set(source.variable) => {
                         Text::new(place.clone(), format!("!({place})")).negated_if(values.bits() == FALSE)
                     }

@@ -104,7 +104,14 @@ impl Printer<'_> {
                     owner.as_deref(),
                     &self.texts(&place.indices, Level::Sum)?,
                 );
-                (text, if protocol.is_set(place.variable) { Level::Comparison } else { Level::Operand })
+                (
+                    text,
+                    if protocol.is_written_as_test(place.variable) {
+                        Level::Comparison
+                    } else {
+                        Level::Operand
+                    },
+                )
             }
             ExprKind::Not(inner) => (format!("!{}", self.text(inner, Level::Operand)?), Level::Comparison),
             ExprKind::And(operands) => (self.infix("&", operands, Level::And)?, Level::And),
@@ -114,6 +121,9 @@ impl Printer<'_> {
             }
             ExprKind::Arithmetic(operator, sides) => {
                 (self.infix(operator.symbol(), &sides[..], Level::Operand)?, Level::Sum)
+            }
+            ExprKind::If(parts) if matches!(parts[0].kind, ExprKind::Present(_)) => {
+                (self.text(&parts[1], Level::Operand)?, Level::Operand)
             }
             ExprKind::If(parts) => {
                 let (test, then, otherwise) =
@@ -126,10 +136,20 @@ impl Printer<'_> {
             ExprKind::Quantified(Quantifier::Exists, binder, body) => {
                 (format!("exists {}", self.bound(binder, body)?), Level::Quantifier)
             }
-            ExprKind::Sum(binder, body) => (format!("count({})", self.bound(binder, body)?), Level::Operand),
+            ExprKind::Sum(binder, body) => {
+                let function = if expression.is_count() { "count" } else { "sum" };
+                (format!("{function}({})", self.bound(binder, body)?), Level::Operand)
+            }
+            ExprKind::Value(number) | ExprKind::Numbered(number) => {
+                (self.text(number, Level::Operand)?, Level::Operand)
+            }
             ExprKind::Size(ty) => (format!("#{}", protocol.architecture.types[*ty].name), Level::Operand),
             ExprKind::Related(relation, arguments) => self.relation(*relation, arguments)?,
-            ExprKind::Member(_) | ExprKind::Count(_) | ExprKind::Formula(_) | ExprKind::Deadlock => {
+            ExprKind::Member(_)
+            | ExprKind::Present(_)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => {
                 return None;
             }
         })

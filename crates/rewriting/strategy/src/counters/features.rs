@@ -114,7 +114,7 @@ impl Feature {
 pub(super) fn read_text(protocol: &Protocol, variable: VariableId, operands: &[String]) -> String {
     let (owner, indices) = operands.split_at(protocol.variables[variable].owner.is_some().into());
     let text = protocol.place_text(variable, owner.first().map(String::as_str), indices);
-    if protocol.is_set(variable) { format!("({text})") } else { text }
+    if protocol.is_written_as_test(variable) { format!("({text})") } else { text }
 }
 
 /// Returns the features for the count of `counter`, the most promising first. They read no `excluded` variable.

@@ -15,6 +15,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
 
 use super::features::{self, Feature, read_text};
+use super::is_natural;
 use super::tuning::conditions::MAX_WIDTH;
 
 /// The outcomes of some features for one component.
@@ -64,6 +65,7 @@ pub(super) fn equation(
     let initial = match (protocol.counters.initial.get(&counter), &protocol.variables[counter].initial) {
         (Some(initial), _) => initial.text.clone(),
         (None, Initial::OneOf(values)) => values[0].to_string(),
+        (None, Initial::Number(value)) => value.to_string(),
         (None, _) => return Ok(None),
     };
     let shapes = if initial == "0" { &[Shape::Plain][..] } else { &[Shape::Plain, Shape::Down, Shape::Up] };
@@ -72,6 +74,12 @@ pub(super) fn equation(
     for ty in types.sorted_by_key(|ty| protocol.counters.bounds.get(&counter) != Some(ty)) {
         let mut table = Table::new(protocol, counter, ty, excluded);
         samples.iter().for_each(|(instance, graph)| table.add(instance, graph));
+
+        // A natural number that hardly changes fits a count by accident, as when the bound cuts its increments.
+        let has_counted = table.rows.iter().any(|row| row.value.abs_diff(row.initial) > 1);
+        if is_natural(protocol, counter) && !has_counted {
+            return Ok(None);
+        }
 
         for width in 0..=MAX_WIDTH {
             budget.check()?;
@@ -107,6 +115,14 @@ impl<'a> Table<'a> {
 
     fn add(&mut self, instance: &Instance<'_>, graph: &Graph) {
         let counted = &self.names[self.names.len() - 1].ty;
+
+        // A natural number is stored as a reference.
+        let ty = &self.protocol.variables[self.counter].ty;
+        let numbers =
+            self.protocol.natural(ty).map(|_| instance.values(ty).collect_vec()).unwrap_or_default();
+        let integer =
+            |stored: i64| numbers.iter().position(|number| *number == stored).map_or(stored, |at| at as i64);
+
         for (id, slot) in instance.slots.enumerate().filter(|(_, slot)| slot.variable == self.counter) {
             let operands = slot.owner.map(reference).into_iter().chain(slot.indices.clone()).collect_vec();
             for (start, state) in graph.reached() {
@@ -118,7 +134,7 @@ impl<'a> Table<'a> {
                     );
                 }
                 components.sort();
-                self.rows.insert(Row { components, value: state[id], initial: start[id] });
+                self.rows.insert(Row { components, value: integer(state[id]), initial: integer(start[id]) });
             }
         }
     }

@@ -16,6 +16,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
+use crate::counters::needs_reduction;
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::methods::{JointMethod, Turn};
 use crate::problem::{Problem, TheoryView};
@@ -31,7 +32,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut searches: Option<Searches<'p, 's>> = None;
     let mut numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
     Box::new(move |tasks, due, turn| {
-        require(problem.tuning.uses_clauses())?;
+        require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
 
         // A lemma that `sets` has asked for since the last turn needs the attempts that have already ended.
         let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();

@@ -10,6 +10,7 @@ use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_rules::live::Fairness;
 
+use crate::counters::needs_reduction;
 use crate::live::{below, granted, strongest};
 use crate::methods::{Input, Method, over_inputs};
 use crate::problem::{Guide, Problem};
@@ -41,7 +42,7 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
     let mut failed = 0;
     let mut search = None;
     Box::new(move |task, turn| {
-        require(problem.tuning.uses_clauses())?;
+        require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
         let guides = match kind {
             Guides::Plain => std::slice::from_ref(problem.with_sets(task)?),
             Guides::Lemmas => problem.with_lemmas(task)?,

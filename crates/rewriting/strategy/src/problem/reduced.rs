@@ -4,11 +4,12 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Kind, Property, PropertyId};
+use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_translation::counters::{Claim, NoReduction, Obligation, Reduction};
 
 use super::{Problem, Storage};
-use crate::counters::equations;
+use crate::counters::{equations, needs_equation};
 use crate::subject::Subject;
 use crate::task::{CounterGap, Ending, Obstacle, require};
 
@@ -87,7 +88,10 @@ impl<'s> Problem<'s> {
         let declined = |gap| Ending::Declined(Some(Obstacle::Counters(gap)));
         let reduced = self.storage.reduced.get(|| {
             let found = equations(self.subject, budget)?;
-            if let Some(counter) = found.missing {
+            let is_obstacle = |counter: &VariableId| {
+                found.invariants.is_empty() || needs_equation(self.subject.protocol, *counter)
+            };
+            if let Some(counter) = found.missing.into_iter().find(is_obstacle) {
                 return Err(declined(CounterGap::NoEquation(counter)));
             }
             require(!found.invariants.is_empty())?;

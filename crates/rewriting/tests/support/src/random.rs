@@ -13,12 +13,14 @@ use paramcheck_test_support::random::Random;
 
 use crate::NetModel;
 
+pub mod arithmetic;
 pub mod arrays;
 pub mod blocks;
 pub mod combination;
 pub mod idioms;
 pub mod links;
 pub mod live;
+pub mod optional;
 pub mod protocol;
 pub mod quantified_interaction;
 pub mod queues;

@@ -6,6 +6,7 @@
 //! So both protocols have the same steps, faults and fair runs. `docs/internals/counters.md` has the argument.
 
 mod equation;
+mod naturals;
 mod substitution;
 
 use std::collections::BTreeMap;
@@ -13,9 +14,11 @@ use std::collections::BTreeMap;
 pub use equation::Equation;
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::model::build::{
-    all, constant, equal, exists, is, not, read, truth, values,
+    all, equal, exists, integer, is, not, read, truth, values,
 };
-use paramcheck_rewriting_protocol::model::{Body, Expr, Initial, Protocol, Statement, Type, VariableId};
+use paramcheck_rewriting_protocol::model::{
+    Body, Expr, ExprKind, Initial, Protocol, Statement, Type, UNBOUNDED, VariableId,
+};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use substitution::Definitions;
 
@@ -105,6 +108,14 @@ impl Reduction {
         Ok(reduction)
     }
 
+    /// Whether a count could take the place of a variable in all steps and properties. A natural number must not be an
+    /// index, and must not be stored in or compared with another one.
+    pub fn can_replace(protocol: &Protocol, variable: VariableId) -> bool {
+        let equation = Equation { variable, names: protocol.operand_names(variable), value: integer(0) };
+        let definitions = Definitions([(variable, equation)].into());
+        equation::is_definable(protocol, variable) && reduced(protocol, &definitions, &definitions).is_ok()
+    }
+
     /// Returns the protocol of which an obligation is a property.
     pub fn protocol_of(&self, claim: Claim) -> &Protocol {
         if claim == Claim::Start { &self.frozen } else { &self.protocol }
@@ -174,14 +185,15 @@ impl Reduction {
 
     /// Adds the obligations that each step of the reduced protocol is one of the original, and preserves the equations.
     fn add_step_obligations(&mut self, original: &Protocol) -> Result<(), NoReduction> {
-        // A counter has explicit tests of its bounds. The bound in its type is only a limit on the size of instances.
-        let mut unlimited = original.clone();
-        for counter in original.counters.bounds.keys() {
-            unlimited.variables[*counter].ty = Type::range(i64::MIN, i64::MAX);
+        // The reduced step has the same guard. A prover that approximates it could not match a second copy with the first.
+        let reduced = unlimited(&self.protocol);
+        let mut unguarded = unlimited(original);
+        for action in unguarded.actions.iter_mut() {
+            action.body.guard = truth(true);
         }
 
         for (id, action) in original.actions.enumerate() {
-            let step = StepKind::of_action(&unlimited, id)?;
+            let step = StepKind::of_action(&unguarded, id)?;
             let mut rewriter = Rewriter::new(original);
             let parameters = rewriter.names(&step.fires.names);
             let arguments = values(&parameters);
@@ -218,7 +230,7 @@ impl Reduction {
             }
 
             // Each failure is so far about the original protocol, and matters only if the reduced step fires.
-            let fires = rewriter.apply(&StepKind::of_action(&self.protocol, id)?.fires, &arguments)?;
+            let fires = rewriter.apply(&StepKind::of_action(&reduced, id)?.fires, &arguments)?;
             let taken = substitution::bound_names(&parameters, [&fires]);
             for mut failure in failures {
                 self.definitions.condition(original, &taken, &mut failure.error)?;
@@ -233,18 +245,28 @@ impl Reduction {
 impl Equation {
     /// Returns the equation as a condition on the operands of its variable.
     pub(crate) fn condition(&self, original: &Protocol) -> Condition {
-        let current = read(original, self.variable, values(&self.names));
+        let mut current = read(original, self.variable, values(&self.names));
+        if original.natural(&current.ty).is_some() {
+            let span = current.span;
+            current = Expr { kind: ExprKind::Value(Box::new(current)), ty: Type::range(0, UNBOUNDED), span };
+        }
         Condition { names: self.names.clone(), body: equal(self.value.clone(), current) }
     }
 }
 
-/// Checks that the equations define all counters independently, and that only the blocks of actions can affect them.
+/// Returns `protocol` without the ranges of its counters. They only limit the size of instances, since a counter has
+/// explicit tests of its bounds.
+fn unlimited(protocol: &Protocol) -> Protocol {
+    let mut unlimited = protocol.clone();
+    for counter in protocol.counters.bounds.keys() {
+        unlimited.variables[*counter].ty = Type::range(i64::MIN, i64::MAX);
+    }
+    unlimited
+}
+
+/// Checks that the equations define their variables independently, and that only the blocks of actions can affect them.
 fn check_supported(protocol: &Protocol, equations: &[Equation]) -> Result<(), NoReduction> {
     let defined = equations.iter().map(|equation| equation.variable).collect_vec();
-    if let Some(counter) = protocol.counters.bounds.keys().find(|counter| !defined.contains(counter)) {
-        return Err(NoReduction(format!("`{}` has no equation", protocol.variables[*counter].name)));
-    }
-
     for Equation { variable, value, .. } in equations {
         let name = &protocol.variables[*variable].name;
         if defined.iter().filter(|other| *other == variable).count() > 1 {
@@ -279,9 +301,8 @@ fn initial_value(protocol: &Protocol, id: VariableId) -> Result<Expr, NoReductio
         protocol.overrides.iter().flat_map(|atom| &atom.values).any(|(variable, _)| *variable == id);
     match (protocol.counters.initial.get(&id), &variable.initial) {
         (Some(initial), _) if !is_overridden => Ok(initial.value.clone()),
-        (None, Initial::OneOf(values)) if !is_overridden && values.len() == 1 => {
-            Ok(constant(values[0], &Type::range(values[0], values[0])))
-        }
+        (None, Initial::OneOf(values)) if !is_overridden && values.len() == 1 => Ok(integer(values[0])),
+        (None, Initial::Number(value)) if !is_overridden => Ok(integer(*value)),
         _ => Err(NoReduction(format!("`{}` has several initial values", variable.name))),
     }
 }
@@ -336,7 +357,8 @@ fn reduced(
         counts.action(original, action)?;
     }
     let errors = properties.iter_mut().map(|property| &mut property.error).chain(&mut passive.lemmas);
-    let at_bounds = [&mut passive.cut, &mut passive.tight, &mut passive.open].into_iter().flatten();
+    let at_bounds =
+        [&mut passive.cut, &mut passive.tight, &mut passive.enabled, &mut passive.open].into_iter().flatten();
     for condition in errors.chain(termination).chain(at_bounds) {
         counts.condition(original, &[], condition)?;
     }

@@ -4,12 +4,15 @@
 //! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
 //! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
 //! large automata small. `counts` translates counts, and `intervals` abstracts variables with many values.
-//! `subsets` eliminates the sets of components that a step chooses.
+//! `arithmetic` approximates the computations that the logic lacks.
+//! `subsets` eliminates the sets of components that a step chooses. `counters` adds the bounds of counters.
 //!
 //! The theory does not depend on the property that is checked, so one certificate can use several properties. A property
 //! can only add threshold variables, which a certificate defines again.
 
+mod arithmetic;
 mod conditions;
+mod counters;
 mod counts;
 mod expression;
 mod hints;
@@ -146,6 +149,8 @@ pub struct Translation<'a> {
     pub is_strict: FxHashMap<FieldId, bool>,
     /// The [hinted sets](Protocol::hinted_sets) that have a translation.
     pub hinted: Vec<HintedFormula>,
+    /// The positions of the computations whose results are unknown to the theory, including those in the properties so far.
+    pub approximated: Vec<Span>,
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
     /// The relations of the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
@@ -243,6 +248,7 @@ impl<'a> Translation<'a> {
             actions: IndexVec::new(),
             is_strict: FxHashMap::default(),
             hinted: Vec::new(),
+            approximated: Vec::new(),
             variables: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),

@@ -33,7 +33,9 @@ impl<'a> Indexer<'a> {
     pub(super) fn type_definition(&mut self, definition: &'a TypeDefinition) {
         self.builder.declare(DATA_TYPE, "", &definition.name, definition.span);
         let ty = match &definition.body {
-            TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Some(definition.name.text.as_str()),
+            TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => {
+                Some(definition.name.text.as_str())
+            }
             TypeBody::Record(all) => {
                 all.iter().for_each(|fields| self.declare_fields(definition, fields));
                 Some(definition.name.text.as_str())
@@ -108,11 +110,13 @@ impl<'a> Indexer<'a> {
         match ty {
             Type::Named(name) => {
                 return match self.first_declared(&[TYPE, DATA_TYPE], name) {
-                    None if !matches!(name.text.as_str(), "bool" | "nat") => self.name(name),
+                    None if !matches!(name.text.as_str(), "bool" | "nat" | "int") => self.name(name),
                     _ => self.environment.resolve(&name.text),
                 };
             }
-            Type::Set(element) | Type::Sequence(element) => return self.written_type(element, declaration),
+            Type::Set(inner) | Type::Sequence(inner) | Type::Optional(inner) => {
+                return self.written_type(inner, declaration);
+            }
             Type::Members(operand) | Type::Below(_, operand) => return self.value(operand),
             Type::Range(bounds) => {
                 // The bounds are constants, so the variables of a component do not hide them.
@@ -223,7 +227,7 @@ impl<'a> Indexer<'a> {
                 self.values(arguments);
             }
             Kind::Quantified(_, binder, body)
-            | Kind::Cardinality(binder, body)
+            | Kind::Aggregate(_, binder, body)
             | Kind::Filter(binder, body) => {
                 let scope = self.builder.enter();
                 binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));

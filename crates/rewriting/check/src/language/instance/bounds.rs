@@ -130,7 +130,7 @@ fn replace_bounds(system: &System, given: &Bounds, bounds: &mut [usize]) -> Resu
         let problem = match bound {
             _ if bound > greatest => "is too large",
             _ if bound >= least => continue,
-            _ if bounded.is_natural => "is below an initial value",
+            _ if bounded.is_numeric() => "is below an initial value",
             _ => "leaves it without values",
         };
         let message = format!("the bound {bound} of `{name}` {problem}");

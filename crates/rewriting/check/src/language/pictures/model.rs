@@ -13,7 +13,7 @@ use paramcheck_picture::automata::{Automaton, INTERNAL, Transition};
 use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::{automata, key};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
+use paramcheck_rewriting_protocol::model::{Arrow, CHOICE, FLAG, Initial, Local, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
 use paramcheck_rewriting_rules::component::TypeId;
@@ -113,21 +113,31 @@ fn draw_net(
 }
 
 fn parameters(protocol: &Protocol, parameters: &[Local]) -> String {
-    parameters
-        .iter()
-        .map(|parameter| format!("{}: {}", parameter.name, protocol.type_name(&parameter.ty)))
-        .join(", ")
+    let mut texts = Vec::new();
+    let mut optional = Vec::new();
+    for Local { name, ty, .. } in parameters.iter().filter(|parameter| parameter.name != CHOICE) {
+        if let Some(flagged) = name.strip_suffix(FLAG) {
+            optional.push(flagged);
+            continue;
+        }
+        let mark = if optional.contains(&name.as_str()) { "?" } else { "" };
+        texts.push(format!("{name}: {}{mark}", protocol.type_name(ty)));
+    }
+    texts.join(", ")
 }
 
 /// The declarations of the variables of a component type, or of the shared variables.
 fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Item = String> {
     let variables = protocol.variables.enumerate().filter(move |(id, variable)| {
-        variable.owner == owner && !protocol.is_state(*id) && !protocol.is_auxiliary(*id)
+        variable.owner == owner
+            && !protocol.is_state(*id)
+            && !protocol.is_auxiliary(*id)
+            && protocol.enclosing_flag(*id).is_none()
     });
     variables.map(|(id, variable)| {
         let indices = variable.indices.iter().map(|ty| protocol.type_name(ty)).join(", ");
         let indices = if indices.is_empty() { indices } else { format!("[{indices}]") };
-        format!("var {}{indices}: {}", variable.name, protocol.value_type_name(id))
+        format!("var {}{indices}: {}", variable.name.trim_end_matches(FLAG), protocol.value_type_name(id))
     })
 }
 
@@ -146,8 +156,8 @@ fn automaton(model: &RewritingModel, id: TypeId, is_unabridged: bool) -> Automat
     }
     let internal = protocol.actions.iter().filter_map(|action| {
         let arrow = action.arrow.as_ref()?;
-        let others = action.parameters.get(1..)?;
-        Some((arrow, (!others.is_empty()).then(|| format!("with {}", parameters(protocol, others)))))
+        let others = parameters(protocol, action.parameters.get(1..)?);
+        Some((arrow, (!others.is_empty()).then(|| format!("with {others}"))))
     });
     let ports = protocol
         .port_transitions

@@ -67,6 +67,13 @@ impl<'a> Valuation<'a> {
         };
         let mut values: IndexVec<SlotId, String> = instance.slots.indices().map(initial).collect();
         let entries = instance.entries();
+        for &entry in entries.iter().filter(|entry| entry.has_flag) {
+            let leaves = instance.entry_leaves(entry);
+            let texts = leaves.iter().map(|leaf| std::mem::take(&mut values[leaf.first])).collect_vec();
+            values[entry.first] =
+                if texts[0] == ANY { ANY.to_owned() } else { instance.optional_text(entry, texts) };
+        }
+
         let mut changed = BTreeSet::new();
         let mut later = Vec::new();
         if let Some(trace) = about.trace {
@@ -106,21 +113,26 @@ impl<'a> Valuation<'a> {
         self.entries.partition_point(|entry| entry.first < slot)
     }
 
-    /// Whether a set or a sequence begins at `slot`.
+    /// Whether a set, a sequence or an optional value begins at `slot`.
     pub(super) fn is_collection(&self, slot: SlotId) -> bool {
         let entry = self.entries[self.position(slot)];
-        entry.is_set || entry.is_sequence
+        entry.is_set || entry.is_sequence || entry.has_flag
     }
 
-    /// A value with the most elements, of the set or the sequence that begins at `slot`.
+    /// Whether an optional value with a flag begins at `slot`.
+    pub(super) fn has_flag(&self, slot: SlotId) -> bool {
+        self.entries[self.position(slot)].has_flag
+    }
+
+    /// A value with the most elements, of the collection that begins at `slot`.
     pub(super) fn full_collection(&self, slot: SlotId) -> String {
         let instance = self.instance;
         let entry = self.entries[self.position(slot)];
         let mut state: IndexVec<SlotId, i64> = self.values.iter().map(|_| 1).collect();
-        for slot in instance.entry_slots(entry).filter(|_| entry.is_sequence) {
+        for slot in instance.entry_slots(entry) {
             let ty = instance.slot_type(slot);
             state[slot] = match ty.domain {
-                Domain::Bool => 0,
+                Domain::Bool => instance.protocol.is_written_as_test(instance.slots[slot].variable).into(),
                 Domain::Range { high, .. } => high,
                 Domain::Sort(_) => UNIT,
                 _ => instance.values(ty).fold(NONE, i64::max),

@@ -96,7 +96,7 @@ fn the_reduction_declines_what_it_cannot_follow() {
     let port = "component U { states s; init s; var m: 0..3 = 0; s -p-> s when m == 0; }";
     for (items, equation, reason) in [
         ("action f(t: T) { t.holds := any; }", None, "depends on `any`"),
-        ("var m: 0..#T = 0;", None, "has no equation"),
+        ("var m[nat]: nat = 0;", Some("forall k in nat: m[k] == count(j in T: false)"), "not an equation"),
         ("var m: 0..3 = any;", Some("m == count(j in T: j.holds)"), "several initial values"),
         ("var m: 0..3 = 0;", Some("m == count(j in T: n > 0)"), "reads a counter"),
         ("var m: 0..3 = 0;", Some("m == count(j in T: deadlock)"), "not an equation"),
@@ -160,6 +160,46 @@ fn the_theory_of_a_sum_over_several_types_is_valid() {
     for test in ["== 0", "== 2", "<= 1"] {
         let sum = format!("when 2 * count(u in U: u.on) + n {test}");
         validate(&text.replace("when n == 0", &sum), EQUATION, None).unwrap();
+    }
+}
+
+#[test]
+fn the_reduction_keeps_a_counter_without_an_equation() {
+    for statement in ["m := n;", "m := max(m, n + 1);", "m += 1;", "m -= 1;", "if m == n { m := m; }"] {
+        let text = MODEL.replace("n += 1;", &format!("{statement} n += 1;"));
+        let validated = validate(&format!("var m: 0..#T = 0; {text}"), EQUATION, None);
+        validated.unwrap_or_else(|failure| panic!("{statement}: {failure}"));
+    }
+}
+
+#[test]
+fn the_reduction_decodes_each_use_of_a_natural_number() {
+    let tests = ["n == 0", "n != 2", "n < 3", "n - 1 >= 1", "n + 2 > 1", "n <= 20", "n < K", "2 * n > #T"];
+    let updates = [
+        "n -= 2;",
+        "n += 2;",
+        "n := 0;",
+        "n := 2;",
+        "n := 2 * n;",
+        "n := max(n - 1, 0);",
+        "n := #T - n;",
+        "",
+    ];
+    for (test, update) in tests.into_iter().zip_eq(updates) {
+        let model = MODEL.replace("0..#T", "nat");
+        let text = format!("{model} param K; assume K <= #T; action other() when {test} {{ {update} }}");
+        validate(&text, EQUATION, None).unwrap_or_else(|failure| panic!("{test}: {failure}"));
+    }
+}
+
+#[test]
+fn a_natural_number_that_meets_another_is_not_replaced() {
+    for statement in ["m := n;", "closed := m < n;", "closed := seen[n];"] {
+        let model = MODEL.replace("0..#T", "nat");
+        let text =
+            format!("{model} var m: nat = 0; var seen[nat]: bool = false; action other() {{ {statement} }}");
+        let protocol = lower::load(&text).protocol.expect(statement);
+        assert!(Reduction::new(&protocol, &[EQUATION.to_owned()]).is_err(), "{statement}");
     }
 }
 

@@ -183,6 +183,38 @@ fn no_verdict_about_larger_models_with_numbers_is_refuted() {
 }
 
 #[test]
+fn no_verdict_about_optional_values_is_refuted() {
+    numbers(random::optional::small_text, seeds(30, 200), 6);
+}
+
+#[test]
+fn no_proof_about_arithmetic_is_refuted() {
+    let row = Row {
+        cases: valid(generate(seeds(30, 1_100), random::arithmetic::text)),
+        prover: provers::arithmetic,
+        oracles: &[
+            ("false with a larger bound", |case, _| interpreter(case, 1, 7)),
+            ("false with two components", |case, _| interpreter(case, 2, DEFAULT_BOUND)),
+        ],
+        confirm: oracles::is_interpreted,
+        minimums: &[("clauses", OneIn(10))],
+    };
+    row.run();
+}
+
+#[test]
+fn the_engines_agree_with_the_interpreter_on_arithmetic() {
+    let row = Row {
+        cases: valid(generate(seeds(40, 1_100), random::arithmetic::text)),
+        prover: provers::each_engine,
+        oracles: &[("false within the bound", |case, _| interpreter(case, 1, DEFAULT_BOUND))],
+        confirm: oracles::is_interpreted,
+        minimums: &[("proofs", OneIn(2)), ("counterexamples", OneIn(2))],
+    };
+    row.run();
+}
+
+#[test]
 fn no_verdict_about_idioms_is_refuted() {
     numbers(random::idioms::text, seeds(25, 70), 10);
 }
@@ -259,6 +291,31 @@ fn no_proof_with_counters_or_hints_is_refuted() {
             ("lemma", AtLeast(2)),
             ("induction", AtLeast(2)),
         ],
+    };
+    row.run();
+}
+
+#[test]
+fn no_proof_with_a_natural_or_a_copied_counter_is_refuted() {
+    let mut cases = generate(seeds(40, 150), |seed| {
+        let text = protocol(seed, Fragment::Progress).0;
+        if seed % 2 == 0 {
+            return text.replace("0..#T = 0", "nat = 0");
+        }
+
+        // The guard of `close` also tests a copy, which may be stale.
+        let copying = "var seen: 0..#T = 0; action look(p: P) { seen := max(seen - 1, p.pins); }";
+        let test = if seed % 4 == 1 { "seen == p.pins &" } else { "seen > p.pins |" };
+        text.replace("action close(p: P) when", &format!("{copying} action close(p: P) when {test}"))
+    });
+    cases.retain(|case| case.text.contains("nat = 0") || case.text.contains("var seen"));
+
+    let row = Row {
+        cases,
+        prover: provers::progress,
+        oracles: &[("false", |case, _| exhaustive(&case.text, 4, &["it", "fault"]))],
+        confirm: oracles::replays,
+        minimums: &[("counter", AtLeast(2)), ("false", AtLeast(2))],
     };
     row.run();
 }

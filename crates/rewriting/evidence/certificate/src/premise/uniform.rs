@@ -4,6 +4,9 @@
 //! first component only" or "a different value for each component". A pattern depends only on how its arguments compare
 //! with each other and with the first component. So a quantifier has finitely many cases: the first component, those
 //! that are bound already, and one more in each gap of the order. A count is then linear in the sizes.
+//!
+//! Unless `left of` matters, any order will do. So the first component can also be one that an atom such as `Node[leader]`
+//! creates in every instance.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -13,14 +16,16 @@ mod tests;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
+use paramcheck_base::graph::reachable;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Place, Protocol, Quantifier, Relation, Type,
-    VariableId,
+    Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Override, Place, Protocol, Quantifier,
+    Relation, Type, VariableId,
 };
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
+use paramcheck_rewriting_rules::rule::PredicateId;
 use rustc_hash::FxBuildHasher;
 
 /// The maximum number of subexpressions that are evaluated.
@@ -32,6 +37,9 @@ const ENTAILMENT_WORK: usize = 50;
 /// The maximum number of values of a finite type that are enumerated.
 const MAX_VALUES: usize = 256;
 
+/// The maximum number of atoms whose component is tried as the first.
+const MAX_ATOMS: usize = 4;
+
 /// The position of the first component of a type, and a bound on the positions of the others.
 const FIRST: i64 = 0;
 const END: i64 = 1 << 32;
@@ -39,12 +47,32 @@ const END: i64 = 1 << 32;
 /// Whether every instance has an initial state, for all values of the parameters that the assumptions allow. The test is
 /// sound but incomplete. It knows nothing about links.
 pub fn every_instance_starts(protocol: &Protocol) -> bool {
-    has_uniform_start(protocol, Comparison::Less) || has_uniform_start(protocol, Comparison::Greater)
+    let system = &protocol.architecture;
+    let only_rule =
+        |predicate: PredicateId| system.predicates[predicate].rules.iter().copied().exactly_one().ok();
+    let unavoidable = reachable(only_rule(system.root), |rule| {
+        system.rules[rule].predicate_atoms().filter_map(|call| only_rule(call.predicate))
+    });
+    let is_in_every_instance =
+        |atom: &&Override| atom.atoms.iter().any(|(rule, _)| unavoidable.contains(rule));
+
+    let mut orders = vec![Order::Document(Comparison::Less), Order::Document(Comparison::Greater)];
+    orders.extend(protocol.overrides.iter().filter(is_in_every_instance).take(MAX_ATOMS).map(Order::From));
+    orders.into_iter().any(|order| has_uniform_start(protocol, order))
 }
 
-/// Searches for a uniform state in which `left of` compares positions in this way.
-fn has_uniform_start(protocol: &Protocol, left_of: Comparison) -> bool {
-    let mut search = Search { protocol, left_of, choices: IndexMap::default(), bound: Vec::new(), work: 0 };
+/// The order of the components of each type. Natural numbers always ascend from the first.
+#[derive(Clone, Copy)]
+enum Order<'a> {
+    /// `left of` means this comparison of positions.
+    Document(Comparison),
+    /// A component that this atom creates is the first of its type. Nothing is known about `left of`.
+    From(&'a Override),
+}
+
+/// Searches for a state that is uniform in this order.
+fn has_uniform_start<'a>(protocol: &'a Protocol, order: Order<'a>) -> bool {
+    let mut search = Search { protocol, order, choices: IndexMap::default(), bound: Vec::new(), work: 0 };
     if !protocol.variables.indices().all(|variable| search.has_value(variable)) {
         return false;
     }
@@ -72,6 +100,8 @@ enum Pattern {
     Constant(i64),
     /// One value if all arguments are first components, and another otherwise.
     Leader { first: i64, others: i64 },
+    /// The value that the atom of [`Order::From`] gives the first component. Those of the others are unknown.
+    Declared(i64),
     /// A reference to the argument at this position.
     Argument(usize),
     /// An opaque or ordered value that grows with the first argument, and exceeds all constants.
@@ -106,8 +136,7 @@ struct Cases {
 
 struct Search<'a> {
     protocol: &'a Protocol,
-    /// The comparison of positions that `left of` means. Natural numbers always ascend from the first.
-    left_of: Comparison,
+    order: Order<'a>,
     /// The patterns that remain for each cell that has been read. The last one is in use.
     choices: IndexMap<Cell, Vec<Pattern>, FxBuildHasher>,
     /// The bound names with their values, the innermost last.
@@ -139,7 +168,7 @@ impl<'a> Search<'a> {
             let is_constant = self.protocol.numbers.constants.contains_key(&variable.name);
             let values = if is_constant { &mut constants } else { &mut others };
             match patterns.last() {
-                Some(&Pattern::Constant(value)) => values.push((sort, value)),
+                Some(&(Pattern::Constant(value) | Pattern::Declared(value))) => values.push((sort, value)),
                 Some(&Pattern::Leader { first, others }) => values.extend([(sort, first), (sort, others)]),
                 Some(
                     Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) | Pattern::Subset(_),
@@ -213,6 +242,14 @@ impl<'a> Search<'a> {
         for initial in overrides.chain([&variable.initial]) {
             patterns.retain(|pattern| pattern.is_allowed_by(initial));
         }
+        if let Order::From(atom) = self.order
+            && let Some((_, Initial::OneOf(values))) =
+                atom.values.iter().rfind(|(overridden, _)| *overridden == id)
+        {
+            assert!(variable.owner.is_some(), "an atom initializes only its component");
+            patterns.extend(values.iter().copied().map(Pattern::Declared));
+        }
+
         self.work += patterns.len();
         patterns.reverse();
         patterns
@@ -295,6 +332,9 @@ impl<'a> Search<'a> {
             ExprKind::Size(ty) => return Ok(Some(self.size(*ty))),
             ExprKind::If(parts) => return self.conditional(parts),
             ExprKind::Arithmetic(operator, both) => {
+                if self.protocol.has_own_fault(expression) && self.number(&both[1])? <= Some(0) {
+                    return Err(Abandoned);
+                }
                 let operands = self.value(&both[0])?.zip(self.value(&both[1])?);
                 return Ok(operands.and_then(|(left, right)| compute(*operator, &left, &right)));
             }
@@ -304,6 +344,10 @@ impl<'a> Search<'a> {
                 self.bound.iter().rfind(|(local, _)| local.id == *id).map(|(_, case)| *case)
             }
             ExprKind::Not(inner) => self.number(inner)?.map(|truth| 1 - truth),
+            ExprKind::Present(flag) => match self.number(flag)? {
+                Some(1) => Some(1),
+                _ => return Err(Abandoned),
+            },
             ExprKind::And(operands) => self.junction(operands, 0)?,
             ExprKind::Or(operands) => self.junction(operands, 1)?,
             ExprKind::Quantified(Quantifier::Forall, local, body) => self.quantified(local, body, 0)?,
@@ -316,7 +360,13 @@ impl<'a> Search<'a> {
                 self.is_left(&both[0], &both[1])?.map(i64::from)
             }
 
+            // The first natural number is 0. The first integer depends on the bound.
+            ExprKind::Value(number) => (self.number(number)? == Some(FIRST)
+                && self.protocol.natural(&number.ty).is_some())
+            .then_some(0),
+
             ExprKind::Member(_)
+            | ExprKind::Numbered(_)
             | ExprKind::Related(..)
             | ExprKind::Count(_)
             | ExprKind::Formula(_)
@@ -337,7 +387,11 @@ impl<'a> Search<'a> {
             return Ok(None);
         }
 
-        let order = if self.protocol.natural(&left.ty).is_some() { Comparison::Less } else { self.left_of };
+        let order = match self.order {
+            _ if self.protocol.natural(&left.ty).is_some() => Comparison::Less,
+            Order::Document(comparison) => comparison,
+            Order::From(_) => return Ok(None),
+        };
         Ok(Some(order.holds(first as u64, second as u64)))
     }
 
@@ -554,7 +608,11 @@ impl Pattern {
             Initial::OneOf(values) => match self {
                 Pattern::Constant(value) => values.contains(&value),
                 Pattern::Leader { first, others } => values.contains(&first) && values.contains(&others),
-                Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) | Pattern::Subset(_) => false,
+                Pattern::Argument(_)
+                | Pattern::Distinct(_)
+                | Pattern::Order(_)
+                | Pattern::Subset(_)
+                | Pattern::Declared(_) => false,
             },
         }
     }
@@ -571,7 +629,8 @@ impl Pattern {
                 let [.., left, right] = *arguments else { unreachable!("an order has two arguments") };
                 comparison.holds(left as u64, right as u64).into()
             }
-            Pattern::Subset(_) => return None,
+            Pattern::Declared(value) if arguments[0] == FIRST => value,
+            Pattern::Declared(_) | Pattern::Subset(_) => return None,
         })
     }
 }
@@ -590,6 +649,6 @@ fn compute(operator: Arithmetic, left: &Inequality, right: &Inequality) -> Value
         Arithmetic::Modulo if left.is_constant() && right.is_constant() => {
             Some(Inequality { constant: left.constant.checked_rem_euclid(right.constant)?, ..left.clone() })
         }
-        Arithmetic::Multiply | Arithmetic::Modulo => None,
+        Arithmetic::Multiply | Arithmetic::Divide | Arithmetic::Modulo => None,
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
-use paramcheck_rewriting_protocol::model::{self, Domain, Initial, NONE};
+use paramcheck_rewriting_protocol::model::{self, Domain, FLAG, Initial, NONE};
 use paramcheck_rewriting_rules::rule::Atom;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
@@ -120,15 +120,24 @@ enum Layout<'a> {
         element: Type<'a>,
         cells: Vec<Layout<'a>>,
     },
+    Optional {
+        flag: SlotId,
+        ty: Type<'a>,
+        content: Box<Layout<'a>>,
+    },
 }
 
 impl Layout<'_> {
-    /// Returns the slots of an element of a sequence.
+    /// Returns all slots.
     fn slots(&self) -> Vec<SlotId> {
         match self {
             Layout::Scalar(slot) => vec![*slot],
             Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
-            Layout::Set(_) | Layout::Sequence { .. } => unreachable!("an element consists of scalars"),
+            Layout::Set(members) => members.iter().map(|(_, slot)| *slot).collect(),
+            Layout::Sequence { length, cells, .. } => {
+                cells.iter().flat_map(Layout::slots).chain([*length]).collect()
+            }
+            Layout::Optional { flag, content, .. } => [vec![*flag], content.slots()].concat(),
         }
     }
 }
@@ -165,9 +174,6 @@ impl<'a> Decoder<'a> {
         let mut decoder = Decoder { instance, order: document_order(instance, 0), elements: Vec::new() };
         let mut unused = BTreeMap::new();
         for (id, slot) in instance.slots.enumerate() {
-            if instance.protocol.is_arithmetic(slot.variable) {
-                continue;
-            }
             let variable = &instance.protocol.variables[slot.variable];
             let indices =
                 variable.indices.iter().zip(&slot.indices).map(|(ty, index)| decoder.scalar(ty, *index));
@@ -220,6 +226,11 @@ impl<'a> Decoder<'a> {
                 }
                 Ok(Layout::Record(layouts))
             }
+            Type::Optional(ty) if !matches!(**ty, Type::Component(_) | Type::Data(_)) => {
+                let flag = take(&address.extended(FLAG, &[]))?;
+                let content = Box::new(self.layout(address, ty, architecture, unused)?);
+                Ok(Layout::Optional { flag, ty: (**ty).clone(), content })
+            }
             Type::Set(ty) => {
                 let mut slots = Vec::new();
                 for member in ty.values(architecture.universe(0), &[])? {
@@ -244,6 +255,7 @@ impl<'a> Decoder<'a> {
             Type::Bool
             | Type::Range(..)
             | Type::Natural(_)
+            | Type::Integer(_)
             | Type::Enumeration(_)
             | Type::Component(_)
             | Type::Data(_)
@@ -253,21 +265,25 @@ impl<'a> Decoder<'a> {
 
     /// Turns arbitrary values of the slots into the encoding of a state. An encoding is returned unchanged.
     pub(super) fn normalized(&self, mut state: instance::State) -> instance::State {
-        for (id, slot) in self.instance.slots.enumerate() {
-            if self.instance.protocol.is_arithmetic(slot.variable) {
-                self.reset(id, &mut state);
-            }
-        }
         self.elements.iter().for_each(|(_, layout)| self.normalize(layout, &mut state));
         state
     }
 
-    /// Ends each sequence before its first invalid element, and resets its unused cells.
+    /// Ends each sequence before its first invalid element, and resets its unused cells. Likewise for optional values.
     fn normalize(&self, layout: &Layout<'a>, state: &mut instance::State) {
         match layout {
             Layout::Scalar(_) | Layout::Set(_) => {}
+            Layout::Optional { flag, ty, content } => {
+                self.normalize(content, state);
+                if state[*flag] == 0 || !ty.contains(&self.stored(content, state)) {
+                    for slot in layout.slots() {
+                        state[slot] = self.instance.unused_value(slot);
+                    }
+                }
+            }
             Layout::Record(fields) => fields.iter().for_each(|(_, field)| self.normalize(field, state)),
             Layout::Sequence { length, element, cells } => {
+                cells.iter().for_each(|cell| self.normalize(cell, state));
                 let used = &cells[..self.number(state[*length])];
                 let valid =
                     used.iter().take_while(|cell| element.contains(&self.stored(cell, state))).count();
@@ -300,6 +316,8 @@ impl<'a> Decoder<'a> {
             Layout::Record(fields) => {
                 Value::Record(fields.iter().map(|(name, field)| (*name, self.stored(field, state))).collect())
             }
+            Layout::Optional { flag, .. } if state[*flag] == 0 => Value::None,
+            Layout::Optional { content, .. } => self.stored(content, state),
             Layout::Sequence { length, cells, .. } => {
                 let used = &cells[..self.number(state[*length])];
                 Value::Sequence(used.iter().map(|cell| self.stored(cell, state)).collect())
@@ -317,13 +335,11 @@ impl<'a> Decoder<'a> {
             Domain::Bool => Value::Bool(value != 0),
             Domain::Range { .. } => Value::Integer(value),
             Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
+            _ if protocol.is_unbounded_number(ty) && value != NONE => {
+                Value::Integer(value - self.instance.zero(ty))
+            }
             Domain::Component(passive) if protocol.is_passive(ty) && value != NONE => {
-                match protocol.natural(ty) {
-                    Some(_) => Value::Integer(self.number(value) as i64),
-                    None => {
-                        Value::Opaque(&protocol.architecture.types[*passive].name, self.number(value) as i64)
-                    }
-                }
+                Value::Opaque(&protocol.architecture.types[*passive].name, self.number(value) as i64)
             }
             Domain::Component(_) => {
                 component(value).map_or(Value::None, |id| Value::Component(self.position(id)))
@@ -383,12 +399,15 @@ impl<'a> Decoder<'a> {
     }
 }
 
-/// Returns the values that a parameter or a member of a set is lowered to: one for each field.
+/// Returns the values that a parameter or a member of a set is lowered to: one for each field and each flag. An absent
+/// content has none.
 pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
     match (ty, value) {
         (Type::Record(types), Value::Record(fields)) => {
             types.iter().flat_map(|(name, ty)| scalars(ty, &fields[name])).collect()
         }
+        (Type::Optional(_), Value::None) => vec![Value::Bool(false)],
+        (Type::Optional(ty), _) => [vec![Value::Bool(true)], scalars(ty, value)].concat(),
         _ => vec![value.clone()],
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::Expr;
+use paramcheck_rewriting_protocol::model::{CHOICE, Expr, FLAG, Local};
 use paramcheck_rewriting_protocol::{instance, semantics};
 
 use super::decoding::scalars;
@@ -76,7 +76,7 @@ impl<'a> Pair<'a> {
 
         let targets = steps.into_iter().filter_map(|step| step.target.ok()).collect_vec();
         if targets.iter().any(|target| self.decoder.normalized(target.clone()) != *target) {
-            return Err(self.mismatch("has a step that corrupts the encoding of a sequence", state));
+            return Err(self.mismatch("has a step that corrupts the encoding of a value", state));
         }
         Ok(targets)
     }
@@ -157,10 +157,26 @@ impl<'a> Pair<'a> {
         Ok(edges)
     }
 
+    /// Decodes the arguments that the text gives a step, without the contents of absent ones.
+    fn lowered_arguments(&self, parameters: &[Local], values: &[i64]) -> Vec<Value<'a>> {
+        let mut arguments = Vec::new();
+        let mut absent = None;
+        for (Local { name, ty, .. }, &value) in parameters.iter().zip(values) {
+            let path = absent.and_then(|optional| name.strip_prefix(optional));
+            if name == CHOICE || path.is_some_and(|path| path.is_empty() || path.starts_with('.')) {
+                continue;
+            }
+
+            arguments.push(self.decoder.scalar(ty, value));
+            absent = name.strip_suffix(FLAG).filter(|_| value == 0);
+        }
+        arguments
+    }
+
     fn lowered_edge(&self, source: &State<'a>, step: &semantics::Step) -> Edge<'a> {
         let protocol = self.lowered.instance.protocol;
         let action = step.origin.action().map(|id| &protocol.actions[id]);
-        let arguments = action.into_iter().flat_map(|action| &action.parameters).zip(&step.arguments);
+        let parameters = action.map_or(&[][..], |action| &action.parameters);
         let participants = step.moves.iter().map(|(participant, _)| Participant {
             component: self.decoder.position(participant.component),
             port: &protocol.architecture.ports[participant.port],
@@ -168,9 +184,7 @@ impl<'a> Pair<'a> {
 
         let edge = Edge {
             action: action.filter(|action| action.arrow.is_none()).map(|action| action.name.as_str()),
-            arguments: arguments
-                .map(|(parameter, value)| self.decoder.scalar(&parameter.ty, *value))
-                .collect(),
+            arguments: self.lowered_arguments(parameters, &step.arguments),
             participants: participants.collect(),
             source: source.clone(),
             target: step.target.as_ref().ok().map(|target| self.decoder.state(target)),

@@ -74,6 +74,20 @@ fn random_numbers_and_sequences_keep_their_meaning() {
 }
 
 #[test]
+fn random_optional_values_keep_their_meaning() {
+    let texts = seeds(100, 300).map(|seed| (seed, random::optional::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 60, "{compared}");
+}
+
+#[test]
+fn random_arithmetic_keeps_its_meaning() {
+    let texts = seeds(60, 1_100).map(|seed| (seed, random::arithmetic::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 50, "{compared}");
+}
+
+#[test]
 fn random_arrays_keep_their_meaning() {
     for seed in seeds(random::arrays::ELEMENTS.len() as u64, 100) {
         let text = random::arrays::text(seed);
@@ -179,7 +193,7 @@ fn longer_keeps_its_meaning() {
     ));
 }
 
-/// The random models have no ports, no `param`, no optional values and no arrays with several indices.
+/// The random models have no ports, no `param` and no arrays with several numeric indices.
 #[test]
 fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
     let two = "system P, P; component P { var s: seq of bool = []; } action put(p: P, v: bool) { p.s += v; }";

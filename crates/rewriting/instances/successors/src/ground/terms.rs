@@ -1,24 +1,27 @@
 //! Grounds expressions. A quantifier becomes a conjunction or a disjunction, and an access through a reference or
 //! an index becomes a balanced decision tree over its values.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
 use paramcheck_program::command::Choice;
 use paramcheck_program::expression::logic::{all, any, branch, not};
-use paramcheck_program::expression::terms::{FALSE, TRUE, is, number, variable};
+use paramcheck_program::expression::terms::{FALSE, TRUE, is, minus, number, plus, variable};
 use paramcheck_program::expression::{Expression, Operator};
 use paramcheck_program::query::{Condition, Demand};
 use paramcheck_program::triple::{CounterId, LocationId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type, VariableId,
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Quantifier, Type,
 };
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
-use super::{compares_numbers, slot_variable};
+use super::numbers::is_ruled_out;
+use super::slot_variable;
 use crate::export::query::query_of_error;
 
 /// The maximum number of subexpressions that are built for one instance.
@@ -50,6 +53,8 @@ pub(super) struct Grounder<'a> {
     /// The value that reading each slot gives.
     pub(super) slots: IndexVec<SlotId, Expression>,
     pub(super) locals: Vec<Expression>,
+    /// A bound on the magnitude of each name that the current command has bound by `let`.
+    pub(super) magnitudes: BTreeMap<LocalId, i64>,
     /// The choices of the current command.
     pub(super) choices: Vec<Choice>,
     /// The value of `deadlock`.
@@ -72,17 +77,12 @@ struct Part {
 impl<'a> Grounder<'a> {
     /// Begins with the `part` of the model that has this name in messages.
     pub(super) fn new(instance: &'a Instance<'a>, part: &str, budget: &'a Budget) -> Self {
-        let mut slots = IndexVec::new();
-        for (id, slot) in instance.slots.enumerate() {
-            slots.push(match &slot.initial {
-                Initial::OneOf(values) if instance.protocol.is_arithmetic(slot.variable) => number(values[0]),
-                _ => variable(slot_variable(id)),
-            });
-        }
+        let slots = instance.slots.indices().map(|slot| variable(slot_variable(slot))).collect();
         Grounder {
             instance,
             slots,
             locals: Vec::new(),
+            magnitudes: BTreeMap::new(),
             choices: Vec::new(),
             deadlock: FALSE,
             budget,
@@ -103,6 +103,7 @@ impl<'a> Grounder<'a> {
     /// Starts a command that has this number of arguments.
     pub(super) fn start(&mut self, arguments: usize) -> Result<(), NotBuilt> {
         self.choices.clear();
+        self.magnitudes.clear();
         self.charge(4 + arguments)
     }
 
@@ -133,21 +134,16 @@ impl<'a> Grounder<'a> {
 
     pub(super) fn term(&mut self, expression: &Expr) -> Result<Term, NotBuilt> {
         self.charge(1)?;
+        if let Some(term) = self.on_numbers(expression)? {
+            return Ok(term);
+        }
+
         let instance = self.instance;
         Ok(match &expression.kind {
             ExprKind::Constant(value) => Term::total(number(*value)),
             ExprKind::Local(local) => {
                 self.charge(self.locals[local.index()].size())?;
                 Term::total(self.locals[local.index()].clone())
-            }
-            ExprKind::Read(place)
-                if instance.protocol.is_arithmetic(place.variable)
-                    && place
-                        .owner
-                        .as_ref()
-                        .is_some_and(|owner| owner.kind.variable() == Some(place.variable)) =>
-            {
-                self.shifted(expression, place.variable)?
             }
             ExprKind::Read(place) => {
                 let (address, fault) = self.address(place)?;
@@ -168,15 +164,20 @@ impl<'a> Grounder<'a> {
                 let Term { value, fault } = self.term(inner)?;
                 Term { value: not(value), fault }
             }
+            ExprKind::Present(flag) => {
+                let Term { value, fault } = self.term(flag)?;
+                Term { value: number(1), fault: any([fault, not(value)]) }
+            }
             ExprKind::And(operands) => self.junction(operands, false)?,
             ExprKind::Or(operands) => self.junction(operands, true)?,
-            ExprKind::Arithmetic(operator, both) => {
-                let left = self.term(&both[0])?;
-                let right = self.term(&both[1])?;
-                Term {
-                    value: arithmetic(*operator, &both[0].ty, left.value, right.value),
-                    fault: any([left.fault, right.fault]),
-                }
+            ExprKind::Arithmetic(operator, both) => self.arithmetic(expression, *operator, both)?,
+            ExprKind::Value(reference) => {
+                let Term { value, fault } = self.term(reference)?;
+                Term { value: minus(value, number(instance.zero(&reference.ty))), fault }
+            }
+            ExprKind::Numbered(integer) => {
+                let Term { value, fault } = self.term(integer)?;
+                Term { value: plus(value, number(instance.zero(&expression.ty))), fault }
             }
             ExprKind::Compare(comparison, both) => {
                 let left = self.term(&both[0])?;
@@ -197,15 +198,13 @@ impl<'a> Grounder<'a> {
             ExprKind::Quantified(Quantifier::Forall, local, body) => self.unrolled(local, body, all)?,
             ExprKind::Quantified(Quantifier::Exists, local, body) => self.unrolled(local, body, any)?,
             ExprKind::Sum(local, body) => {
+                self.check_magnitude(expression)?;
                 let summand =
                     |value| if body.ty == Type::BOOL { branch(value, number(1), number(0)) } else { value };
                 self.unrolled(local, body, |values| sum(values.into_iter().map(summand)))?
             }
             ExprKind::Member(both) => self.member(both)?,
             ExprKind::Size(ty) => Term::total(number(instance.size(*ty))),
-            ExprKind::Related(_, numbers) if compares_numbers(instance.protocol, expression) => {
-                self.less(&numbers[0], &numbers[1])?
-            }
             ExprKind::Related(relation, arguments) => {
                 let mut selectors = Vec::new();
                 let mut faults = Vec::new();
@@ -241,54 +240,6 @@ impl<'a> Grounder<'a> {
                 self.charge(self.deadlock.size())?;
                 Term::total(self.deadlock.clone())
             }
-        })
-    }
-
-    /// Grounds repeated reads of a number's `neighbor` as one decision tree. Nested trees would be exponentially large.
-    fn shifted(&mut self, mut base: &Expr, neighbor: VariableId) -> Result<Term, NotBuilt> {
-        let mut distance = 0;
-        while let ExprKind::Read(Place { variable, owner: Some(owner), .. }) = &base.kind
-            && *variable == neighbor
-        {
-            base = owner;
-            distance += 1;
-        }
-
-        // The result for one value of the base; `None` for a fault.
-        let instance = self.instance;
-        let follow = |mut reference: i64| {
-            for _ in 0..distance {
-                let slot = instance.slot(neighbor, Some(component(reference)?), &[])?;
-                let Initial::OneOf(values) = &instance.slots[slot].initial else {
-                    unreachable!("a neighbor is constant")
-                };
-                reference = values[0];
-            }
-            Some(reference)
-        };
-
-        let Term { value, fault } = self.term(base)?;
-        let selector = [self.selector(value, &base.ty)?];
-        let value =
-            self.decide(&selector, &mut Vec::new(), &mut |_, base| Ok(follow(base[0]).map(number)), branch)?;
-        let is_outside = &mut |_: &mut Self, base: &[i64]| Ok(Some(number(follow(base[0]).is_none().into())));
-        let is_outside = self.decide(&selector, &mut Vec::new(), is_outside, branch)?;
-        Ok(Term { value: value.unwrap_or(number(NONE)), fault: any([fault, is_outside.unwrap_or(TRUE)]) })
-    }
-
-    /// Grounds the order of two natural numbers, which is that of their references. It is false for `none`.
-    fn less(&mut self, left: &Expr, right: &Expr) -> Result<Term, NotBuilt> {
-        let is_optional = left.ty.is_optional;
-        let left = self.term(left)?;
-        let right = self.term(right)?;
-        let exists = if is_optional {
-            compare(Comparison::NotEqual, self.copy(&left.value)?, number(NONE))
-        } else {
-            TRUE
-        };
-        Ok(Term {
-            value: all([exists, compare(Comparison::Less, left.value, right.value)]),
-            fault: any([left.fault, right.fault]),
         })
     }
 
@@ -331,7 +282,7 @@ impl<'a> Grounder<'a> {
         let mut faults = Vec::new();
         for operand in operands {
             let Term { value, fault } = self.term(operand)?;
-            if fault != FALSE {
+            if fault != FALSE && !is_ruled_out(&fault, &values, decisive) {
                 // An operand is evaluated only if the earlier ones have not decided the result.
                 let earlier: Vec<_> = values.iter().map(|value| self.copy(value)).try_collect()?;
                 faults.push(all([if decisive { not(any(earlier)) } else { all(earlier) }, fault]));
@@ -347,6 +298,10 @@ impl<'a> Grounder<'a> {
 
     /// Grounds an expression whose value must be in `ty`.
     pub(super) fn checked(&mut self, expression: &Expr, ty: &Type) -> Result<Term, NotBuilt> {
+        if !ty.is_optional && self.neighbor(expression).is_some() {
+            return self.existing(expression);
+        }
+
         let Term { value, fault } = self.term(expression)?;
         let is_outside = match (&value, &ty.domain) {
             _ if ty.includes(&expression.ty) => FALSE,
@@ -502,25 +457,5 @@ fn compare(comparison: Comparison, left: Expression, right: Expression) -> Expre
         Comparison::AtMost => Expression::binary(Operator::LessOrEqual, left, right),
         Comparison::Greater => Expression::binary(Operator::Greater, left, right),
         Comparison::AtLeast => Expression::binary(Operator::GreaterOrEqual, left, right),
-    }
-}
-
-/// Applies an operator whose left operand has the type `ty`.
-fn arithmetic(operator: Arithmetic, ty: &Type, left: Expression, right: Expression) -> Expression {
-    match operator {
-        Arithmetic::Add => Expression::binary(Operator::Add, left, right),
-        Arithmetic::Subtract => Expression::binary(Operator::Subtract, left, right),
-        Arithmetic::Multiply => Expression::binary(Operator::Multiply, left, right),
-        Arithmetic::Modulo if matches!(ty.domain, Domain::Range { low: 0.., .. }) => {
-            Expression::binary(Operator::Remainder, left, right)
-        }
-        Arithmetic::Modulo => {
-            let remainder = Expression::binary(Operator::Remainder, left, right.clone());
-            Expression::binary(
-                Operator::Remainder,
-                Expression::binary(Operator::Add, remainder, right.clone()),
-                right,
-            )
-        }
     }
 }

@@ -1,7 +1,7 @@
-//! Rewrites triples for export, so that their variables hold natural numbers as themselves.
+//! Rewrites triples for export, so that their variables hold unbounded numbers as themselves.
 //!
 //! In an instance, a number is a reference. The numbers of one type are consecutive components, so it suffices to
-//! subtract the reference of 0. The slots for 0 and for the neighbors of numbers are dropped, since nothing reads them.
+//! subtract the reference of 0.
 
 use paramcheck_base::index::IndexVec;
 use paramcheck_program::Structure;
@@ -11,31 +11,17 @@ use paramcheck_program::expression::terms::{choose, minus, number, plus, variabl
 use paramcheck_program::expression::{Expression, Operator, Reference, VariableId};
 use paramcheck_rewriting_protocol::instance::Instance;
 
-/// The variable that replaces a slot.
-#[derive(Clone, Copy)]
-struct Image {
-    id: VariableId,
-    /// The value of the slot minus that of the variable.
-    offset: i64,
-}
-
-/// The image of each slot that is kept.
-pub(super) struct Numerals(IndexVec<VariableId, Option<Image>>);
+/// For each slot, its value minus that of the variable that replaces it.
+pub(super) struct Numerals(IndexVec<VariableId, i64>);
 
 impl Numerals {
     /// Rewrites `structure`, whose variables are the slots of `instance`.
     pub(super) fn apply(instance: &Instance<'_>, structure: &mut Structure) -> Numerals {
         let protocol = instance.protocol;
         let mut numerals = Numerals(IndexVec::new());
-        let old = std::mem::take(&mut structure.variables);
-        for (slot, mut variable) in instance.slots.iter().zip(old.iter().cloned()) {
-            if protocol.is_arithmetic(slot.variable) {
-                numerals.0.push(None);
-                continue;
-            }
-
-            let offset =
-                protocol.natural(&protocol.variables[slot.variable].ty).map_or(0, |_| variable.least);
+        for (slot, variable) in instance.slots.iter().zip(structure.variables.iter_mut()) {
+            let ty = &protocol.variables[slot.variable].ty;
+            let offset = if protocol.is_unbounded_number(ty) { instance.zero(ty) } else { 0 };
             let shifted =
                 variable.initial.intervals().iter().map(|(low, high)| (low - offset, high - offset));
             variable.initial = Intervals::new(shifted);
@@ -44,17 +30,9 @@ impl Numerals {
             if protocol.cells(slot.variable).is_some() {
                 variable.name += ".length";
             }
-            numerals.0.push(Some(Image { id: structure.variables.push(variable), offset }));
+            numerals.0.push(offset);
         }
 
-        // Each invariant is about one slot.
-        structure.invariants.retain(|invariant| {
-            let mut is_kept = true;
-            invariant.atoms(&mut |atom| {
-                is_kept &= matches!(atom, Reference::Variable(id) if numerals.0[*id].is_some())
-            });
-            is_kept
-        });
         for condition in
             structure.invariants.iter_mut().chain(&mut structure.assumption).chain(&mut structure.termination)
         {
@@ -64,16 +42,11 @@ impl Numerals {
         for triple in structure.triples.iter_mut() {
             triple.guard = numerals.rewritten(&triple.guard);
             for assignment in &mut triple.assignments {
-                let Image { id, offset } = numerals.image(assignment.variable);
-                assignment.variable = id;
+                let offset = numerals.0[assignment.variable];
                 assignment.value = numerals.reduced(&assignment.value, offset);
             }
         }
         numerals
-    }
-
-    fn image(&self, slot: VariableId) -> Image {
-        self.0[slot].unwrap_or_else(|| unreachable!("grounding has replaced the constant slots"))
     }
 
     /// Returns an expression over the new variables that has the same value.
@@ -87,8 +60,7 @@ impl Numerals {
         let value = match old {
             Expression::Constant(value) => return number(value - amount),
             Expression::Atom(Reference::Variable(slot)) => {
-                let Image { id, offset } = self.image(*slot);
-                return plus(variable(id), number(offset - amount));
+                return plus(variable(*slot), number(self.0[*slot] - amount));
             }
             Expression::If(parts) => {
                 let [test, then, otherwise] = &**parts;
@@ -96,6 +68,16 @@ impl Numerals {
                     self.rewritten(test),
                     self.reduced(then, amount),
                     self.reduced(otherwise, amount),
+                );
+            }
+            // This cancels the conversions between references and integers.
+            Expression::Binary(operator @ (Operator::Add | Operator::Subtract), both)
+                if let Expression::Constant(step) = both[1]
+                    && (amount != 0 || self.offset(&both[0]) != 0) =>
+            {
+                return self.reduced(
+                    &both[0],
+                    if *operator == Operator::Add { amount - step } else { amount + step },
                 );
             }
             Expression::Binary(operator @ (Operator::Add | Operator::Subtract), both) => {
@@ -133,7 +115,7 @@ impl Numerals {
     /// Returns the offset of the variables from which a number gets its value.
     fn offset(&self, old: &Expression) -> i64 {
         match old {
-            Expression::Atom(Reference::Variable(slot)) => self.image(*slot).offset,
+            Expression::Atom(Reference::Variable(slot)) => self.0[*slot],
             Expression::If(parts) => self.offset(&parts[1]).max(self.offset(&parts[2])),
             Expression::Binary(Operator::Add | Operator::Subtract, both) => self.offset(&both[0]),
             _ => 0,

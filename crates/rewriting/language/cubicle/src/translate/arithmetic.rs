@@ -172,11 +172,8 @@ impl<'a> Translator<'a> {
                 }
             }
             sums.exact.push(exact);
-            sums.parameters.push(Parameters {
-                names: vec![ident(name, span)],
-                domain: sort.translated(span),
-                is_optional: false,
-            });
+            sums.parameters
+                .push(Parameters { names: vec![ident(name, span)], domain: sort.translated(span) });
         }
         scope.sums = Some(sums);
         Ok(Typed { expression: result, sort })
@@ -213,7 +210,6 @@ impl<'a> Translator<'a> {
         let declarations = names.iter().map(|name| data::Variables {
             declared: vec![data::Declared { name: ident(name, span), indices: Vec::new() }],
             domain: sort.translated(span),
-            is_optional: false,
             initial: Some(build::name("any", span)),
             span,
         });

@@ -402,11 +402,8 @@ impl<'a> Translator<'a> {
             (0..excluded).map(|_| self.bind(&mut scope, "_p", Sort::PROC, start)).try_collect()?;
         let body = within_limit(self.formula(&mut scope, body)?)?;
         names.extend(scope.excluded.into_iter().filter(|_| scope.uses_other));
-        let parameters = (names.into_iter().zip(&scope.locals)).map(|(name, local)| Parameters {
-            domain: local.sort.translated(name.span),
-            names: vec![name],
-            is_optional: false,
-        });
+        let parameters = (names.into_iter().zip(&scope.locals))
+            .map(|(name, local)| Parameters { domain: local.sort.translated(name.span), names: vec![name] });
         let definition =
             Definition { name: ident(&translated, span), parameters: parameters.collect(), body, span };
         self.items.push((span.start, Item::Definition(definition)));

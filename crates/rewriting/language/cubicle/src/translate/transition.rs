@@ -77,11 +77,8 @@ impl<'a> Translator<'a> {
         let conjuncts = build::distinct(&names).into_iter().chain(guard).chain(sums.facts);
         let guard = build::and(conjuncts).map(within_limit).transpose()?;
         let domain = names.last().map(|last| Sort::PROC.translated(last.span));
-        let parameters = domain
-            .map(|domain| Parameters { names, domain, is_optional: false })
-            .into_iter()
-            .chain(sums.parameters)
-            .collect();
+        let parameters =
+            domain.map(|domain| Parameters { names, domain }).into_iter().chain(sums.parameters).collect();
         let block = (!statements.is_empty()).then_some(Block { statements, span: *span });
         Ok(Behavior { parameters, guard, block })
     }

@@ -234,6 +234,7 @@ impl<'a> Rewriter<'a> {
             }
 
             ExprKind::Not(inner) => return bounded(not(copy(inner)?)),
+            ExprKind::Present(flag) => ExprKind::Present(Box::new(copy(flag)?)),
             ExprKind::And(operands) => ExprKind::And(operands.iter().map(copy).try_collect()?),
             ExprKind::Or(operands) => ExprKind::Or(operands.iter().map(copy).try_collect()?),
             ExprKind::Related(relation, operands) => {
@@ -242,6 +243,8 @@ impl<'a> Rewriter<'a> {
             ExprKind::Arithmetic(operator, sides) => {
                 ExprKind::Arithmetic(*operator, Box::new([copy(&sides[0])?, copy(&sides[1])?]))
             }
+            ExprKind::Value(number) => ExprKind::Value(Box::new(copy(number)?)),
+            ExprKind::Numbered(integer) => ExprKind::Numbered(Box::new(copy(integer)?)),
             ExprKind::Member(both) => ExprKind::Member(Box::new([copy(&both[0])?, copy(&both[1])?])),
             ExprKind::If(parts) => {
                 ExprKind::If(Box::new([copy(&parts[0])?, copy(&parts[1])?, copy(&parts[2])?]))

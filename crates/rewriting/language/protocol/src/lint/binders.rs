@@ -45,7 +45,7 @@ pub(crate) fn swallowed(
 /// Whether `expression` may depend on one of the `bound` names. With `other`, it need not mention them.
 fn depends_on(expression: &Expression, bound: &[&Ident]) -> bool {
     match &expression.kind {
-        Kind::Quantified(_, binder, _) | Kind::Cardinality(binder, _) | Kind::Filter(binder, _)
+        Kind::Quantified(_, binder, _) | Kind::Aggregate(_, binder, _) | Kind::Filter(binder, _)
             if binder.groups().any(|group| group.is_other) =>
         {
             true

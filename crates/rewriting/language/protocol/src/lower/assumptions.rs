@@ -17,7 +17,7 @@ use super::expression::{Lowering, Scope, too_large};
 use super::items;
 use crate::codes;
 use crate::model::{
-    Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId, build,
+    Arithmetic, Domain, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId, build,
 };
 
 /// The maximum number of parameters and component types together.
@@ -73,7 +73,9 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
             rows.add(&condition, &mut assumptions)?;
             conditions.push(condition);
             let name = &protocol.variables[parameter].name;
-            limits.push(format!("{name} <= 1 + the bound of {}", protocol.architecture.types[ty].name));
+            let factor = if protocol.is_signed(&Domain::Component(ty).into()) { "twice " } else { "" };
+            limits
+                .push(format!("{name} <= 1 + {factor}the bound of {}", protocol.architecture.types[ty].name));
         }
     }
 
@@ -279,7 +281,7 @@ impl Rows<'_> {
                     Arithmetic::Subtract => left.combined(1, &right, -1),
                     Arithmetic::Multiply if left.is_constant() => left.combined(0, &right, left.constant),
                     Arithmetic::Multiply if right.is_constant() => left.combined(right.constant, &right, 0),
-                    Arithmetic::Multiply | Arithmetic::Modulo => None,
+                    Arithmetic::Multiply | Arithmetic::Divide | Arithmetic::Modulo => None,
                 }
             }
             _ => None,
@@ -329,9 +331,10 @@ impl Rows<'_> {
     }
 
     fn unbounded(&self, name: &str, span: Span) -> Diagnostic {
-        let ty = self.protocol.architecture.types.as_slice().last().map_or("Node", |ty| &ty.name);
+        let system = self.protocol.architecture.without_bounds();
+        let limit = system.types.as_slice().last().map_or("100".to_owned(), |ty| format!("#{}", ty.name));
         let message = format!("the assumptions do not bound the parameter `{name}`");
         Diagnostic::new(&codes::UNBOUNDED_PARAMETER, message, span, "")
-            .help(format!("add a bound such as `assume {name} <= #{ty};`"))
+            .help(format!("add a bound such as `assume {name} <= {limit};`"))
     }
 }

@@ -13,7 +13,7 @@ use super::sets::Set;
 use super::types::{check_finite, resolve, unbounded_range};
 use super::value::Value;
 use crate::model::notation::DataType;
-use crate::model::{Expr, ExprKind, Local, Quantifier};
+use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier};
 use crate::{codes, lint};
 
 /// The values of a type over which a binder ranges.
@@ -151,7 +151,9 @@ impl Scope<'_> {
     fn skipped(&self, ty: &DataType) -> Vec<&Binding> {
         let is_reference =
             |declared: &DataType| ty.component().is_some() && declared.component() == ty.component();
-        self.outer_names().filter(|outer| outer.declared == *ty || is_reference(&outer.declared)).collect()
+        self.outer_names()
+            .filter(|outer| outer.declared.content() == ty || is_reference(&outer.declared))
+            .collect()
     }
 
     /// Rejects `other` if an outer name is a record with a field of type `ty`, which it may or may not be meant to skip.
@@ -160,7 +162,7 @@ impl Scope<'_> {
         for outer in self.outer_names() {
             for (path, leaf) in outer.declared.leaves() {
                 let is_alike = leaf == ty || ty.component().is_some() && leaf.component() == ty.component();
-                if is_alike && !path.is_empty() {
+                if is_alike && !path.is_empty() && !path.ends_with(FLAG) {
                     fields.push(format!("{}{path}", outer.name.text));
                 }
             }

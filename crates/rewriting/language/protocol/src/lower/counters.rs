@@ -18,8 +18,8 @@ use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statemen
 /// Returns `C` if the variables have the type `0..#C`.
 pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
     let data::Type::Range(bounds) = &variables.domain else { return Ok(None) };
-    let (Kind::Number(0), Kind::Count(CountTerm { component: None, state: name, .. }), false) =
-        (&bounds[0].kind, &bounds[1].kind, variables.is_optional)
+    let (Kind::Number(0), Kind::Count(CountTerm { component: None, state: name, .. })) =
+        (&bounds[0].kind, &bounds[1].kind)
     else {
         return Ok(None);
     };
@@ -41,7 +41,7 @@ pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Opti
 pub(super) fn check_fixed(bound: &Expression) -> Lowering<()> {
     if matches!(bound.kind, Kind::Count(_)) {
         let error = Diagnostic::new(&codes::MISPLACED, "this range cannot depend on a size", bound.span, "");
-        return Err(error.help("only a counter can, and it is declared exactly as in `var n: 0..#Proc = 0;`"));
+        return Err(error.help("use `nat`, which can be compared with a size; only a variable can have a type such as `0..#Proc`"));
     }
     bound.operands().into_iter().try_for_each(check_fixed)
 }

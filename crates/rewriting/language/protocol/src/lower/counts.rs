@@ -1,4 +1,4 @@
-//! Lowers `count(…)`, and `#` before a state, a component type or a set.
+//! Lowers `count(…)`, `sum(…)`, and `#` before a state, a component type or a set.
 
 use itertools::Itertools;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
@@ -15,10 +15,12 @@ use super::value::Value;
 use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Quantifier, Type};
+use crate::model::{
+    Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Quantifier, Type, UNBOUNDED, build,
+};
 
 /// Returns the number of combinations of values of `locals` that satisfy `condition`.
-fn sum(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
+fn count_of(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
     let combinations = locals.iter().filter_map(|local| value_count(&local.ty)).fold(1, u64::saturating_mul);
     if combinations > MAX_COUNT as u64 {
         return Err(too_large("this count ranges over too many values", span));
@@ -32,7 +34,18 @@ fn sum(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
     }))
 }
 
-/// Returns the condition that a sum is positive.
+/// Returns the sum of a number over all values of `local`.
+pub(super) fn sum_of(local: Local, summand: Expr, span: Span) -> Expr {
+    let terms =
+        value_count(&local.ty).map_or([0, UNBOUNDED], |count| [count.min(UNBOUNDED as u64) as i64; 2]);
+    let ty = match summand.ty.ends() {
+        Some(ends) => Type::of_results(Arithmetic::Multiply, terms, ends),
+        None => summand.ty.clone(),
+    };
+    Expr { kind: ExprKind::Sum(local, Box::new(summand)), ty, span }
+}
+
+/// Returns the condition that a count is positive.
 fn is_positive(sum: Expr) -> Expr {
     match sum.kind {
         ExprKind::Sum(local, body) => {
@@ -45,7 +58,7 @@ fn is_positive(sum: Expr) -> Expr {
 /// Builds a comparison. One that only tests whether a count is zero becomes a quantifier, which all provers support.
 pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
-    let (ExprKind::Sum(..), &ExprKind::Constant(bound)) = (&left.kind, &right.kind) else {
+    let (true, &ExprKind::Constant(bound)) = (left.is_count(), &right.kind) else {
         return Expr::compare(left, comparison, right, span);
     };
     match (comparison, bound) {
@@ -98,7 +111,30 @@ impl Scope<'_> {
         let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a count")?.into_iter().unzip();
         let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
         self.bindings.truncate(count);
-        sum(locals, Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span), span)
+        count_of(
+            locals,
+            Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span),
+            span,
+        )
+    }
+
+    /// Lowers `sum(j in T: e)`.
+    pub(super) fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
+        let count = self.bindings.len();
+        let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a sum")?.into_iter().unzip();
+        let mut summand = self.nested(locals.len() + 1, span, |scope| scope.value(written))?;
+        self.bindings.truncate(count);
+        self.check_number(&summand, written.span)?;
+
+        // A value that the binder skips contributes 0.
+        let filters = filters.into_iter().flatten().collect_vec();
+        if !filters.is_empty() {
+            let zero = self.adapted(build::integer(0), &summand.ty);
+            let Some(ty) = summand.ty.join(&zero.ty) else { unreachable!("0 fits every type of numbers") };
+            let kind = ExprKind::If(Box::new([Expr::all(filters, span), summand, zero]));
+            summand = Expr { kind, ty, span: written.span };
+        }
+        Ok(locals.into_iter().rfold(summand, |summand, local| sum_of(local, summand, span)))
     }
 
     /// Lowers the size of a set, or the length of a sequence.
@@ -122,7 +158,7 @@ impl Scope<'_> {
         let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
         let (candidate, locals) = self.candidate(member, span)?;
         let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
-        sum(locals, is_member, span)
+        count_of(locals, is_member, span)
     }
 
     fn classify(&self, term: &CountTerm) -> Lowering<Counted> {
@@ -158,6 +194,7 @@ impl Scope<'_> {
             (None, None) if !is_state && names.fields.contains_key(&first.text) => {
                 return Err(self.unknown(first));
             }
+            _ if !is_state && let Err(error) = names.check_valid(&first.text) => return Err(error),
             _ => Counted::State,
         })
     }
@@ -208,7 +245,7 @@ impl Scope<'_> {
         let ty = &protocol.variables[states.variable].ty;
         let place = self.place(states.variable, Some(Box::new(Expr::local(&local, span))), span);
         let current = Expr::read(place, ty.clone());
-        sum(
+        count_of(
             vec![local],
             Expr::compare(
                 current,

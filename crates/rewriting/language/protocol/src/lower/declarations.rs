@@ -13,18 +13,18 @@ use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::architecture::states;
 use super::expression::Lowering;
+use super::optional::with_unused;
 use super::passive::Extension;
-use super::sequences::unused_value;
-use super::types::{check_elements, nat, resolve, resolve_index, resolve_optional, resolve_record};
+use super::types::{check_elements, nat, resolve, resolve_index, resolve_record};
 use super::{BUILT_IN, FAULT, did_you_mean, items};
 use crate::codes;
 use crate::model::names::{Global, NamedCondition, Names};
 use crate::model::notation::{DataType, Elements, Part};
-use crate::model::{Domain, Initial, MAX_COUNT, NONE, Protocol, Sort, States, Type, Variable, VariableId};
+use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
 use crate::numbers::Numbers;
 
 /// The built-in names that are conditions, and so cannot name a property.
@@ -72,8 +72,8 @@ pub(super) fn declare(
     declarer.links(model);
     declarer.types(model);
 
-    // The variables need valid types.
-    if !declarer.report.iter().any(Diagnostic::is_error) {
+    // The variables need unambiguous types.
+    if are_usable(declarer.protocol, declarer.report) {
         for name in items!(model, Parameters).flat_map(|parameters| &parameters.names) {
             let id = declarer.add(name, None, &[], DataType::Scalar(Type::range(0, MAX_COUNT)));
             declarer.protocol.parameters.variables.push(id);
@@ -87,6 +87,12 @@ pub(super) fn declare(
     declarer.check_type_names(model);
     declarer.properties(model);
     protocol
+}
+
+/// Whether each error so far affects only the uses of one name.
+pub(super) fn are_usable(protocol: &Protocol, report: &[Diagnostic]) -> bool {
+    let isolated: FxHashSet<_> = protocol.names.invalid.values().map(Diagnostic::span).collect();
+    report.iter().all(|diagnostic| !diagnostic.is_error() || isolated.contains(&diagnostic.span()))
 }
 
 struct Declarer<'a> {
@@ -258,15 +264,24 @@ impl Declarer<'_> {
         for data::TypeDefinition { name, body, .. } in order.into_iter().map(|position| definitions[position])
         {
             let ty = match body {
-                TypeBody::Alias(alias) => resolve(self.protocol, alias)?,
-                TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span)?,
-                TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => {
+                TypeBody::Alias(alias) => resolve(self.protocol, alias),
+                TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span),
+                TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => {
                     unreachable!("a sort is not derived")
                 }
             };
-            self.protocol.names.types.insert(name.text.clone(), ty);
+            match ty {
+                Ok(ty) => drop(self.protocol.names.types.insert(name.text.clone(), ty)),
+                Err(error) => self.reject(name, error),
+            }
         }
         Ok(())
+    }
+
+    /// Reports the error in the declaration of `name`.
+    fn reject(&mut self, name: &Ident, error: Diagnostic) {
+        self.protocol.names.invalid.insert(name.text.clone(), error.clone());
+        self.report.push(error);
     }
 
     fn component(&mut self, owner: TypeId, component: &Component) {
@@ -292,7 +307,7 @@ impl Declarer<'_> {
         };
         let ty = match bound {
             Some(_) => Ok(DataType::Scalar(Type::range(0, MAX_COUNT))),
-            None => resolve_optional(self.protocol, &variables.domain, variables.is_optional),
+            None => resolve(self.protocol, &variables.domain),
         };
 
         for declared in &variables.declared {
@@ -303,7 +318,7 @@ impl Declarer<'_> {
                     let id = self.add(&declared.name, owner, &indices, ty);
                     self.protocol.counters.bounds.extend(bound.map(|bound| (id, bound)));
                 }
-                (Err(error), _) | (_, Err(error)) => self.report.push(error),
+                (Err(error), _) | (_, Err(error)) => self.reject(&declared.name, error),
             }
         }
     }
@@ -322,8 +337,12 @@ impl Declarer<'_> {
 
         // A set is a Boolean array, with one further index for each field of its members.
         let first = VariableId::new(self.protocol.variables.len());
+        self.note_optionals(&declared);
         for (path, leaf) in declared.leaves() {
+            let is_content =
+                self.protocol.enclosing_flag(VariableId::new(self.protocol.variables.len())).is_some();
             let (ty, member) = match leaf {
+                DataType::Scalar(ty) if is_content => (with_unused(self.protocol, ty), None),
                 DataType::Scalar(ty) => (ty.clone(), None),
                 DataType::Set(member) => (Type::BOOL, member.as_deref()),
                 DataType::Sequence(_) => (
@@ -331,7 +350,7 @@ impl Declarer<'_> {
                         .unwrap_or_else(|_| unreachable!("the type has been resolved")),
                     None,
                 ),
-                DataType::Record(_) => unreachable!("a leaf is not a record"),
+                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
             };
 
             let variable = Variable {
@@ -378,19 +397,26 @@ impl Declarer<'_> {
         first
     }
 
+    /// Records the optional parts of `ty`, whose variables are declared next.
+    fn note_optionals(&mut self, ty: &DataType) {
+        for (position, optional) in ty.optionals() {
+            let flag = VariableId::new(self.protocol.variables.len() + position);
+            self.protocol.names.notation.optionals.insert(flag, optional.clone());
+        }
+    }
+
     /// Declares the arrays for the elements of the sequence whose length is the variable `id`.
     fn add_cells(&mut self, id: VariableId, element: &DataType) {
         let length = self.protocol.variables[id].clone();
+        self.note_optionals(element);
+
         let mut cells = Vec::new();
         for ((path, _), ty) in element.leaves().into_iter().zip_eq(element.scalars()) {
-            let unused = unused_value(self.protocol, ty);
-            let is_optional = unused == NONE && !matches!(ty.domain, Domain::Range { .. });
-            let is_natural = self.protocol.natural(ty).is_some();
             cells.push(self.protocol.variables.push(Variable {
                 name: format!("{}[]{path}", length.name),
                 indices: length.indices.iter().chain([&length.ty]).cloned().collect(),
-                ty: Type { is_optional, ..ty.clone() },
-                initial: if is_natural { Initial::Number(0) } else { Initial::OneOf(vec![unused]) },
+                ty: with_unused(self.protocol, ty),
+                initial: unused_initial(self.protocol, ty),
                 ..length
             }));
         }
@@ -436,6 +462,14 @@ impl Declarer<'_> {
     }
 }
 
+/// Returns the initial value of a variable of type `ty` that starts unused.
+pub(super) fn unused_initial(protocol: &Protocol, ty: &Type) -> Initial {
+    match protocol.unused_value(ty) {
+        0 if protocol.is_passive(ty) => Initial::Number(0),
+        value => Initial::OneOf(vec![value]),
+    }
+}
+
 /// Looks up a variable of a component type.
 pub(super) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<VariableId> {
     let named = protocol.names.fields.get(name)?;
@@ -466,15 +500,20 @@ pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnosti
 /// Returns the types that are written in the definition of a type.
 pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
     match body {
-        TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Vec::new(),
+        TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => Vec::new(),
         TypeBody::Alias(alias) => vec![alias],
         TypeBody::Record(groups) => groups.iter().map(|fields| &fields.domain).collect(),
     }
 }
 
-/// Returns a written type without any `set of` or `seq of`.
+/// Returns a written type without any `set of`, `seq of` or `?`.
 pub(super) fn innermost(ty: &data::Type) -> &data::Type {
-    if let data::Type::Set(member) | data::Type::Sequence(member) = ty { innermost(member) } else { ty }
+    match ty {
+        data::Type::Set(inner) | data::Type::Sequence(inner) | data::Type::Optional(inner) => {
+            innermost(inner)
+        }
+        _ => ty,
+    }
 }
 
 /// Returns the types that are written in a declaration of variables.

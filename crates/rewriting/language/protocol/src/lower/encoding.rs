@@ -5,25 +5,26 @@
 //! the faults of the ideal one. A step whose result would not fit is *cut*: its encoded guard is false,
 //! unless its block has one of the `faults` of the ideal block.
 //!
-//! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
-//! the help of `facts` and `numerals`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
+//! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes differences, with
+//! the help of `facts` and `numerals`, and `integers` all other arithmetic.
+//! `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
 //! `unobserved` encodes them again, without the variables that cannot affect a property.
+//! `bounds` collects the constants from which the bounds of instances are chosen.
 
 mod beyond;
+mod bounds;
 pub(super) mod confinement;
 mod facts;
 mod faults;
+mod integers;
 mod numbers;
 mod numerals;
 mod steps;
 mod unobserved;
 
-use std::sync::Arc;
-
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_rules::component::TypeId;
 
 use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use super::value::Measure;
@@ -36,12 +37,6 @@ use facts::Facts;
 /// The maximum number of subexpressions that the encoding of one item may visit or create.
 const MAX_WORK: usize = 1_000_000;
 
-/// The greatest constant that raises a default bound. Beyond it, an instance would be too large to search or draw.
-const MAX_CONSTANT: usize = 255;
-
-/// The greatest number of elements that raised default bounds may give the numeric indices of one variable.
-const MAX_ELEMENTS: usize = 4_096;
-
 /// Encodes the steps, the conditions and the properties of `protocol`.
 pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     if !protocol.has_passive_types() {
@@ -49,7 +44,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     }
 
     numerals::declare(protocol);
-    note_constants(protocol);
+    bounds::survey(protocol);
 
     // The steps come first, because `deadlock` depends on them.
     steps::encode(protocol, &[])?;
@@ -98,69 +93,13 @@ pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering
     Ok(())
 }
 
-/// Records, for each type of natural numbers, the greatest numeral or compared constant of the ideal `protocol`.
-fn note_constants(protocol: &mut Protocol) {
-    let mut bounded = protocol.architecture.bounded.clone();
-    let limits = bounded.iter().map(|numbers| constant_limit(protocol, numbers.ty)).collect_vec();
-    let mut note = |part: &Expr| {
-        let ExprKind::Compare(_, sides) = &part.kind else { return };
-        for (numbers, limit) in bounded.iter_mut().zip_eq(&limits).filter(|(numbers, _)| numbers.is_natural) {
-            if sides.iter().any(|side| side.ty.component() == Some(numbers.ty)) {
-                let constants = sides.iter().map(greatest_offset).filter(|constant| constant <= limit);
-                numbers.greatest_constant = constants.fold(numbers.greatest_constant, usize::max);
-            }
-        }
-    };
-
-    protocol.visit(&mut note);
-    for property in &protocol.properties {
-        property.error.visit(&mut note);
-    }
-    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
-        side.visit(&mut note);
-    }
-
-    for (numbers, limit) in bounded.iter_mut().zip_eq(limits) {
-        let numerals = protocol.passive.numerals.keys().filter(|numeral| numeral.ty == numbers.ty);
-        let values = numerals.map(|numeral| numeral.value as usize).filter(|value| *value <= limit);
-        numbers.greatest_constant = values.fold(numbers.greatest_constant, usize::max);
-    }
-    Arc::make_mut(&mut protocol.architecture).bounded = bounded;
-}
-
-/// Returns the greatest constant that may raise the default bound of `numbers`.
-fn constant_limit(protocol: &Protocol, numbers: TypeId) -> usize {
-    // Indices of other types of numbers count too, because their bounds may be raised as well.
-    let mut dimensions = 0;
-    for variable in protocol.variables.iter() {
-        if variable.indices.iter().any(|index| index.component() == Some(numbers)) {
-            let numeric = variable.indices.iter().filter(|index| protocol.natural(index).is_some());
-            dimensions = dimensions.max(numeric.count() as u32);
-        }
-    }
-
-    // The values range from 0 to the successor of the constant.
-    let is_small = |constant: &usize| (constant + 2).saturating_pow(dimensions) <= MAX_ELEMENTS;
-    (0..=MAX_CONSTANT).rfind(is_small).unwrap_or(0)
-}
-
-/// Returns an upper bound on the magnitude of the constant part of an ideal number.
-fn greatest_offset(number: &Expr) -> usize {
-    match &number.kind {
-        ExprKind::Constant(value) => usize::try_from(value.unsigned_abs()).unwrap_or(usize::MAX),
-        ExprKind::Arithmetic(_, both) => greatest_offset(&both[0]).saturating_add(greatest_offset(&both[1])),
-        ExprKind::If(parts) => greatest_offset(&parts[1]).max(greatest_offset(&parts[2])),
-        _ => 0,
-    }
-}
-
 /// Returns the conditions that a used cell is `none`, for the fields of elements that are not declared optional.
 fn empty_cells(protocol: &Protocol) -> Vec<Expr> {
     let mut errors = Vec::new();
     for (&length, elements) in &protocol.names.notation.sequences {
         for (&cell, declared) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
             let variable = &protocol.variables[cell];
-            if variable.ty == *declared {
+            if variable.ty == *declared || protocol.enclosing_flag(cell).is_some() {
                 continue;
             }
 
@@ -245,10 +184,12 @@ impl<'a> Encoder<'a> {
         encoded
     }
 
-    /// Encodes an expression. A natural number must not [exceed](Encoder::exceeds) the bound.
+    /// Encodes an expression. An unbounded number must not [exceed](Encoder::exceeds) the bound.
     fn expression(&mut self, ideal: &Expr) -> Lowering<Expr> {
         let encoded = match &ideal.kind {
-            _ if self.protocol.natural(&ideal.ty).is_some() => self.number(ideal)?,
+            _ if self.protocol.is_unbounded_number(&ideal.ty) => self.number(ideal)?,
+            ExprKind::Value(number) => self.integer(number)?,
+            ExprKind::Numbered(_) => unreachable!("no ideal expression has this form"),
             ExprKind::Read(place) => self.read(place)?,
             ExprKind::Not(inner) => build::not(self.expression(inner)?),
             ExprKind::And(operands) => self.junction(true, operands)?,
@@ -258,6 +199,9 @@ impl<'a> Encoder<'a> {
             }
             ExprKind::Compare(..) if facts::compares_numbers(self.protocol, ideal) => {
                 self.comparison(ideal)?
+            }
+            ExprKind::Compare(_, sides) if self.protocol.is_signed(&sides[0].ty) => {
+                self.operands(ideal, Self::integer)?
             }
             ExprKind::Deadlock => self.deadlock(ideal)?,
 
@@ -279,29 +223,30 @@ impl<'a> Encoder<'a> {
             | ExprKind::Sum(..)
             | ExprKind::Size(_)
             | ExprKind::Member(_)
+            | ExprKind::Present(_)
             | ExprKind::Related(..)
             | ExprKind::Count(_)
-            | ExprKind::Formula(_) => self.operands(ideal)?,
+            | ExprKind::Formula(_) => self.operands(ideal, Self::expression)?,
         };
         Ok(Expr { span: ideal.span, ..encoded })
     }
 
-    /// Encodes the operands of an expression, and keeps its form.
-    fn operands(&mut self, ideal: &Expr) -> Lowering<Expr> {
+    /// Applies `encode` to the operands of an expression, and keeps its form and its type.
+    fn operands(&mut self, ideal: &Expr, encode: Encode<'a>) -> Lowering<Expr> {
         self.charge(ideal)?;
         if let Some(local) = ideal.kind.bound_name()
             && self.facts.mention(local.id)
         {
             // The facts are about an outer name that this one hides.
             let outer = std::mem::replace(&mut self.facts, Facts::new(self.protocol));
-            let encoded = self.operands(ideal);
+            let encoded = self.operands(ideal, encode);
             self.facts = outer;
             return encoded;
         }
 
         let mut encoded = ideal.clone();
         for operand in encoded.operands_mut() {
-            *operand = self.expression(operand)?;
+            *operand = encode(self, operand)?;
         }
         Ok(encoded)
     }
@@ -354,9 +299,10 @@ impl<'a> Encoder<'a> {
         let encoded = match &ideal.kind {
             ExprKind::Constant(_) => return Ok(build::truth(true)),
             ExprKind::If(parts) => return self.branch(parts, Self::evaluation),
-            ExprKind::Arithmetic(_, both) => {
+            ExprKind::Arithmetic(_, both) if !self.protocol.has_own_fault(ideal) => {
                 return Ok(build::all([self.evaluation(&both[0])?, self.evaluation(&both[1])?]));
             }
+            ExprKind::Arithmetic(..) | ExprKind::Sum(..) => self.integer(ideal)?,
             _ => self.expression(ideal)?,
         };
         if !self.can_fault(&encoded) {

@@ -6,7 +6,7 @@ use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::lower_formula;
 use paramcheck_rewriting_syntax::ast::ComponentFormula;
-use paramcheck_rewriting_syntax::ast::data::{self, Definition, Expression, Kind};
+use paramcheck_rewriting_syntax::ast::data::{self, Aggregate, Definition, Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -15,13 +15,15 @@ use super::counts::{count_hint, uncounted_state};
 use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sequences::FUNCTIONS;
-use super::types::resolve_optional;
+use super::types::resolve;
 use super::value::{Measure, Value};
 use super::{did_you_mean, history};
 use crate::codes;
 use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
-use crate::model::{Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, VariableId};
+use crate::model::{
+    CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, VariableId,
+};
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
 pub(super) const MAX_DEPTH: usize = 200;
@@ -45,7 +47,8 @@ fn foreign_function(name: &str) -> Option<&'static str> {
         "subseq" | "slice" => "there are no slices; write `take(s, n)` for a prefix, or `tail(s)`",
         "isprefix" => "write `s <= t` for a prefix",
         "concat" => "sequences cannot be concatenated; let each step append one element",
-        "sum" => "there are no sums over a set; write `count(j in T: …)`, or keep the total in a variable",
+        "sum" => "name the members, as in `sum(x in s: x)`",
+        "abs" => "write `max(x, -x)`",
         "head" | "last" | "tail" | "take" | "append" | "min" | "max" => {
             "the built-in functions are written in lowercase"
         }
@@ -99,9 +102,15 @@ pub(super) struct Scope<'a> {
     pub(super) assigned: Vec<VariableId>,
     /// The names that `let` has bound to a number that may be negative.
     pub(super) signed: Vec<LocalId>,
+    /// The number of parameters that the block needs, to choose the flags of optional values.
+    pub(super) choices: usize,
+    /// The unused parameters for that purpose.
+    pub(super) reserved: Vec<Local>,
     /// The name of the safety property that is being lowered.
     property: Option<String>,
     pub(super) warnings: Vec<Diagnostic>,
+    /// The errors in the current item besides the one that is returned.
+    pub(super) further_errors: Vec<Diagnostic>,
     /// The number of bindings that the innermost definition cannot see.
     hidden: usize,
     /// The definitions and properties that are being expanded, by the spans of their bodies.
@@ -121,8 +130,11 @@ impl<'a> Scope<'a> {
             bindings: Vec::new(),
             assigned: Vec::new(),
             signed: Vec::new(),
+            choices: 0,
+            reserved: Vec::new(),
             property: None,
             warnings: Vec::new(),
+            further_errors: Vec::new(),
             hidden: 0,
             expanding: Vec::new(),
             locals: 0,
@@ -156,6 +168,15 @@ impl<'a> Scope<'a> {
             value,
         });
         local
+    }
+
+    /// Prepares for lowering a step with this number of `parameters` again. Returns the further ones that its block needs.
+    pub(super) fn reserve_choices(&mut self, parameters: usize) -> Vec<Local> {
+        self.locals = parameters;
+        self.assigned.clear();
+        self.signed.clear();
+        self.reserved = (0..self.choices).map(|_| self.fresh(CHOICE.to_owned(), Type::BOOL)).collect();
+        self.reserved.clone()
     }
 
     /// Creates a local name, without bringing it into scope.
@@ -231,13 +252,18 @@ impl<'a> Scope<'a> {
 
     /// Lowers an expression that is neither a record nor a set.
     pub(super) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
+        let value = self.single(expression)?;
+        self.scalar(value, expression.span)
+    }
+
+    /// Like [`Scope::operand`], in a place where the name of a type cannot stand for a set.
+    pub(super) fn single(&mut self, expression: &Expression) -> Lowering<Value> {
         if let Kind::Name(name) = &expression.kind
             && self.type_named(name).is_some()
         {
             return Err(self.unknown(name));
         }
-        let value = self.operand(expression)?;
-        self.scalar(value, expression.span)
+        self.operand(expression)
     }
 
     /// Lowers an expression of any type.
@@ -271,7 +297,8 @@ impl<'a> Scope<'a> {
             Kind::Formula(formula) => self.component_formula(formula, span),
             Kind::Count(term) => self.count(term),
             Kind::Size(set) => self.set_size(set, span),
-            Kind::Cardinality(binder, body) => self.cardinality(binder, body, span),
+            Kind::Aggregate(Aggregate::Count, binder, body) => self.cardinality(binder, body, span),
+            Kind::Aggregate(Aggregate::Sum, binder, body) => self.summation(binder, body, span),
             Kind::In(operands) => self.membership(operands, span),
             _ => self.operation(expression),
         }
@@ -285,9 +312,14 @@ impl<'a> Scope<'a> {
         lower: impl FnOnce(&mut Self) -> Lowering<T>,
     ) -> Lowering<T> {
         self.charge(levels, levels, span)?;
+        let depth = self.depth;
+        let names = self.bindings.len();
         self.depth += levels;
         let lowered = lower(self);
-        self.depth -= levels;
+        self.depth = depth;
+        if lowered.is_err() {
+            self.bindings.truncate(names);
+        }
         lowered
     }
 
@@ -416,6 +448,10 @@ impl<'a> Scope<'a> {
     pub(super) fn unknown(&self, name: &Ident) -> Diagnostic {
         let protocol = self.protocol;
         let text = &name.text;
+        if let Err(error) = protocol.names.check_valid(text) {
+            return error;
+        }
+
         let fields = protocol
             .variables
             .iter()
@@ -561,15 +597,17 @@ impl<'a> Scope<'a> {
 
     /// Replaces a use of `definition` by its body.
     fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Value> {
+        self.protocol.names.check_valid(&definition.name.text)?;
         let parameters =
             definition.parameters.iter().flat_map(|group| group.names.iter().map(move |name| (name, group)));
         let name = Ident { text: definition.name.text.clone(), span };
         check_arity(&name, parameters.clone().count(), arguments.len(), span)?;
         let mut bindings = Vec::new();
         for ((name, group), argument) in parameters.zip(arguments) {
-            let declared = resolve_optional(self.protocol, &group.domain, group.is_optional)?;
+            let declared = resolve(self.protocol, &group.domain)?;
             // The body was checked for the declared type, so a narrower one must not make it invalid.
-            let value = self.typed(argument, &declared)?.widened(&declared);
+            let value = self.typed(argument, &declared)?;
+            let value = self.widened(value, &declared, argument.span)?;
             bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
         }
 
@@ -608,6 +646,7 @@ impl<'a> Scope<'a> {
         // The body is valid by itself, so the use is at fault. It may also be in another text.
         lowered.map_err(|error| match self.context {
             Context::Definition => error,
+            _ if self.protocol.names.is_of_declaration(&error) => error,
             _ => Diagnostic {
                 help: error.help,
                 ..Diagnostic::new(error.code, error.message, name.span, "in this definition")
@@ -622,9 +661,14 @@ impl<'a> Scope<'a> {
         visible.filter(|outer| outer.origin != Origin::Let)
     }
 
+    /// Whether the current position is in the item itself, and not in a definition that it uses.
+    pub(super) fn is_in_own_text(&self) -> bool {
+        self.expanding.len() == usize::from(self.context == Context::Definition)
+    }
+
     /// Reports the warnings of a lint, unless they are about a definition that is being used rather than checked.
     pub(super) fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
-        if self.expanding.len() == usize::from(self.context == Context::Definition) {
+        if self.is_in_own_text() {
             self.warnings.extend(warnings);
         }
     }

@@ -50,7 +50,7 @@ impl Scope<'_> {
 
         // The local name for an element of a sequence is its position, not its value.
         let ty = bound.value.ty();
-        if !matches!(bound.value.leaves(&ty)[0], Value::Scalar(first) if first.is_local(fields[0].id)) {
+        if !matches!(&bound.value.leaves(&ty)[0], Value::Scalar(first) if first.is_local(fields[0].id)) {
             let error = Diagnostic::new(
                 &codes::NO_SUCH_OPERATION,
                 "a sequence cannot be filtered",
@@ -113,11 +113,12 @@ impl Scope<'_> {
     /// Returns the condition that `subject` is in the type of `filter`, and satisfies its condition.
     pub(super) fn passes(&mut self, filter: &Filter, subject: &Value, span: Span) -> Lowering<Expr> {
         let protocol = self.protocol;
+        let subject = self.aligned(subject.clone(), &filter.ty, span)?;
         let mut values = FxHashMap::default();
         let mut witnesses = Vec::new();
         let mut conjuncts = Vec::new();
         for (field, leaf) in filter.fields.iter().zip_eq(subject.leaves(&filter.ty)) {
-            let mut value = self.scalar(leaf.clone(), span)?;
+            let mut value = self.scalar(leaf, span)?;
             if protocol.natural(&field.ty).is_some() {
                 let zero = Expr::constant(0, field.ty.clone(), span);
                 conjuncts.push(Expr::compare(self.copy(&value, span)?, Comparison::AtLeast, zero, span));

@@ -12,7 +12,7 @@ use paramcheck_text::source::Span;
 
 use super::declarations::check_unreserved;
 use super::expression::{Context, Lowering, Origin, Scope};
-use super::types::resolve_optional;
+use super::types::resolve;
 use crate::codes::BAD_HISTORY;
 use crate::condition::{Inexpressible, Rewriter, StepKind, Time};
 use crate::model::build::{all, any, equal, exists, forall, not, place, read, truth, value, values};
@@ -54,9 +54,9 @@ impl Scope<'_> {
     pub(super) fn bind_components(&mut self, definition: &Definition) -> Lowering<Vec<Local>> {
         let mut locals = Vec::new();
         for group in &definition.parameters {
-            let ty = resolve_optional(self.protocol, &group.domain, group.is_optional)?;
-            let is_component = matches!(&ty, DataType::Scalar(scalar) if scalar.component().is_some());
-            if !is_component || group.is_optional {
+            let ty = resolve(self.protocol, &group.domain)?;
+            let is_component = matches!(&ty, DataType::Scalar(scalar) if scalar.component().is_some() && !scalar.is_optional);
+            if !is_component {
                 return Err(invalid(
                     "the parameters of `longer` must be components",
                     group.domain.span(),

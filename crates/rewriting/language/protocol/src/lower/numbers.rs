@@ -1,23 +1,27 @@
-//! The typing of natural numbers.
+//! The typing of numbers.
 //!
-//! Until `encoding` has run, expressions are *ideal*: one whose type is a type of natural numbers denotes an integer of
-//! any size and sign, and a quantifier over a passive type ranges over infinitely many values. A literal has a range as
-//! its type, until it meets a natural number.
+//! Until `encoding` has run, expressions are *ideal*: one whose type is an unbounded type of numbers denotes an integer
+//! of any size and sign, and a quantifier over a passive type ranges over infinitely many values. A literal has a range
+//! as its type, until it meets such a number.
+//!
+//! Two forms change the type of an ideal number and keep its value. [`ExprKind::Value`] gives it a range, and `0 + e`
+//! gives a number `e` of a range the unbounded type of that 0. All other operands of a computation have one type.
 
 use paramcheck_base::comparison::Comparison;
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_syntax::ast::data::Expression;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
+use super::counts::uncounted_state;
 use super::expression::{Lowering, Scope};
+use super::optional::Optional;
 use super::sets::{Form, Set};
 use super::value::Value;
 use crate::codes;
 use crate::model::notation::{DataType, field_named};
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Type};
-
-/// The greatest initial value of a natural number, and the greatest offset of one that is stored or is an index.
-pub(super) const MAX_STORED: i64 = 64;
+use crate::model::passive::{INT, NAT};
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Initial, LocalId, Protocol, Type, UNBOUNDED};
 
 /// Returns `number + offset`.
 pub(super) fn plus(number: Expr, offset: i64) -> Expr {
@@ -41,53 +45,111 @@ pub(super) fn conditional(test: Expr, then: Expr, otherwise: Expr) -> Expr {
     Expr { ty: then.ty.clone(), span: then.span, kind: ExprKind::If(Box::new([test, then, otherwise])) }
 }
 
-/// Returns the diagnostic for an operation that natural numbers lack.
-pub(super) fn no_arithmetic(message: &str, span: Span) -> Diagnostic {
-    let help = "natural numbers allow `x + 1`, `x - 1` and `x - y <= 2`; for other arithmetic, use a range such as `0..7`";
-    Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help)
+/// Whether an ideal number is evidently not negative. The `signed` names are bound by `let` to one that may be.
+pub(super) fn is_nonnegative(protocol: &Protocol, number: &Expr, signed: &[LocalId]) -> bool {
+    let holds = |operand| is_nonnegative(protocol, operand, signed);
+    match &number.kind {
+        ExprKind::Constant(value) => *value >= 0,
+        _ if number.ty.ends().is_some_and(|[low, _]| low >= 0) => true,
+        ExprKind::Local(id) if signed.contains(id) => false,
+        ExprKind::Local(_) | ExprKind::Read(_) => protocol.natural(&number.ty).is_some(),
+        ExprKind::If(parts) => parts[1..].iter().all(holds),
+        ExprKind::Value(inner) | ExprKind::Sum(_, inner) => holds(inner),
+        ExprKind::Arithmetic(operator, both) => match operator {
+            Arithmetic::Add | Arithmetic::Multiply => both.iter().all(holds),
+            Arithmetic::Subtract => matches!(both[1].kind, ExprKind::Constant(..=0)) && holds(&both[0]),
+            Arithmetic::Divide => holds(&both[0]),
+            Arithmetic::Modulo => true,
+        },
+        _ => false,
+    }
 }
 
-/// Returns the diagnostic for `%` on a natural number.
-fn no_remainder(message: &str, span: Span) -> Diagnostic {
-    let help = "keep the remainder in a variable `var slot: 0..N - 1 = 0;`, and add `slot := (slot + 1) % N;` wherever the number is incremented";
-    Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help)
+/// Checks the initial value at `span` of a variable whose type `ty` is an unbounded type of numbers.
+pub(super) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: Span) -> Lowering<Initial> {
+    let (message, help) = if number < 0 && !protocol.is_signed(ty) {
+        (format!("`{}` has no negative values", protocol.type_name(ty)), "use `int`".to_owned())
+    } else if number.unsigned_abs() > MAX_BOUND as u64 {
+        let range = if number < 0 { format!("{number}..0") } else { format!("0..{number}") };
+        (
+            format!("this value is beyond the greatest bound, which is {MAX_BOUND}"),
+            format!("use a range such as `{range}`"),
+        )
+    } else {
+        return Ok(Initial::Number(number));
+    };
+    Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "").help(help))
+}
+
+/// Gives a range to an ideal number of an unbounded type.
+fn with_range(number: Expr) -> Expr {
+    Expr {
+        span: number.span,
+        kind: ExprKind::Value(Box::new(number)),
+        ty: Type::range(-UNBOUNDED, UNBOUNDED),
+    }
+}
+
+/// Gives the unbounded type `ty` to a number of a range.
+fn with_type(number: Expr, ty: &Type) -> Expr {
+    let span = number.span;
+    let kind = match number.kind {
+        ExprKind::Constant(constant) => ExprKind::Constant(constant),
+        ExprKind::If(parts) => {
+            let [test, then, otherwise] = *parts;
+            ExprKind::If(Box::new([test, with_type(then, ty), with_type(otherwise, ty)]))
+        }
+        _ => ExprKind::Arithmetic(Arithmetic::Add, Box::new([Expr::constant(0, ty.clone(), span), number])),
+    };
+    Expr { kind, ty: ty.clone(), span }
 }
 
 impl Scope<'_> {
-    /// Gives the type `ty` to an integer that consists of constants and parameters, if `ty` has natural numbers.
+    /// Whether `ty` is the built-in type of numbers with this name.
+    fn is_built_in(&self, ty: &Type, name: &str) -> bool {
+        self.protocol.is_unbounded_number(ty) && self.protocol.type_name(ty) == name
+    }
+
+    /// Gives the type `ty` to a number of a narrower type. A range is narrower than all unbounded types, and `nat`
+    /// than `int`. Any other value is returned as it is.
     pub(super) fn adapted(&self, value: Expr, ty: &Type) -> Expr {
-        if self.protocol.natural(ty).is_none() || !matches!(value.ty.domain, Domain::Range { .. }) {
-            return value;
+        if self.protocol.is_unbounded_number(ty) && value.ty.ends().is_some() {
+            with_type(value, ty)
+        } else if self.is_built_in(ty, INT) && self.is_built_in(&value.ty, NAT) {
+            with_type(with_range(value), ty)
+        } else {
+            value
         }
-        self.as_natural(&value, ty).unwrap_or(value)
     }
 
-    fn as_natural(&self, value: &Expr, ty: &Type) -> Option<Expr> {
-        let kind = match &value.kind {
-            ExprKind::Constant(constant) => ExprKind::Constant(*constant),
-            ExprKind::If(parts) => {
-                let [test, then, otherwise] = &**parts;
-                ExprKind::If(Box::new([
-                    test.clone(),
-                    self.as_natural(then, ty)?,
-                    self.as_natural(otherwise, ty)?,
-                ]))
-            }
-            _ if self.is_offset(value) => {
-                let zero = Expr::constant(0, ty.clone(), value.span);
-                ExprKind::Arithmetic(Arithmetic::Add, Box::new([zero, value.clone()]))
-            }
-            _ => return None,
-        };
-        Some(Expr { kind, ty: ty.clone(), span: value.span })
+    /// Like [`Scope::adapted`], but also makes a number of a wider type compatible with `ty`. It keeps its value, which
+    /// may be outside `ty`.
+    pub(super) fn converted(&self, value: Expr, ty: &Type) -> Expr {
+        if ty.ends().is_some() && self.protocol.is_unbounded_number(&value.ty) {
+            with_range(value)
+        } else if self.is_built_in(ty, NAT) && self.is_built_in(&value.ty, INT) {
+            with_type(with_range(value), ty)
+        } else {
+            self.adapted(value, ty)
+        }
     }
 
-    fn is_offset(&self, value: &Expr) -> bool {
-        match &value.kind {
-            ExprKind::Constant(_) => true,
-            ExprKind::Read(place) => self.protocol.parameters.variables.contains(&place.variable),
-            ExprKind::Arithmetic(_, operands) => operands.iter().all(|operand| self.is_offset(operand)),
-            _ => false,
+    /// Like [`Scope::adapted_value`], but applies [`Scope::converted`] to the parts that are single values.
+    pub(super) fn converted_value(&self, value: Value, ty: &DataType) -> Value {
+        match (self.adapted_value(value, ty), ty.content()) {
+            (Value::Optional(optional), _) => {
+                Optional { content: self.converted_value(optional.content, ty), ..*optional }.into()
+            }
+            (Value::Scalar(value), DataType::Scalar(ty)) => self.converted(*value, ty).into(),
+            (Value::Record(mut fields), DataType::Record(types)) => {
+                for (name, field) in &mut fields {
+                    if let Some(ty) = field_named(types, name) {
+                        *field = self.converted_value(field.clone(), ty);
+                    }
+                }
+                Value::Record(fields)
+            }
+            (value, _) => value,
         }
     }
 
@@ -96,6 +158,10 @@ impl Scope<'_> {
         match (value, ty) {
             (value, _) if !self.protocol.has_passive_types() => value,
             (Value::Scalar(value), DataType::Scalar(ty)) => self.adapted(*value, ty).into(),
+            (value, DataType::Optional(ty)) => self.adapted_value(value, ty),
+            (Value::Optional(optional), _) => {
+                Optional { content: self.adapted_value(optional.content, ty), ..*optional }.into()
+            }
             (Value::Record(mut fields), DataType::Record(types)) => {
                 for (name, field) in &mut fields {
                     if let Some(ty) = field_named(types, name) {
@@ -129,55 +195,76 @@ impl Scope<'_> {
         let values: Vec<_> = values.iter().map(|value| self.adapted_value(value.clone(), ty)).collect();
         let mut common = values.first()?.ty();
         for value in &values {
-            common = common.join(&value.ty())?;
+            common = self.protocol.with_flags(common.join(&value.ty())?);
         }
         Some((values, common))
     }
 
-    /// Builds an arithmetic operation of which some operand has the type `ty` of natural numbers.
-    pub(super) fn natural_arithmetic(
-        &self,
-        operator: Arithmetic,
-        operands: [Expr; 2],
-        ty: Type,
-        span: Span,
-    ) -> Lowering<Expr> {
-        if matches!(operator, Arithmetic::Multiply | Arithmetic::Modulo) {
-            let message =
-                format!("`{}` does not apply to `{}`", operator.symbol(), self.protocol.type_name(&ty));
-            return Err(if operator == Arithmetic::Modulo {
-                no_remainder(&message, span)
-            } else {
-                no_arithmetic(&message, span)
-            });
+    /// Checks that an operand of the computation at `span` is a number.
+    pub(super) fn check_number(&self, operand: &Expr, span: Span) -> Lowering<()> {
+        match operand.ty.domain {
+            Domain::Range { .. } => Ok(()),
+            _ if self.protocol.is_unbounded_number(&operand.ty) => Ok(()),
+            Domain::Sort(sort) => {
+                let name = &self.protocol.sorts[sort].name;
+                let message = format!("the type `{name}` has no arithmetic");
+                let help = format!("declare it as `type {name}: nat;`");
+                Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
+            }
+            _ if let Some(state) = self.state_name(operand) => {
+                Err(uncounted_state(state, "a number", operand.span))
+            }
+            _ => Err(self.mismatch(operand, &Type::range(0, 0)).help("arithmetic applies to numbers only")),
         }
-
-        let operands = operands.map(|operand| self.adapted(operand, &ty));
-        if let Some(other) = operands.iter().find(|operand| operand.ty != ty) {
-            return Err(self.mismatch(other, &ty));
-        }
-        Ok(Expr { kind: ExprKind::Arithmetic(operator, Box::new(operands)), ty, span })
     }
 
-    /// Returns the diagnostic for two kinds of numbers in one operation, if one of them is a natural number.
+    /// Builds a computation. Its type is the wider of those of its operands.
+    pub(super) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
+        operands.iter().try_for_each(|operand| self.check_number(operand, span))?;
+        let [left, right] = operands;
+        let left = self.adapted(left, &right.ty);
+        let right = self.adapted(right, &left.ty);
+
+        let (Some(first), Some(second)) = (left.ty.ends(), right.ty.ends()) else {
+            if left.ty != right.ty {
+                return Err(self.mismatch(&right, &left.ty));
+            }
+            return Ok(Expr {
+                ty: left.ty.clone(),
+                kind: ExprKind::Arithmetic(operator, Box::new([left, right])),
+                span,
+            });
+        };
+
+        // An operation on constants is a constant, as initial values require.
+        if let (&ExprKind::Constant(left), &ExprKind::Constant(right)) = (&left.kind, &right.kind)
+            && let Some(value) = operator.apply(left, right)
+            && value.unsigned_abs() < UNBOUNDED as u64
+        {
+            // An argument of a definition has its declared type, which the result must reflect.
+            let is_exact = first == [left; 2] && second == [right; 2];
+            let ty =
+                if is_exact { Type::range(value, value) } else { Type::of_results(operator, first, second) };
+            return Ok(Expr::constant(value, ty, span));
+        }
+        Ok(Expr::arithmetic(left, operator, right, span))
+    }
+
+    /// Returns the diagnostic for a number of one unbounded type where another is expected.
     pub(super) fn mixed_numbers(&self, found: &Expr, expected: &Type) -> Option<Diagnostic> {
         let protocol = self.protocol;
-        let mut orders = [[expected, &found.ty], [&found.ty, expected]].into_iter();
-        let [natural, other] = orders.find(|[first, _]| protocol.natural(first).is_some())?;
-        let name = format!("`{}`", protocol.type_name(other));
-        let (other, help) = match other.domain {
-            Domain::Range { high: crate::model::MAX_COUNT.., .. } => {
-                ("a count", "to count components, use a counter, as in `var n: 0..#Proc = 0;`")
-            }
-            Domain::Range { .. } => {
-                (&*name, "give both the same type; only a constant or a `param` fits either")
-            }
-            _ if protocol.natural(other).is_some() => {
-                (&*name, "give both the same type; lengths and positions have the type `nat`")
-            }
-            _ => return None,
-        };
-        let message = format!("`{}` cannot be combined with {other}", protocol.type_name(natural));
+        if !protocol.is_unbounded_number(expected) || !protocol.is_unbounded_number(&found.ty) {
+            return None;
+        }
+
+        let [first, second] = [expected, &found.ty].map(|ty| protocol.type_name(ty));
+        let message = format!("`{first}` cannot be combined with `{second}`");
+        let (declared, ty) =
+            if [NAT, INT].contains(&first.as_str()) { (second, &found.ty) } else { (first, expected) };
+        let base = if protocol.is_signed(ty) { INT } else { NAT };
+        let help = format!(
+            "give both the same type, or make `{declared}` an alias with `type {declared} = {base};`"
+        );
         Some(Diagnostic::new(&codes::WRONG_TYPE, message, found.span, "").help(help))
     }
 

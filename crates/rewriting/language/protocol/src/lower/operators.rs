@@ -1,6 +1,5 @@
 //! The typing rules of operators.
 
-use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
@@ -13,13 +12,12 @@ use paramcheck_text::source::Span;
 
 use super::counts::{compare_count, count_hint, uncounted_state};
 use super::did_you_mean;
-use super::expression::{Lowering, Scope, ambiguous, conjunction, too_large};
+use super::expression::{Lowering, Scope, ambiguous, conjunction};
+use super::optional::not_optional;
 use super::value::Value;
 use crate::codes;
+use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, NONE, Relation, Type};
-
-/// The maximum magnitude of an intermediate result. Adding two such numbers cannot overflow.
-const MAX_NUMBER: i64 = 1 << 61;
 
 impl Scope<'_> {
     /// Lowers an expression whose outermost operator needs no names.
@@ -27,20 +25,26 @@ impl Scope<'_> {
         let span = expression.span;
         let kind = match &expression.kind {
             Kind::Not(inner) => ExprKind::Not(Box::new(self.condition(inner)?)),
-            Kind::And(parts) => conjunction(parts.iter().map(|part| self.condition(part)).try_collect()?),
-            Kind::Or(parts) => ExprKind::Or(parts.iter().map(|part| self.condition(part)).try_collect()?),
+            Kind::And(parts) => conjunction(self.each(parts, Self::condition)?),
+            Kind::Or(parts) => ExprKind::Or(self.each(parts, Self::condition)?),
             Kind::Negative(inner) => {
                 let operands = [Expr::constant(0, Type::range(0, 0), span), self.value(inner)?];
                 return self.arithmetic(Arithmetic::Subtract, operands, span);
             }
             Kind::Binary(operator, operands) => match (operator, &**operands) {
                 (Operator::Implies, [left, right]) => {
-                    ExprKind::Or(vec![self.condition(left)?.negated(), self.condition(right)?])
+                    let premise = self.condition(left);
+                    let (premise, conclusion) =
+                        self.independently(premise, |scope| scope.condition(right))?;
+                    ExprKind::Or(vec![premise.negated(), conclusion])
                 }
                 (Operator::Iff, [left, right]) => ExprKind::Compare(
                     Comparison::Equal,
                     Box::new([self.condition(left)?, self.condition(right)?]),
                 ),
+                (Operator::Compare(comparison @ (Comparison::Equal | Comparison::NotEqual)), operands) => {
+                    self.equation(*comparison, operands, span)?.kind
+                }
                 (Operator::Compare(comparison), operands) => self.comparison(*comparison, operands, span)?,
                 (Operator::Related(relation), operands) => {
                     return self.tree_relation(relation, operands, span);
@@ -52,7 +56,7 @@ impl Scope<'_> {
         Ok(Expr::condition(kind, span))
     }
 
-    /// Lowers `+`, `-`, `*` or `%`, on numbers or on sets.
+    /// Lowers `+`, `-`, `*`, `/` or `%`, on numbers or on sets.
     pub(super) fn computation(
         &mut self,
         operator: Arithmetic,
@@ -71,15 +75,26 @@ impl Scope<'_> {
     /// Lowers an expression that can be compared with values of type `ty`.
     pub(super) fn compatible(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
         // An enumeration may have a value `none`. Next to a reference or a sort, the word keeps its meaning.
-        if expression.is_word("none") && (ty.component().is_some() || ty.sort().is_some()) {
+        if expression.is_word("none") && self.protocol.has_own_none(ty) {
             return Ok(Expr::constant(NONE, Domain::Empty.into(), expression.span));
         }
         let value = self.value(expression)?;
-        let value = self.adapted(value, ty);
+        self.conforming(value, ty)
+    }
+
+    /// Like [`Scope::compatible`], for an expression that has been lowered.
+    pub(super) fn conforming(&self, value: Expr, ty: &Type) -> Lowering<Expr> {
+        let value = self.converted(value, ty);
         self.check_compatible(&value, ty).map(|()| value)
     }
 
     fn check_compatible(&self, value: &Expr, ty: &Type) -> Lowering<()> {
+        for (none, other) in [(&value.ty, ty), (ty, &value.ty)] {
+            if none.domain == Domain::Empty && !self.protocol.has_own_none(other) {
+                return Err(not_optional(self.protocol, &DataType::Scalar(other.clone()), value.span));
+            }
+        }
+
         let is_disjoint = matches!(&value.ty.domain, Domain::Enumeration(values) if !values.iter().any(|value| ty.contains(*value)));
         if value.ty.join(ty).is_none() || is_disjoint { Err(self.mismatch(value, ty)) } else { Ok(()) }
     }
@@ -95,15 +110,8 @@ impl Scope<'_> {
         self.check_compatible(value, ty)?;
         let name = self.protocol.type_name(ty);
         match (&value.ty.domain, &ty.domain) {
-            (Domain::Empty, _) if self.protocol.natural(ty).is_some() => Err(self.mismatch(value, ty)),
             (Domain::Empty, _) if !ty.is_optional => {
-                let error = Diagnostic::new(
-                    &codes::NOT_OPTIONAL,
-                    format!("`none` is not a value of `{name}`"),
-                    value.span,
-                    "",
-                );
-                Err(error.help(format!("declare the variable with the type `{name}?`")))
+                Err(not_optional(self.protocol, &DataType::Scalar(ty.clone()), value.span))
             }
             (Domain::Range { low, high }, Domain::Range { low: from, high: to })
                 if high < from || to < low =>
@@ -173,9 +181,6 @@ impl Scope<'_> {
                     (Domain::Range { .. }, Domain::Enumeration(values)) if values.len() == 1 => {
                         "to count the components in a state, write `#` before it".to_owned()
                     }
-                    (Domain::Empty, _) => {
-                        "only references and opaque or ordered values can be `none`".to_owned()
-                    }
                     _ => format!("the expected type is `{name}`"),
                 };
                 (format!("expected {}, found {}", describe(expected), describe(&found.ty)), help)
@@ -184,6 +189,7 @@ impl Scope<'_> {
         Diagnostic::new(&codes::WRONG_TYPE, message, found.span, "").help(help)
     }
 
+    /// Lowers `<`, `<=`, `>` or `>=`.
     fn comparison(
         &mut self,
         comparison: Comparison,
@@ -196,19 +202,19 @@ impl Scope<'_> {
             [self.compatible(left, &right.ty)?, right]
         } else {
             let left = match self.operand(left)? {
-                Value::Scalar(left) => *left,
+                single if matches!(single.ty().content(), DataType::Scalar(_)) => {
+                    self.scalar(single, left.span)?
+                }
                 compound => {
                     return self
-                        .compound_comparison(&compound, comparison, right, span)
+                        .compound_comparison(compound, comparison, right, span)
                         .map(|result| result.kind);
                 }
             };
             self.comparable(left, right)?
         };
 
-        if !matches!(comparison, Comparison::Equal | Comparison::NotEqual) {
-            self.check_ordered(if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty }, span)?;
-        }
+        self.check_ordered(if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty }, span)?;
         Ok(compare_count(left, comparison, right, span).kind)
     }
 
@@ -216,14 +222,19 @@ impl Scope<'_> {
     pub(super) fn comparable(&mut self, left: Expr, written: &Expression) -> Lowering<[Expr; 2]> {
         if let (Some(state), Kind::Number(_)) = (self.state_name(&left), &written.kind) {
             return Err(uncounted_state(state, "a number", left.span));
-        } else if !matches!(left.ty.domain, Domain::Range { .. }) {
+        } else if written.is_word("none") {
             let right = self.compatible(written, &left.ty)?;
             return Ok([left, right]);
         }
 
         let right = self.value(written)?;
-        let left = self.adapted(left, &right.ty);
-        self.check_compatible(&right, &left.ty)?;
+        self.compared(left, right)
+    }
+
+    /// Like [`Scope::comparable`], for two expressions that have been lowered.
+    pub(super) fn compared(&self, left: Expr, right: Expr) -> Lowering<[Expr; 2]> {
+        let left = if left.ty.ends().is_some() { self.adapted(left, &right.ty) } else { left };
+        let right = self.conforming(right, &left.ty)?;
         Ok([left, right])
     }
 
@@ -231,7 +242,7 @@ impl Scope<'_> {
     pub(super) fn check_ordered(&self, ty: &Type, span: Span) -> Lowering<()> {
         let name = self.protocol.type_name(&Type { is_optional: false, ..ty.clone() });
         let help = match ty.domain {
-            _ if self.protocol.natural(ty).is_some() => None,
+            _ if self.protocol.is_unbounded_number(ty) => None,
             _ if self.protocol.is_passive(ty) => Some(format!("declare it as `type {name}: nat;`")),
             Domain::Range { .. } => None,
             Domain::Sort(sort) => (!self.protocol.sorts[sort].is_ordered)
@@ -255,25 +266,16 @@ impl Scope<'_> {
         }
     }
 
-    /// Lowers a comparison of records or sets.
+    /// Lowers an inclusion of sets, or a test for a prefix.
     fn compound_comparison(
         &mut self,
-        left: &Value,
+        left: Value,
         comparison: Comparison,
         right: &Expression,
         span: Span,
     ) -> Lowering<Expr> {
-        // The right side decides whether the literals on the left are natural numbers.
-        let is_literal = matches!(right.kind, Kind::Record(_) | Kind::Set(_));
-        let lowered = if is_literal { self.typed(right, &left.ty())? } else { self.operand(right)? };
-        let left = &self.adapted_value(left.clone(), &lowered.ty());
-        let lowered = self.adapted_value(lowered, &left.ty());
-        self.joined(&left.ty(), &lowered.ty(), right.span)?;
-
-        let right = lowered;
-        let help = match (left, comparison, &right) {
-            (_, Comparison::Equal, _) => return self.equal(left, &right, span),
-            (_, Comparison::NotEqual, _) => return self.equal(left, &right, span).map(Expr::negated),
+        let [left, right] = self.compound_sides(left, right)?;
+        let help = match (&left, comparison, &right) {
             (Value::Set(subset), Comparison::AtMost, Value::Set(superset))
             | (Value::Set(superset), Comparison::AtLeast, Value::Set(subset)) => {
                 return Ok(Expr::all(self.inclusion(subset, superset, span)?, span));
@@ -294,74 +296,6 @@ impl Scope<'_> {
             self.protocol.data_type_name(&left.ty())
         );
         Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
-    }
-
-    pub(super) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
-        if let Some(natural) = operands.iter().find(|operand| self.protocol.natural(&operand.ty).is_some()) {
-            let ty = natural.ty.clone();
-            return self.natural_arithmetic(operator, operands, ty, span);
-        }
-
-        let bounds = |operand: &Expr| match operand.ty.domain {
-            Domain::Range { low, high } => Ok([low, high]),
-            Domain::Sort(sort) => {
-                let message = format!("the type `{}` has no arithmetic", self.protocol.sorts[sort].name);
-                let help =
-                    "for a larger value of an ordered type, use a parameter `t` with the guard `t > x`";
-                Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
-            }
-            _ if let Some(state) = self.state_name(operand) => {
-                Err(uncounted_state(state, "a number", operand.span))
-            }
-            _ => Err(self
-                .mismatch(operand, &Type::range(0, i32::MAX.into()))
-                .help("arithmetic applies to ranges only")),
-        };
-        let left = bounds(&operands[0])?;
-        let right = bounds(&operands[1])?;
-
-        // The type of the result follows from the bounds of the operands.
-        let extremes = match (operator, &operands[1].kind) {
-            (Arithmetic::Modulo, ExprKind::Constant(divisor @ 1..)) => vec![Some(0), Some(divisor - 1)],
-            (Arithmetic::Modulo, _) => {
-                let message = "the divisor of `%` must be a positive constant";
-                return Err(Diagnostic::new(&errors::NOT_CONSTANT, message, operands[1].span, "")
-                    .help("use a number or a `const`"));
-            }
-            _ => left
-                .into_iter()
-                .cartesian_product(right)
-                .map(|(left, right)| operator.apply(left, right))
-                .collect(),
-        };
-        let extremes = extremes
-            .into_iter()
-            .map(|value| value.filter(|value| (-MAX_NUMBER..=MAX_NUMBER).contains(value)));
-        let Some((low, high)) =
-            extremes.collect::<Option<Vec<_>>>().and_then(|values| values.into_iter().minmax().into_option())
-        else {
-            return Err(too_large("the value of this expression can exceed 2^61", span));
-        };
-
-        // An operation on constants is a constant, as initial values and divisors require.
-        if let [ExprKind::Constant(left), ExprKind::Constant(right)] = [&operands[0].kind, &operands[1].kind]
-            && let Some(value) = operator.apply(*left, *right)
-        {
-            // An argument of a definition has its declared type, which the result must reflect.
-            let is_exact = operands
-                .iter()
-                .all(|operand| matches!(operand.ty.domain, Domain::Range { low, high } if low == high));
-            return Ok(Expr::constant(
-                value,
-                if is_exact { Type::range(value, value) } else { Type::range(low, high) },
-                span,
-            ));
-        }
-        Ok(Expr {
-            kind: ExprKind::Arithmetic(operator, Box::new(operands)),
-            ty: Type::range(low, high),
-            span,
-        })
     }
 
     fn tree_relation(

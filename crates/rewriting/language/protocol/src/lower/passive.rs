@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_rules::bounds::BoundedType;
+use paramcheck_rewriting_rules::bounds::{BoundedType, ValueKind};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::Lowered;
 use paramcheck_rewriting_rules::lower::lower_architecture;
@@ -24,7 +24,7 @@ use super::expression::{Lowering, too_large};
 use super::items;
 use super::places::declared_name;
 use crate::codes;
-use crate::model::passive::{NAT, Natural, PassiveType};
+use crate::model::passive::{INT, NAT, Natural, PassiveType};
 use crate::model::{Domain, Initial, Protocol, Type, Variable, VariableId};
 
 /// The maximum number of passive types.
@@ -38,24 +38,29 @@ pub(super) struct Extension<'a> {
 
 struct Declared {
     name: Ident,
-    is_natural: bool,
+    kind: ValueKind,
     /// The least number of values.
     least: usize,
 }
 
 impl<'a> Extension<'a> {
-    /// Finds the types of natural numbers, and the opaque types that occur in an index or in a member of a set.
+    /// Finds the unbounded types of numbers, and the opaque types that occur in an index or in a member of a set.
     pub(super) fn new(written: &'a Model) -> Lowering<Self> {
         let indices = index_names(written);
         let mut types = Vec::new();
         for data::TypeDefinition { name, body, .. } in items!(written, Type) {
-            let is_natural = *body == TypeBody::Natural;
-            if is_natural || *body == TypeBody::Opaque && indices.contains(name.text.as_str()) {
-                types.push(Declared { name: name.clone(), is_natural, least: 1 });
-            }
+            let kind = match body {
+                TypeBody::Natural => ValueKind::Natural,
+                TypeBody::Integer => ValueKind::Integer,
+                TypeBody::Opaque if indices.contains(name.text.as_str()) => ValueKind::Opaque,
+                _ => continue,
+            };
+            types.push(Declared { name: name.clone(), kind, least: 1 });
         }
-        if let Some(span) = use_of_nat(written) {
-            types.push(Declared { name: Ident { text: NAT.to_owned(), span }, is_natural: true, least: 1 });
+        for (name, kind) in [(NAT, ValueKind::Natural), (INT, ValueKind::Integer)] {
+            if let Some(span) = use_of(written, name) {
+                types.push(Declared { name: Ident { text: name.to_owned(), span }, kind, least: 1 });
+            }
         }
 
         if let Some(excess) = types.get(MAX_TYPES) {
@@ -103,7 +108,7 @@ impl<'a> Extension<'a> {
                 }
             }
 
-            let mut more = creating(&ty.name.text, 1);
+            let mut more = creating(&ty.name.text, ty.kind.count(1) - ty.kind.count(0));
             more.atoms.push(atom(&predicate, Vec::new()));
             model.items.push(rule(&predicate, vec![creating(&ty.name.text, ty.least), more]));
         }
@@ -148,12 +153,20 @@ impl<'a> Extension<'a> {
         lowered.diagnostics.retain(|diagnostic| diagnostic.is_error() || !is_generated(diagnostic.span()));
 
         let Some(system) = &mut lowered.system else { return lowered };
-        for (position, Declared { name, is_natural, .. }) in self.types.iter().enumerate() {
+        for (position, Declared { name, kind, .. }) in self.types.iter().enumerate() {
             let ty = TypeId::new(system.types.len() - self.types.len() + position);
             let predicate = PredicateId::new(system.predicates.len() - self.types.len() + position);
             assert_eq!(system.types[ty].name, name.text);
             assert!(system.predicates[predicate].name.starts_with(&name.text));
-            system.bounded.push(BoundedType { ty, predicate, is_natural: *is_natural, greatest_constant: 0 });
+            system.bounded.push(BoundedType {
+                ty,
+                predicate,
+                kind: *kind,
+                greatest_constant: 0,
+                scale: 0,
+                max_searched: 0,
+                is_length: false,
+            });
 
             // Values do not keep a system from being final. But a system that has nothing else can deadlock.
             system.types[ty].states.iter_mut().for_each(|state| state.is_final = self.has_components());
@@ -163,7 +176,7 @@ impl<'a> Extension<'a> {
 
     /// Adds the passive types to `protocol`, with the variables for their arithmetic.
     pub(super) fn declare(&self, protocol: &mut Protocol) {
-        for (Declared { name, .. }, &BoundedType { ty, is_natural, .. }) in
+        for (Declared { name, .. }, &BoundedType { ty, kind, .. }) in
             self.types.iter().zip_eq(&protocol.architecture.bounded)
         {
             let mut add = |text: &str, owner: Option<TypeId>, initial| {
@@ -177,12 +190,12 @@ impl<'a> Extension<'a> {
                     span: name.span,
                 })
             };
-            let natural = is_natural.then(|| Natural {
+            let natural = (kind == ValueKind::Natural).then(|| Natural {
                 zero: add(&format!("{}.zero", name.text), None, Initial::Number(0)),
                 up: add("up", Some(ty), Initial::Neighbor(1)),
                 down: add("down", Some(ty), Initial::Neighbor(-1)),
             });
-            protocol.passive.types.push(PassiveType { ty, natural });
+            protocol.passive.types.push(PassiveType { ty, kind, natural });
         }
     }
 
@@ -199,10 +212,9 @@ impl<'a> Extension<'a> {
                 continue;
             };
             protocol.passive.has_free_start |= initial == Initial::Any;
-            if let Initial::Number(number) = initial
-                && number >= self.types[position].least
-            {
-                self.types[position].least = number + 1;
+            if let Initial::Number(number) = initial {
+                let Declared { kind, least, .. } = &mut self.types[position];
+                *least = kind.count(number.unsigned_abs() as usize).max(*least);
             }
         }
 
@@ -256,22 +268,23 @@ fn written_types(model: &Model) -> Vec<&data::Type> {
     types
 }
 
-/// Returns the position of a declaration that needs the built-in type `nat`.
-fn use_of_nat(model: &Model) -> Option<Span> {
-    fn needs_nat(ty: &data::Type) -> bool {
+/// Returns the position of a declaration that needs the `built_in` type `nat` or `int`.
+fn use_of(model: &Model, built_in: &str) -> Option<Span> {
+    fn needs(ty: &data::Type, built_in: &str) -> bool {
         match ty {
-            data::Type::Named(name) => name.text == NAT,
-            data::Type::Set(member) => needs_nat(member),
-            _ => matches!(ty, data::Type::Sequence(_)),
+            data::Type::Named(name) => name.text == built_in,
+            data::Type::Set(member) | data::Type::Optional(member) => needs(member, built_in),
+            data::Type::Sequence(element) => built_in == NAT || needs(element, built_in),
+            _ => false,
         }
     }
 
-    if items!(model, Type).any(|declared| declared.name.text == NAT)
-        || items!(model, Component).any(|component| component.name.text == NAT)
+    if items!(model, Type).any(|declared| declared.name.text == built_in)
+        || items!(model, Component).any(|component| component.name.text == built_in)
     {
         return None;
     }
-    written_types(model).into_iter().find(|ty| needs_nat(ty)).map(data::Type::span)
+    written_types(model).into_iter().find(|ty| needs(ty, built_in)).map(data::Type::span)
 }
 
 /// Returns the names of the types that occur in an index or in a member of a set.

@@ -12,6 +12,7 @@ use super::counts::uncounted_state;
 use super::declarations::field;
 use super::did_you_mean;
 use super::expression::{Context, Lowering, PRIME_HELP, Scope};
+use super::optional::with_unused;
 use super::sequences::{self, Sequence, cell_place};
 use super::sets::{Form, Set, loops};
 use super::types::nat;
@@ -19,7 +20,7 @@ use super::value::{Measure, Value, record_field};
 use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{Expr, LocalId, Place, Protocol, Statement, Variable, VariableId};
+use crate::model::{Expr, Local, LocalId, Place, Protocol, Statement, Variable, VariableId};
 
 /// A variable, an array element or one of their fields. It is stored in consecutive variables, one for each leaf.
 #[derive(Clone)]
@@ -27,15 +28,27 @@ pub(super) struct Target<'a> {
     /// The place of the first leaf, with the declared indices only.
     pub(super) first: Place,
     pub(super) ty: &'a DataType,
+    /// The flags of the optional records around the target, outermost first. It exists only if they hold.
+    pub(super) flags: Vec<Expr>,
 }
 
 impl<'a> Target<'a> {
-    fn shifted(&self, leaves: usize, ty: &'a DataType) -> Target<'a> {
-        let variable = VariableId::new(self.first.variable.index() + leaves);
-        Target { first: Place { variable, ..self.first.clone() }, ty }
+    /// Creates a target that is not part of an optional record.
+    pub(super) fn new(first: Place, ty: &'a DataType) -> Self {
+        Target { first, ty, flags: Vec::new() }
     }
 
-    /// Returns the parts that are not records.
+    /// Returns the part after the flag, if the target has one.
+    pub(super) fn content(&self) -> Option<Target<'a>> {
+        if let DataType::Optional(content) = self.ty { Some(self.shifted(1, content)) } else { None }
+    }
+
+    fn shifted(&self, leaves: usize, ty: &'a DataType) -> Target<'a> {
+        let variable = VariableId::new(self.first.variable.index() + leaves);
+        Target { first: Place { variable, ..self.first.clone() }, ty, flags: self.flags.clone() }
+    }
+
+    /// Returns the scalars, flags, sets and sequences.
     pub(super) fn leaves(&self) -> Vec<Target<'a>> {
         self.ty
             .leaves()
@@ -85,12 +98,24 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Returns the place without indices, if `expression` names a whole array.
+    /// Returns the place without its last indices, if `expression` names a whole array or a row of one.
     pub(super) fn array(&mut self, expression: &Expression) -> Lowering<Option<Place>> {
         let protocol = self.protocol;
         let span = expression.span;
-        let is_array = |variable: &VariableId| protocol.dimensions(*variable) > 0;
-        let (variable, owner) = match &expression.kind {
+        let (base, indices) = match &expression.kind {
+            Kind::Parenthesized(inner) => return self.array(inner),
+            Kind::Index(base, indices) => (&**base, &indices[..]),
+            _ => (expression, &[][..]),
+        };
+
+        if let Kind::Name(name) | Kind::Field(_, name) = &base.kind
+            && self.binding(&name.text).is_none()
+        {
+            protocol.names.check_valid(&name.text)?;
+        }
+
+        let is_array = |variable: &VariableId| protocol.dimensions(*variable) > indices.len();
+        let (variable, owner) = match &base.kind {
             Kind::Name(name) if self.is_variable(&name.text) => self.unprefixed(name)?,
             Kind::Field(written, name)
                 if protocol
@@ -107,49 +132,82 @@ impl<'a> Scope<'a> {
             }
             _ => return Ok(None),
         };
+        if !is_array(&variable) {
+            return Ok(None);
+        }
 
-        let place = self.place(variable, owner, span);
+        let mut place = self.place(variable, owner, span);
         self.check_access(&place, protocol.dimensions(variable))?;
-        Ok(is_array(&variable).then_some(place))
+        for (index, ty) in indices.iter().zip(&protocol.variables[variable].indices) {
+            place.indices.push(self.assignable(index, ty)?);
+        }
+        Ok(Some(place))
+    }
+
+    /// Returns new names for the missing indices of two [arrays](Scope::array), and the elements that they select.
+    pub(super) fn corresponding_elements(
+        &mut self,
+        arrays: [Place; 2],
+    ) -> Lowering<(Vec<Local>, [Target<'a>; 2])> {
+        let protocol = self.protocol;
+        let span = arrays[1].span;
+        let [types, other_types] = arrays.each_ref().map(|array| {
+            &protocol.variables[array.variable].indices
+                [array.indices.len()..protocol.dimensions(array.variable)]
+        });
+        if types != other_types {
+            let error = Diagnostic::new(&codes::WRONG_TYPE, "these arrays have different indices", span, "");
+            let help = "go through the elements, as in `for j in T { a[j] := b[j]; }` or `forall j in T: a[j] == b[j]`";
+            return Err(error.help(help));
+        }
+
+        let names = types.iter().map(|ty| self.fresh("index".to_owned(), ty.clone())).collect_vec();
+        let elements = arrays.map(|mut array| {
+            array.indices.extend(names.iter().map(|name| Expr::local(name, span)));
+            let ty = &protocol.names.declared[&array.variable];
+            Target::new(array, ty)
+        });
+        Ok((names, elements))
     }
 
     /// Lowers `target := source` for two arrays, as a loop over their indices.
     pub(super) fn copy_array(&mut self, target: Place, source: Place) -> Lowering<Vec<Statement>> {
-        let protocol = self.protocol;
-        let span = source.span;
-        let [types, source_types] = [target.variable, source.variable]
-            .map(|array| &protocol.variables[array].indices[..protocol.dimensions(array)]);
-        if types != source_types {
-            let error = Diagnostic::new(&codes::WRONG_TYPE, "these arrays have different indices", span, "");
-            return Err(error.help("copy the elements in a loop, as in `for j in T { a[j] := b[j]; }`"));
-        }
+        let (rounds, [target, source]) = self.corresponding_elements([target, source])?;
+        let value = self.stored(&source)?;
+        let value = self.converted_value(value, target.ty);
+        self.joined(target.ty, &value.ty(), source.first.span)?;
 
-        let rounds = types.iter().map(|ty| self.fresh("index".to_owned(), ty.clone())).collect_vec();
-        let indices = rounds.iter().map(|round| Expr::local(round, span)).collect_vec();
-        let ty = &protocol.names.declared[&source.variable];
-        let value = self
-            .path_value(Path::Stored(Target { first: Place { indices: indices.clone(), ..source }, ty }))?;
-        let target = Target { ty: &protocol.names.declared[&target.variable], first: target };
-        self.joined(target.ty, ty, span)?;
-
-        let mut statements = Vec::new();
-        for (Target { first: array, .. }, leaf) in target.leaves().into_iter().zip_eq(value.leaves(target.ty))
-        {
-            let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
-            statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
-            self.count_assignment(&array)?;
+        let body = self.store_value(&target, value)?;
+        for leaf in target.leaves() {
+            self.count_assignment(&leaf.first)?;
         }
-        Ok(statements)
+        Ok(body.into_iter().map(|statement| loops(rounds.clone(), statement)).collect())
     }
 
     fn path_value(&mut self, path: Path<'_>) -> Lowering<Value> {
-        let target = match path {
-            Path::Stored(target) => target,
-            Path::Computed(value) => return Ok(value),
-        };
+        match path {
+            Path::Stored(target) => self.stored(&target),
+            Path::Computed(value) => Ok(value),
+        }
+    }
 
+    /// Returns the value of a target.
+    pub(super) fn stored(&mut self, target: &Target<'_>) -> Lowering<Value> {
+        let value = self.representation(target)?.decoded(target.ty);
+        if target.flags.is_empty() {
+            return Ok(value);
+        }
+
+        let span = target.first.span;
+        let value = value.provided(&Expr::all(target.flags.clone(), span), span);
+        self.charge_copy(value.measure(), span)?;
+        Ok(value)
+    }
+
+    /// Reads the variables of a target, whether or not they are in use.
+    pub(super) fn representation(&mut self, target: &Target<'_>) -> Lowering<Value> {
         let mut leaves = Vec::new();
-        for Target { first: place, ty } in target.leaves() {
+        for Target { first: place, ty, .. } in target.leaves() {
             let span = place.span;
             if !leaves.is_empty() {
                 self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
@@ -161,12 +219,15 @@ impl<'a> Scope<'a> {
                     let ty = self.protocol.variables[place.variable].ty.clone();
                     Expr::read(place, ty).into()
                 }
+                DataType::Scalar(ty) if self.protocol.enclosing_flag(place.variable).is_some() => {
+                    Expr::read(place, with_unused(self.protocol, &ty)).into()
+                }
                 DataType::Scalar(ty) => Expr::read(place, ty).into(),
                 DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
                 DataType::Sequence(element) => {
                     Sequence { element, form: sequences::Form::Stored(place) }.into()
                 }
-                DataType::Record(_) => unreachable!("a leaf is not a record"),
+                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
             });
         }
         Ok(Value::assembled(target.ty, leaves))
@@ -230,13 +291,13 @@ impl<'a> Scope<'a> {
         span: Span,
     ) -> Lowering<Option<Path<'a>>> {
         match prefix {
-            Path::Stored(Target { first: length, ty: DataType::Sequence(_) }) => {
+            Path::Stored(Target { first: length, ty: DataType::Sequence(_), flags }) => {
                 let position = self.written_position(indices, span)?;
                 let position =
                     self.checked_position(&sequences::Form::Stored(length.clone()), position, span)?;
                 let elements = self.elements(&length);
                 let first = Place { span, ..cell_place(&length, elements.cells[0], position) };
-                Ok(Some(Path::Stored(Target { first, ty: &elements.ty })))
+                Ok(Some(Path::Stored(Target { first, ty: &elements.ty, flags })))
             }
             Path::Computed(Value::Sequence(sequence)) => {
                 let position = self.written_position(indices, span)?;
@@ -261,10 +322,26 @@ impl<'a> Scope<'a> {
             Kind::Name(name) => self.is_variable(&name.text),
             kind => matches!(kind, Kind::Field(..) | Kind::Index(..)),
         };
-        if is_path {
-            self.nested(1, written.span, |scope| scope.path(written))
+        let path = if is_path {
+            self.nested(1, written.span, |scope| scope.path(written))?
         } else {
-            self.operand(written).map(Path::Computed)
+            Path::Computed(self.operand(written)?)
+        };
+        self.inside(path, written.span)
+    }
+
+    /// Continues with the content, if the path at `span` leads to an optional value.
+    fn inside(&mut self, path: Path<'a>, span: Span) -> Lowering<Path<'a>> {
+        match path {
+            Path::Stored(target) if let Some(mut content) = target.content() => {
+                let Value::Optional(optional) = self.representation(&target)?.decoded(target.ty) else {
+                    unreachable!("the target has a flag")
+                };
+                content.flags.push(optional.flag);
+                Ok(Path::Stored(content))
+            }
+            Path::Computed(Value::Optional(optional)) => self.required(*optional, span).map(Path::Computed),
+            path => Ok(path),
         }
     }
 
@@ -319,7 +396,7 @@ impl<'a> Scope<'a> {
         let types = &protocol.variables[place.variable].indices;
         place.indices =
             written.iter().zip(types).map(|(index, ty)| self.assignable(index, ty)).try_collect()?;
-        Ok(Target { ty: &protocol.names.declared[&place.variable], first: place })
+        Ok(Target { ty: &protocol.names.declared[&place.variable], first: place, flags: Vec::new() })
     }
 
     /// Checks that the current item may use a declared variable, with the `given` number of indices.
@@ -339,7 +416,7 @@ impl<'a> Scope<'a> {
             expected => {
                 let noun = if expected == 1 { "index" } else { "indices" };
                 let message = format!("`{name}` takes {expected} {noun}, but is given {given}");
-                let help = "arrays are read and assigned by element, as in `seen[j]` or `grid[i, j]`";
+                let help = "select an element, as in `seen[j]` or `grid[i, j]`; a whole array or row allows only `:=`, `==` and `!=` with another";
                 Err(Diagnostic::new(&codes::WRONG_TYPE, message, place.span, "").help(help))
             }
         }
@@ -367,12 +444,16 @@ fn select_field<'a>(prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Opt
 
 /// Returns the name of a variable without the fields that select it.
 pub(super) fn declared_name(variable: &Variable) -> &str {
-    variable.name.split_once(['.', '[']).map_or(&variable.name, |(name, _)| name)
+    variable.name.split_once(['.', '[', '?']).map_or(&variable.name, |(name, _)| name)
 }
 
 /// Looks up a variable of a component type, which must exist.
 pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
     field(protocol, component, &name.text).ok_or_else(|| {
+        if let Err(error) = protocol.names.check_valid(&name.text) {
+            return error;
+        }
+
         let ty = &protocol.architecture.types[component];
         let fields = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
         let field_names = fields.map(declared_name);

@@ -12,14 +12,14 @@ use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope, check_arity};
 use super::numbers::{at_least, conditional, plus};
+use super::places::Target;
 use super::types::{check_element, nat};
 use super::value::{Measure, Value};
 use crate::codes;
 use crate::model::notation::{DataType, Elements};
 use crate::model::passive::Natural;
 use crate::model::{
-    Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, build,
-    is_same,
+    Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, is_same,
 };
 
 /// The built-in functions. A definition or a link of the same name takes precedence.
@@ -90,17 +90,6 @@ impl Sequence {
             Diagnostic::new(&codes::WRONG_TYPE, "this sequence is always empty", span, "")
                 .help("use a variable")
         })
-    }
-}
-
-/// Returns the value of the unused cells for a field of type `ty`.
-pub(super) fn unused_value(protocol: &Protocol, ty: &Type) -> i64 {
-    match &ty.domain {
-        _ if protocol.natural(ty).is_some() => 0,
-        Domain::Bool => 0,
-        Domain::Range { low, .. } => *low,
-        Domain::Enumeration(values) => values[0],
-        Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => NONE,
     }
 }
 
@@ -293,19 +282,16 @@ impl<'a> Scope<'a> {
                 let fields = ty
                     .scalars()
                     .into_iter()
-                    .map(|ty| Expr::constant(unused_value(self.protocol, ty), ty.clone(), span).into());
+                    .map(|ty| Expr::constant(self.protocol.unused_value(ty), ty.clone(), span).into());
                 let unused = Value::assembled(ty, fields.collect());
                 self.choose_leaves(&at_least(position.clone(), 0), [&unused, &unused], ty, span)
             }
 
             Form::Stored(length) => {
                 let elements = self.elements(length);
-                let mut fields = Vec::new();
-                for (&variable, ty) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
-                    let read = Expr::read(cell_place(length, variable, position.clone()), ty.clone());
-                    fields.push(self.copy(&read, span)?.into());
-                }
-                Ok(Value::assembled(&elements.ty, fields).widened(ty))
+                let first = cell_place(length, elements.cells[0], self.copy(position, span)?);
+                let element = self.stored(&Target::new(first, &elements.ty))?;
+                self.widened(element, ty, span)
             }
 
             Form::Append(front, added) => {
@@ -421,7 +407,7 @@ impl<'a> Scope<'a> {
         let mut clearing = Vec::new();
         for &variable in &self.elements(target).cells {
             let ty = &self.protocol.variables[variable].ty;
-            let value = Expr::constant(unused_value(self.protocol, ty), ty.clone(), span);
+            let value = Expr::constant(self.protocol.unused_value(ty), ty.clone(), span);
             clearing.push(Statement::Assign {
                 place: cell_place(target, variable, position.clone()),
                 value: Some(value),
@@ -457,30 +443,7 @@ impl<'a> Scope<'a> {
         element: &Value,
     ) -> Lowering<Vec<Statement>> {
         let elements = self.elements(target);
-        let mut statements = Vec::new();
-        for (&variable, field) in elements.cells.iter().zip_eq(element.leaves(&elements.ty)) {
-            let place = cell_place(target, variable, self.copy(position, target.span)?);
-            statements.extend(self.store(place, field.clone())?);
-        }
-        Ok(statements)
-    }
-
-    /// Returns the test that `value` is not `none`, if `place` is a cell that allows `none` only while it is unused.
-    pub(super) fn check_cell(&mut self, place: &Place, value: &Expr) -> Lowering<Option<Statement>> {
-        let sequences = self.protocol.names.notation.sequences.values();
-        let mut fields = sequences.flat_map(|elements| elements.cells.iter().zip_eq(elements.ty.scalars()));
-        let Some((_, declared)) = fields.find(|(cell, _)| **cell == place.variable) else { return Ok(None) };
-        self.check_storable(value, declared)?;
-        if declared.is_optional || !value.ty.is_optional {
-            return Ok(None);
-        }
-
-        let is_none =
-            Expr::compare(self.copy(value, place.span)?, Comparison::Equal, build::none(), place.span);
-        Ok(Some(Statement::If(
-            is_none,
-            vec![Statement::Fail(place.span, "the stored element is none")],
-            Vec::new(),
-        )))
+        let first = cell_place(target, elements.cells[0], self.copy(position, target.span)?);
+        self.store_value(&Target::new(first, &elements.ty), element.clone())
     }
 }

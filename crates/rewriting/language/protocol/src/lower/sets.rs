@@ -8,6 +8,7 @@ use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope};
 use super::filters::Filter;
+use super::numbers::is_nonnegative;
 use super::types::check_finite;
 use super::value::{Measure, Value};
 use crate::codes;
@@ -73,7 +74,7 @@ pub(super) fn loops(locals: Vec<Local>, body: Statement) -> Statement {
 }
 
 fn may_be_none(value: &Value) -> bool {
-    matches!(value, Value::Scalar(scalar) if scalar.ty.is_optional)
+    matches!(value, Value::Optional(_)) || matches!(value, Value::Scalar(scalar) if scalar.ty.is_optional)
 }
 
 impl<'a> Scope<'a> {
@@ -147,10 +148,10 @@ impl<'a> Scope<'a> {
 
     /// Rejects a listed member that may be negative, because quantifiers over natural numbers would miss it.
     pub(super) fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
-        for leaf in member.leaves(&member.ty()) {
+        for leaf in &member.leaves(&member.ty()) {
             if let Value::Scalar(number) = leaf
                 && self.protocol.natural(&number.ty).is_some()
-                && self.may_be_negative(number)
+                && !is_nonnegative(self.protocol, number, &self.signed)
             {
                 let message = "a member of this set may be negative";
                 let help = "add or remove the member by itself, as in `s += x - 1;`";
@@ -158,18 +159,6 @@ impl<'a> Scope<'a> {
             }
         }
         Ok(())
-    }
-
-    /// Whether a number that is computed from stored natural numbers may be negative.
-    pub(super) fn may_be_negative(&self, number: &Expr) -> bool {
-        match &number.kind {
-            ExprKind::Read(_) => false,
-            ExprKind::Constant(value) => *value < 0,
-            ExprKind::Local(id) => self.signed.contains(id),
-            ExprKind::If(parts) => parts[1..].iter().any(|branch| self.may_be_negative(branch)),
-            ExprKind::Arithmetic(Arithmetic::Add, both) => both.iter().any(|term| self.may_be_negative(term)),
-            _ => true,
-        }
     }
 
     /// Lowers the union (`+`), the difference (`-`) or the intersection (`*`) of two sets.
@@ -193,10 +182,10 @@ impl<'a> Scope<'a> {
             Arithmetic::Add => Form::Union(both),
             Arithmetic::Subtract => Form::Difference(both),
             Arithmetic::Multiply => Form::Intersection(both),
-            Arithmetic::Modulo => {
+            Arithmetic::Divide | Arithmetic::Modulo => {
                 let error = Diagnostic::new(
                     &codes::NO_SUCH_OPERATION,
-                    "`%` does not apply to sets",
+                    format!("`{}` does not apply to sets", operator.symbol()),
                     written.span,
                     "",
                 );
@@ -243,6 +232,16 @@ impl<'a> Scope<'a> {
         if let Some(member) = &set.member {
             self.joined(member, &subject.ty(), span)?;
         }
+
+        // Only a listed member can contain `none`.
+        if subject.ty().has_flag() && matches!(set.form, Form::Stored(_) | Form::Filter(_)) {
+            let mut conjuncts = Vec::new();
+            self.charge_copy(subject.measure(), span)?;
+            let content = subject.clone().contents(&mut conjuncts);
+            conjuncts.push(self.contains(set, &content, span)?);
+            return Ok(Expr::all(conjuncts, span));
+        }
+
         let mut is_in = |operand: &Set| self.nested(2, span, |scope| scope.contains(operand, subject, span));
         let kind = match &set.form {
             Form::Union(both) => ExprKind::Or(vec![is_in(&both[0])?, is_in(&both[1])?]),
@@ -273,9 +272,10 @@ impl<'a> Scope<'a> {
 
     /// Returns the array element that stores whether `member` is in `set`.
     fn element(&mut self, set: &Place, member: &Value) -> Lowering<Place> {
+        let member = self.aligned(member.clone(), self.member_type(set), set.span)?;
         let mut place = set.clone();
         for leaf in member.leaves(self.member_type(set)) {
-            place.indices.push(self.scalar(leaf.clone(), set.span)?);
+            place.indices.push(self.scalar(leaf, set.span)?);
         }
         self.charge_copy(Measure::above(place.operands().map(Measure::of)), set.span)?;
         Ok(place)
@@ -366,6 +366,12 @@ impl<'a> Scope<'a> {
 
     /// Inserting a value outside the type of the members is a fault, but removing one has no effect.
     fn change_one(&mut self, target: &Place, change: Change, member: &Value) -> Lowering<Statement> {
+        if change == Change::Remove && member.ty().has_flag() {
+            let mut flags = Vec::new();
+            let removal = self.change_one(target, change, &member.clone().contents(&mut flags))?;
+            return Ok(Statement::If(Expr::all(flags, target.span), vec![removal], Vec::new()));
+        }
+
         let place = self.element(target, member)?;
         for (index, ty) in place.indices.iter().zip(&self.protocol.variables[place.variable].indices) {
             self.check_storable(index, ty)?;

@@ -16,10 +16,10 @@ use super::history::LONGER;
 use super::passive::variables;
 use super::{items, lower};
 use crate::model::Protocol;
-use crate::model::passive::NAT;
+use crate::model::passive::{INT, NAT};
 
 /// The words with which a text can introduce data without declaring it.
-const DATA_WORDS: [&str; 3] = [NAT, "seq", LONGER];
+const DATA_WORDS: [&str; 4] = [NAT, INT, "seq", LONGER];
 
 /// The part of a model that its steps depend on, with the properties that need no more.
 #[derive(Clone, Debug)]

@@ -20,7 +20,7 @@ use super::expression::{Lowering, MAX_DEPTH, Scope, too_large};
 use super::sequences::unchecked_position;
 use crate::codes;
 use crate::model::{
-    Evaluation, Expr, ExprKind, Local, LocalId, Place, Protocol, Reads, Statement, build, is_same,
+    Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, build, is_same,
 };
 
 /// The maximum number of tests in one block.
@@ -479,7 +479,7 @@ fn are_same_sides([first, second]: &[Expr; 2], [left, right]: &[Expr; 2]) -> boo
 }
 
 fn read_after_write(protocol: &Protocol, written: &Place, read: &Place) -> Diagnostic {
-    let name = protocol.variables[read.variable].name.replace("[]", "");
+    let name = protocol.variables[read.variable].name.replace("[]", "").replace(FLAG, "");
     let mut help = format!(
         "name the old or the new value above the assignment, as in `let {}' = …;`",
         name.replace('.', "_")

@@ -1,21 +1,22 @@
 //! Lowers blocks, and rejects a loop whose result would depend on the order of its iterations.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
+use paramcheck_rewriting_syntax::ast::data::{self, Binder, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
+use super::numbers::is_nonnegative;
 use super::places::Target;
 use super::sets::{Change, Set};
-use super::value::{Value, field_values};
+use super::value::Value;
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::passive::NO_ELEMENT;
 use crate::model::{
-    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
+    ABSENT, Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
 };
 
 /// The maximum number of assignments in a block.
@@ -24,21 +25,32 @@ const MAX_ASSIGNMENTS: usize = 2_000;
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
-        let mut statements = Vec::new();
-        for statement in &block.statements {
-            statements.extend(match &statement.kind {
-                StatementKind::Assign(sides) => self.assignment(None, sides),
-                StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
-                StatementKind::Assert(condition) => self.assertion(condition, statement.span),
-                StatementKind::Let(name, value) => self.let_statement(name, value),
-                StatementKind::If(branches, otherwise) => {
-                    self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
-                }
-                StatementKind::For(binder, body) => self.for_statement(binder, body),
-            }?);
-        }
+        let mut lacks_name = false;
+        let statements = self.each(&block.statements, |scope, statement| {
+            // The errors after an invalid `let` may follow from it.
+            if lacks_name {
+                return Ok(Vec::new());
+            }
+
+            let lowered = scope.nested(0, statement.span, |scope| scope.statement(statement));
+            lacks_name = lowered.is_err() && matches!(statement.kind, StatementKind::Let(..));
+            lowered
+        });
         self.bindings.truncate(count);
-        Ok(statements)
+        Ok(statements?.into_iter().flatten().collect())
+    }
+
+    fn statement(&mut self, statement: &data::Statement) -> Lowering<Vec<Statement>> {
+        match &statement.kind {
+            StatementKind::Assign(sides) => self.assignment(None, sides),
+            StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
+            StatementKind::Assert(condition) => self.assertion(condition, statement.span),
+            StatementKind::Let(name, value) => self.let_statement(name, value),
+            StatementKind::If(branches, otherwise) => {
+                self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
+            }
+            StatementKind::For(binder, body) => self.for_statement(binder, body),
+        }
     }
 
     fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
@@ -46,18 +58,25 @@ impl<'a> Scope<'a> {
         Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span, "the condition is false")])])
     }
 
-    /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.
+    /// Binds each scalar leaf of a value. A set, or a value with a flag, is evaluated where it is used, which reads the
+    /// same state.
     fn let_statement(&mut self, name: &Ident, written: &Expression) -> Lowering<Vec<Statement>> {
         let value = self.operand(written)?;
         let ty = value.ty();
+        if ty.has_flag() {
+            let statements = self.evaluate(&value, written.span)?;
+            self.bind_value(name, value, Origin::Let)?;
+            return Ok(statements);
+        }
+
         let mut statements = Vec::new();
         let mut leaves = Vec::new();
         for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
-            match leaf.clone() {
+            match leaf {
                 Value::Scalar(expression) => {
                     let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
                     leaves.push(Expr::local(&local, name.span).into());
-                    if self.may_be_negative(&expression) {
+                    if !is_nonnegative(self.protocol, &expression, &self.signed) {
                         self.signed.push(local.id);
                     }
                     statements.push(Statement::Let(local, *expression));
@@ -100,13 +119,13 @@ impl<'a> Scope<'a> {
         otherwise: Option<&Block>,
     ) -> Lowering<Statement> {
         let [(tested, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
-        let condition = self.condition(tested)?;
-        let then = self.block(then)?;
-        let otherwise = match (rest, otherwise) {
-            ([], None) => Vec::new(),
-            ([], Some(block)) => self.block(block)?,
-            _ => vec![self.conditional(rest, otherwise)?],
-        };
+        let condition = self.condition(tested);
+        let first = self.independently(condition, |scope| scope.block(then));
+        let ((condition, then), otherwise) = self.independently(first, |scope| match (rest, otherwise) {
+            ([], None) => Ok(Vec::new()),
+            ([], Some(block)) => scope.block(block),
+            _ => Ok(vec![scope.conditional(rest, otherwise)?]),
+        })?;
         Ok(Statement::If(condition, then, otherwise))
     }
 
@@ -147,6 +166,12 @@ impl<'a> Scope<'a> {
                 vec![Statement::If(test, statements, vec![Statement::Fail(target.first.span, NO_ELEMENT)])];
         }
 
+        if !target.flags.is_empty() {
+            let span = target.first.span;
+            let is_present = Expr::all(target.flags.clone(), span);
+            statements = vec![Statement::If(is_present, statements, vec![Statement::Fail(span, ABSENT)])];
+        }
+
         for leaf in target.leaves() {
             self.count_assignment(&leaf.first)?;
         }
@@ -180,40 +205,6 @@ impl<'a> Scope<'a> {
         Ok(())
     }
 
-    /// Lowers `target := value`. A record is assigned field by field, so each field can be `any`.
-    fn assign(&mut self, target: &Target<'a>, value: &Expression) -> Lowering<Vec<Statement>> {
-        let mut statements = Vec::new();
-        if let (Some(fields), Kind::Record(written)) = (target.fields(), &value.kind) {
-            for ((_, field), value) in fields.iter().zip(field_values(&fields, written, value.span)?) {
-                statements.extend(self.assign(field, value)?);
-            }
-        } else if value.is_word("any") {
-            for Target { first: place, ty } in target.leaves() {
-                if matches!(ty, DataType::Sequence(_)) || self.protocol.length_of(place.variable).is_some() {
-                    let error = Diagnostic::new(
-                        &codes::MISPLACED,
-                        "`any` does not apply to a sequence or its elements",
-                        value.span,
-                        "",
-                    );
-                    return Err(error.help("give the step a parameter, and store that"));
-                }
-
-                counters::check_choice(self.protocol, &place, value.span)?;
-                statements.push(match ty {
-                    DataType::Set(_) => self.fill(&place, None)?,
-                    _ => Statement::Assign { place, value: None },
-                });
-            }
-        } else {
-            let value = self.typed(value, target.ty)?;
-            for (leaf, value) in target.leaves().into_iter().zip(value.leaves(target.ty)) {
-                statements.extend(self.store(leaf.first, value.clone())?);
-            }
-        }
-        Ok(statements)
-    }
-
     /// Assigns a compatible scalar, set or sequence.
     pub(super) fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
         if let Value::Set(set) = &value {
@@ -225,10 +216,10 @@ impl<'a> Scope<'a> {
         }
 
         let value = self.scalar(value, place.span)?;
+        let value = self.converted(value, &self.protocol.variables[place.variable].ty);
         self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
-        let mut statements = Vec::from_iter(self.check_cell(&place, &value)?);
         let range_check = counters::range_check(self.protocol, &place, &value);
-        statements.push(Statement::Assign { place, value: Some(value) });
+        let mut statements = vec![Statement::Assign { place, value: Some(value) }];
         statements.extend(range_check);
         Ok(statements)
     }
@@ -258,7 +249,7 @@ impl<'a> Scope<'a> {
 
         let DataType::Set(Some(member)) = target.ty else {
             let value = self.computation(operator, sides, sides[0].span.to(written.span))?;
-            return self.store(target.first.clone(), value);
+            return self.store_value(target, value);
         };
         let operand = match written.kind {
             Kind::Record(_) => self.typed(written, member)?,
@@ -266,7 +257,7 @@ impl<'a> Scope<'a> {
             _ => self.operand(written)?,
         };
         let expected = if let Value::Set(_) = operand { target.ty } else { member };
-        let source = match self.adapted_value(operand, expected) {
+        let source = match self.converted_value(operand, expected) {
             Value::Set(set) => self.joined(target.ty, &set.ty(), written.span).map(|_| *set)?,
             single => self.joined(member, &single.ty(), written.span).map(|_| Set::singleton(single))?,
         };
@@ -334,6 +325,6 @@ fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {
         None => (local.name.as_str(), format!("assign only `{0}.x` or `x[{0}]` in the loop", local.name)),
     };
     let message = format!("several rounds of the loop over `{name}` could assign this variable");
-    let help = format!("{allowed}; to combine values use `exists`, and to pick one use a parameter");
+    let help = format!("{allowed}; to combine values use `exists` or `sum`, and to pick one use a parameter");
     Diagnostic::new(&codes::SHARED_BY_ROUNDS, message, span, "").help(help)
 }

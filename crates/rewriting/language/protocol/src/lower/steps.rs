@@ -16,34 +16,36 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::architecture::{atoms, bracketed_atoms};
 use super::counters;
-use super::declarations::{defined_twice, field};
+use super::declarations::{defined_twice, field, unused_initial};
 use super::expression::{Context, Lowering, Origin, Scope};
-use super::numbers::MAX_STORED;
-use super::places::known_field;
+use super::numbers::initial_number;
+use super::optional::unused;
+use super::places::{Target, known_field};
 use super::sequences;
-use super::types::{check_bindable, resolve_optional};
-use super::value::{Value, field_values};
+use super::types::{check_bindable, resolve};
+use super::value::{Value, compatible_field, field_values};
 use super::{did_you_mean, history, items, stale};
 use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, PortTransition, Protocol, Safety,
-    SafetyKind, Statement, States, Type, VariableId,
+    SafetyKind, Statement, States, Type, VariableId, build,
 };
 
 /// The maximum number of states that a hint lists.
 const MAX_LISTED: usize = 8;
 
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
-pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
+pub(super) fn check_definitions(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+    let mut invalid = Vec::new();
     let mut scope = Scope::new(protocol);
     for definition in
         items!(model, Definition).filter(|definition| history::operands(protocol, definition).is_none())
     {
         scope.enter(Context::Definition);
         let bound = definition.parameters.iter().try_for_each(|group| {
-            let ty = resolve_optional(protocol, &group.domain, group.is_optional)?;
+            let ty = resolve(protocol, &group.domain)?;
             group.names.iter().try_for_each(|name| scope.bind(name, &ty, Origin::Parameter).map(drop))
         });
         let checked = bound.and_then(|()| {
@@ -52,9 +54,13 @@ pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut
                 scope.operand(&definition.body)
             })
         });
-        report.extend(checked.err());
+        if let Err(error) = &checked {
+            invalid.push((definition.name.text.clone(), error.clone()));
+        }
+        report.extend(scope.errors(checked));
     }
     report.extend(scope.warnings);
+    protocol.names.invalid.extend(invalid);
 }
 
 /// Fills in everything that the declarations of `protocol` leave open.
@@ -82,12 +88,14 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     for item in &model.items {
         let Item::Component(component) = item else {
             let errors = if names_property(&declarations, item) { &mut follow_ups } else { &mut *report };
-            errors.extend(lowerer.item(item).err());
+            let lowered = lowerer.item(item);
+            errors.extend(lowerer.scope.errors(lowered));
             continue;
         };
         let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
         for item in &component.items {
-            report.extend(lowerer.statement(owner, item).err());
+            let lowered = lowerer.statement(owner, item);
+            report.extend(lowerer.scope.errors(lowered));
         }
     }
 
@@ -170,7 +178,7 @@ pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<S
 fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Local>> {
     let mut locals = Vec::new();
     for group in written {
-        let ty = resolve_optional(scope.protocol, &group.domain, group.is_optional)?;
+        let ty = resolve(scope.protocol, &group.domain)?;
         if let DataType::Set(Some(member)) = &ty {
             for name in &group.names {
                 locals.push(scope.bind_subset(name, member, group.domain.span())?);
@@ -191,11 +199,14 @@ fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
     match ty {
         DataType::Set(_) => Some("{}".to_owned()),
         DataType::Sequence(_) => Some("[]".to_owned()),
-        DataType::Scalar(ty) if protocol.natural(ty).is_some() => Some("0".to_owned()),
-        DataType::Record(_) => {
-            let mut leaves =
-                ty.leaves().into_iter().map(|(_, leaf)| example(protocol, leaf).unwrap_or("any".to_owned()));
-            Some(ty.text(&mut leaves))
+        DataType::Scalar(ty) if protocol.is_unbounded_number(ty) => Some("0".to_owned()),
+        DataType::Optional(_) => Some("none".to_owned()),
+        DataType::Record(fields) => {
+            let value = |ty| example(protocol, ty).unwrap_or("any".to_owned());
+            Some(format!(
+                "{{{}}}",
+                fields.iter().map(|(name, ty)| format!("{name}: {}", value(ty))).join(", ")
+            ))
         }
         DataType::Scalar(ty) => match &ty.domain {
             Domain::Bool => Some("false".to_owned()),
@@ -310,6 +321,7 @@ impl<'a> Lowerer<'a> {
     fn variables(&mut self, owner: Option<TypeId>, variables: &Variables) -> Lowering<()> {
         let declarations = self.scope.protocol;
         for data::Declared { name, .. } in &variables.declared {
+            declarations.names.check_valid(&name.text)?;
             let id = match (owner, declarations.names.globals.get(&name.text)) {
                 (Some(owner), _) => known_field(declarations, owner, name)?,
                 (None, Some((Global::Variable(id), _))) => *id,
@@ -351,21 +363,82 @@ impl<'a> Lowerer<'a> {
             Some(owner) => drop(self.scope.enter_component(Context::Step, owner, value.span)),
             None => self.scope.enter(Context::Step),
         }
-        let leaves = self.initial_leaves(&declarations.names.declared[&variable], value)?;
+        let ty = &declarations.names.declared[&variable];
+        let leaves = self.initial_leaves(ty, value)?;
+        let is_chosen = |&(flag, optional): &(usize, &DataType)| {
+            leaves[flag..][..optional.leaves().len()].contains(&Initial::Any)
+        };
+        if ty.optionals().iter().any(is_chosen) {
+            self.require_canonical(variable, value.span)?;
+        }
         Ok((variable.index()..).map(VariableId::new).zip(leaves).collect())
+    }
+
+    /// Adds the initial condition that the freely chosen leaves of a declared variable represent a value of its type.
+    fn require_canonical(&mut self, variable: VariableId, span: Span) -> Lowering<()> {
+        let declarations = self.scope.protocol;
+        let ty = &declarations.names.declared[&variable];
+        let operands =
+            usize::from(declarations.variables[variable].owner.is_some()) + declarations.dimensions(variable);
+
+        self.scope.enter(Context::Step);
+        let names = declarations.operand_names(variable).into_iter().take(operands);
+        let names = names.map(|name| self.scope.fresh(name.name, name.ty)).collect_vec();
+        let place = build::place(declarations, variable, build::values(&names));
+        let chosen = self.scope.representation(&Target::new(place, ty))?;
+
+        for condition in self.scope.canonical(&chosen, ty, span)? {
+            self.protocol.initial.push(Expr { span, ..build::forall(&names, condition) });
+        }
+        Ok(())
     }
 
     fn initial_leaves(&mut self, ty: &DataType, written: &Expression) -> Lowering<Vec<Initial>> {
         if written.is_word("any") {
             return Ok(vec![Initial::Any; ty.leaves().len()]);
         }
-        if let (DataType::Record(types), data::Kind::Record(fields)) = (ty, &written.kind) {
-            let fields = types.iter().zip(field_values(types, fields, written.span)?);
-            return fields.map(|((_, ty), value)| self.initial_leaves(ty, value)).flatten_ok().collect();
+        if let (DataType::Record(types), data::Kind::Record(fields)) = (ty.content(), &written.kind) {
+            let mut leaves =
+                Vec::from_iter(matches!(ty, DataType::Optional(_)).then(|| Initial::OneOf(vec![1])));
+            for ((_, ty), value) in types.iter().zip(field_values(types, fields, written.span)?) {
+                leaves.extend(self.initial_leaves(ty, value)?);
+            }
+            return Ok(leaves);
         }
+
         let value = self.scope.typed(written, ty)?;
-        let leaves = value.leaves(ty).into_iter().zip(ty.leaves());
-        leaves.map(|(leaf, (_, ty))| self.initial_leaf(leaf, ty, written.span)).collect()
+        let value = self.scope.aligned(value, ty, written.span)?;
+        self.constant_leaves(&value, ty, written.span)
+    }
+
+    /// Returns the leaves of an initial value, which has the flags of `ty`.
+    fn constant_leaves(&self, value: &Value, ty: &DataType, span: Span) -> Lowering<Vec<Initial>> {
+        let mut leaves = Vec::new();
+        match (value, ty) {
+            (Value::Optional(optional), _) if build::is(&optional.flag, false) => {
+                for (_, leaf) in ty.leaves() {
+                    leaves.push(match leaf {
+                        DataType::Scalar(ty) => unused_initial(self.protocol, ty),
+                        _ => self.initial_leaf(&unused(self.protocol, leaf, span), leaf, span)?,
+                    });
+                }
+            }
+            (Value::Optional(optional), _) => {
+                leaves.push(self.initial_leaf(
+                    &optional.flag.clone().into(),
+                    &DataType::Scalar(Type::BOOL),
+                    span,
+                )?);
+                leaves.extend(self.constant_leaves(&optional.content, ty.content(), span)?);
+            }
+            (Value::Record(fields), DataType::Record(types)) => {
+                for (name, ty) in types {
+                    leaves.extend(self.constant_leaves(compatible_field(fields, name), ty, span)?);
+                }
+            }
+            _ => leaves.push(self.initial_leaf(value, ty, span)?),
+        }
+        Ok(leaves)
     }
 
     fn initial_leaf(&self, value: &Value, ty: &DataType, span: Span) -> Lowering<Initial> {
@@ -380,13 +453,9 @@ impl<'a> Lowerer<'a> {
             (Value::Scalar(value), DataType::Scalar(ty)) => {
                 self.scope.check_storable(value, ty)?;
                 match value.kind {
-                    ExprKind::Constant(number) if self.scope.protocol.natural(ty).is_some() => match number {
-                        0..=MAX_STORED => Ok(Initial::Number(number as usize)),
-                        _ => error(
-                            &format!("the initial value of a natural number must be from 0 to {MAX_STORED}"),
-                            "x == 100",
-                        ),
-                    },
+                    ExprKind::Constant(number) if self.scope.protocol.is_unbounded_number(ty) => {
+                        initial_number(self.scope.protocol, number, ty, span)
+                    }
                     ExprKind::Constant(value) if ty.contains(value) => Ok(Initial::OneOf(vec![value])),
                     ExprKind::Local(_) => Ok(Initial::Owner),
                     _ => error(
@@ -519,14 +588,31 @@ impl<'a> Lowerer<'a> {
         Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
     }
 
-    /// Lowers a guard and a block.
-    fn body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
+    /// Lowers the guard and the block of a step, and adds the parameters that the block needs.
+    fn body(&mut self, behavior: &Behavior, parameters: &mut Vec<Local>, span: Span) -> Lowering<Body> {
+        // The ids of parameters are their positions, so the first attempt can only count the missing ones.
+        let mut body = self.written_body(behavior, span)?;
+        if self.scope.choices > 0 {
+            parameters.extend(self.scope.reserve_choices(parameters.len()));
+            body = self.written_body(behavior, span)?;
+        }
+
+        let mut conjuncts = Vec::new();
+        for argument in self.scope.bindings.iter().map(|binding| binding.value.clone()).collect_vec() {
+            conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), span)?);
+        }
+        let span = body.guard.span;
+        conjuncts.push(body.guard);
+        Ok(Body { guard: Expr::all(conjuncts, span), ..body })
+    }
+
+    fn written_body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
         let guard = match &behavior.guard {
-            Some(guard) => self.scope.condition(guard)?,
-            None => Expr::constant(1, Type::BOOL, span),
+            Some(guard) => self.scope.condition(guard),
+            None => Ok(Expr::constant(1, Type::BOOL, span)),
         };
-        let Some(written) = &behavior.block else { return Ok(Body { guard, block: Vec::new() }) };
-        let block = self.scope.block(written)?;
+        let Some(written) = &behavior.block else { return Ok(Body { guard: guard?, block: Vec::new() }) };
+        let (guard, block) = self.scope.independently(guard, |scope| scope.block(written))?;
         Ok(Body { block: stale::with_tests(&mut self.scope, self.protocol, &guard, &block)?, guard })
     }
 
@@ -546,7 +632,7 @@ impl<'a> Lowerer<'a> {
         let context = if port.is_some() { Context::Port } else { Context::Step };
         let mut locals = vec![self.scope.enter_component(context, owner, span)];
         locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
-        let Body { guard, mut block } = self.body(behavior, span)?;
+        let Body { guard, mut block } = self.body(behavior, &mut locals, span)?;
 
         let states = self.states_of(owner, span)?;
         let declarations = self.scope.protocol;
@@ -592,8 +678,8 @@ impl<'a> Lowerer<'a> {
         if let Some(first) = self.actions.insert(name.text.clone(), name.span) {
             return Err(defined_twice("action", name, first));
         }
-        let parameters = parameters(&mut self.scope, &behavior.parameters)?;
-        let body = self.body(behavior, *span)?;
+        let mut parameters = parameters(&mut self.scope, &behavior.parameters)?;
+        let body = self.body(behavior, &mut parameters, *span)?;
         self.add_action(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span });
         Ok(())
     }

@@ -13,8 +13,8 @@ use super::expression::{Lowering, too_large};
 use crate::codes;
 use crate::model::names::Names;
 use crate::model::notation::DataType;
-use crate::model::passive::NAT;
-use crate::model::{Domain, Protocol, Type};
+use crate::model::passive::{INT, NAT};
+use crate::model::{Domain, FLAG, Protocol, Type};
 
 /// The maximum number of values that one variable stores, counting each index of a component type as one value.
 const MAX_ELEMENTS: u64 = 1 << 16;
@@ -37,14 +37,15 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
     match written {
         data::Type::Named(name) => match types.get(&name.text) {
             Some(ty) => Ok(ty.clone()),
+            None if let Err(error) = protocol.names.check_valid(&name.text) => Err(error),
             None if name.text == "bool" => Ok(DataType::Scalar(Type::BOOL)),
             None => {
                 let help = match name.text.to_lowercase().as_str() {
-                    _ if name.text == NAT => {
+                    _ if name.text == NAT || name.text == INT => {
                         Some("nothing has this type; use the type of a variable".to_owned())
                     }
                     "int" | "integer" | "nat" | "byte" => {
-                        Some("use `nat`, or a range such as `-3..3`".to_owned())
+                        Some("use `nat`, `int`, or a range such as `-3..3`".to_owned())
                     }
                     _ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
                 };
@@ -70,6 +71,7 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
             check_element(protocol, &ty, element.span())?;
             Ok(DataType::Sequence(Some(Box::new(ty))))
         }
+        data::Type::Optional(content) => optional(protocol, resolve(protocol, content)?, content.span()),
         data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder has such a domain"),
 
         data::Type::Range(bounds) => match (constants.value(&bounds[0])?, constants.value(&bounds[1])?) {
@@ -119,30 +121,25 @@ pub(super) fn unbounded_range(protocol: &Protocol, ty: &Type, what: &str, span: 
     Diagnostic::new(&codes::INFINITE_TYPE, message, span, "").help(help)
 }
 
-/// Resolves the type of a variable or a field.
-pub(super) fn resolve_optional(
-    protocol: &Protocol,
-    written: &data::Type,
-    is_optional: bool,
-) -> Lowering<DataType> {
-    let ty = resolve(protocol, written)?;
+/// Adds `none` to the type at `span`.
+fn optional(protocol: &Protocol, ty: DataType, span: Span) -> Lowering<DataType> {
     let help = match &ty {
-        _ if !is_optional => return Ok(ty),
-        DataType::Scalar(ty) if protocol.natural(ty).is_some() => {
-            "let 0 stand for no value, or add a Boolean variable"
+        DataType::Scalar(ty) if protocol.has_own_none(ty) => {
+            return Ok(DataType::Scalar(Type { is_optional: true, ..ty.clone() }));
+        }
+        DataType::Scalar(Type { domain: Domain::Enumeration(values), .. })
+            if values.iter().any(|value| protocol.symbol(*value) == "none") =>
+        {
+            "remove the `?`, since the type already has a value `none`"
+        }
+        DataType::Scalar(_) | DataType::Record(_) | DataType::Optional(_) => {
+            return Ok(DataType::Optional(Box::new(ty.content().clone())));
         }
         DataType::Sequence(_) => "remove the `?`, and use the empty sequence `[]`",
-        DataType::Scalar(ty) if ty.sort().is_some() || ty.component().is_some() => {
-            return Ok(DataType::Scalar(Type { is_optional, ..ty.clone() }));
-        }
-        DataType::Scalar(_) => {
-            "`?` applies to references and to opaque and ordered types; add a value to this type instead"
-        }
-        DataType::Record(_) => "make one of its fields optional, or add a Boolean field",
         DataType::Set(_) => "remove the `?`, and use the empty set `{}`",
     };
     let message = format!("the type `{}` cannot be optional", protocol.data_type_name(&ty));
-    Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, written.span(), "").help(help))
+    Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
 }
 
 /// Resolves the record type whose name is at `span`.
@@ -150,7 +147,7 @@ pub(super) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span)
     check_fields(&groups.iter().flat_map(|fields| &fields.names).collect_vec())?;
     let mut record = Vec::new();
     for fields in groups {
-        let ty = resolve_optional(protocol, &fields.domain, fields.is_optional)?;
+        let ty = resolve(protocol, &fields.domain)?;
         record.extend(fields.names.iter().map(|name| (name.text.clone(), ty.clone())));
     }
     let record = DataType::Record(record);
@@ -172,14 +169,19 @@ pub(super) fn check_fields(names: &[&Ident]) -> Lowering<()> {
     }
 }
 
-/// Checks that local names can take all values of `ty`, over which `what` ranges: it has neither sets nor `none`.
+/// Checks that local names can take all values of `ty`, over which `what` ranges: no leaf is a collection or can be `none`.
 pub(super) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
-    for (path, leaf) in ty.leaves() {
+    let leaves = ty.leaves();
+    for (position, optional) in ty.optionals() {
+        if optional.scalars().iter().any(|field| protocol.has_own_none(field)) {
+            return Err(optional_range(protocol, optional, &leaves[position].0, what, span));
+        }
+    }
+
+    for (path, leaf) in leaves {
         let help = match leaf {
             DataType::Scalar(ty) if !ty.is_optional => continue,
-            DataType::Scalar(_) => {
-                "treat `none` separately, for example with a Boolean field or a second record type"
-            }
+            DataType::Scalar(_) => return Err(optional_range(protocol, leaf, &path, what, span)),
             DataType::Sequence(_) => ONE_ENTRY,
             _ => "range over single members instead; for a quorum, write `2 * count(j in Node: …) > #Node`",
         };
@@ -189,17 +191,31 @@ pub(super) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, spa
     Ok(())
 }
 
-/// Like [`check_bindable`], and also checks that `ty` has finitely many values in each instance.
+/// Returns the diagnostic that `what` cannot range over the optional type at `path`.
+fn optional_range(protocol: &Protocol, ty: &DataType, path: &str, what: &str, span: Span) -> Diagnostic {
+    let message = format!("{what} cannot range over `{}`", protocol.data_type_name(ty));
+    let help = "treat `none` separately, for example with a Boolean field or a second record type";
+    Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, field_label(path.trim_end_matches(FLAG)))
+        .help(help)
+}
+
+/// Like [`check_bindable`], and also checks that `ty` has no flag, and finitely many values in each instance.
 pub(super) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
     for (path, leaf) in ty.leaves() {
         if let DataType::Scalar(ty) = leaf
-            && ty.sort().is_some()
+            && (ty.sort().is_some() || protocol.is_signed(ty))
         {
             let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
-            let help =
-                "use `nat`, or an opaque type that is an index or occurs in the members of a set variable";
+            let help = if protocol.is_signed(ty) {
+                "use `nat`, or a range such as `-3..3`"
+            } else {
+                "use `nat`, or an opaque type that is an index or occurs in the members of a set variable"
+            };
             return Err(Diagnostic::new(&codes::INFINITE_TYPE, message, span, field_label(&path)).help(help));
         }
+    }
+    if let Some(&(position, optional)) = ty.optionals().first() {
+        return Err(optional_range(protocol, optional, &ty.leaves()[position].0, what, span));
     }
     check_bindable(protocol, ty, what, span)
 }

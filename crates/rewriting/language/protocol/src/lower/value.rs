@@ -3,7 +3,6 @@
 //! A record has one expression for each field. Records are compatible if they have the same fields, in any order.
 
 use itertools::Itertools;
-use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, NamedValue};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
@@ -11,6 +10,7 @@ use paramcheck_text::source::Span;
 
 use super::did_you_mean;
 use super::expression::{Lowering, Scope};
+use super::optional::Optional;
 use super::sequences::{self, Sequence};
 use super::sets::{Form, Set};
 use super::types::{MAX_FIELDS, check_fields, too_many_fields};
@@ -25,6 +25,7 @@ pub(super) enum Value {
     Record(Vec<(String, Value)>),
     Set(Box<Set>),
     Sequence(Box<Sequence>),
+    Optional(Box<Optional>),
 }
 
 impl From<Expr> for Value {
@@ -74,6 +75,7 @@ impl Value {
                 DataType::Record(fields.iter().map(|(name, field)| (name.clone(), field.ty())).collect())
             }
             Value::Set(set) => set.ty(),
+            Value::Optional(optional) => DataType::Optional(Box::new(optional.content.ty())),
             Value::Sequence(sequence) => DataType::Sequence(sequence.element.clone()),
         }
     }
@@ -83,16 +85,27 @@ impl Value {
             Value::Scalar(expression) => Measure::of(expression),
             Value::Record(fields) => Measure::above(fields.iter().map(|(_, field)| field.measure())),
             Value::Set(set) => set.measure(),
+            Value::Optional(optional) => {
+                Measure::above([Measure::of(&optional.flag), optional.content.measure()])
+            }
             Value::Sequence(sequence) => sequence.form.measure(),
         }
     }
 
-    /// Returns the parts that are not records, in the order of the compatible type `ty`.
-    pub(super) fn leaves(&self, ty: &DataType) -> Vec<&Value> {
-        let (Value::Record(fields), DataType::Record(types)) = (self, ty) else { return vec![self] };
-        let field =
-            |name| field_named(fields, name).unwrap_or_else(|| unreachable!("the types are compatible"));
-        types.iter().flat_map(|(name, ty)| field(name).leaves(ty)).collect()
+    /// Returns the scalars, flags, sets and sequences, in the order of the compatible type `ty`, which has the same flags.
+    pub(super) fn leaves(&self, ty: &DataType) -> Vec<Value> {
+        match (self, ty) {
+            (Value::Record(fields), DataType::Record(types)) => {
+                types.iter().flat_map(|(name, ty)| compatible_field(fields, name).leaves(ty)).collect()
+            }
+            (Value::Optional(optional), DataType::Optional(ty)) => {
+                [vec![optional.flag.clone().into()], optional.content.leaves(ty)].concat()
+            }
+            (Value::Optional(_), _) | (_, DataType::Optional(_)) => {
+                unreachable!("the value has been aligned")
+            }
+            _ => vec![self.clone()],
+        }
     }
 
     /// The inverse of [`Value::leaves`].
@@ -102,27 +115,38 @@ impl Value {
                 DataType::Record(types) => {
                     Value::Record(types.iter().map(|(name, ty)| (name.clone(), take(ty, leaves))).collect())
                 }
+                DataType::Optional(content) => {
+                    let Some(Value::Scalar(flag)) = leaves.next() else { unreachable!("a flag is a scalar") };
+                    Optional { flag: *flag, content: take(content, leaves) }.into()
+                }
                 _ => leaves.next().unwrap_or_else(|| unreachable!("every leaf has a value")),
             }
         }
         take(ty, &mut leaves.into_iter())
     }
+}
 
-    /// Returns the value with a type that includes the compatible type `declared`.
-    pub(super) fn widened(&self, declared: &DataType) -> Value {
-        let ty = declared.join(&self.ty()).unwrap_or_else(|| unreachable!("the types are compatible"));
-        let leaves = self.leaves(&ty).into_iter().zip(ty.leaves()).map(|(leaf, (_, ty))| {
-            match (leaf.clone(), ty.clone()) {
+impl Scope<'_> {
+    /// Returns `value` with a type that includes the compatible type `declared`.
+    pub(super) fn widened(&mut self, value: Value, declared: &DataType, span: Span) -> Lowering<Value> {
+        let ty = self.joined(declared, &value.ty(), span)?;
+        let value = self.aligned(value, &ty, span)?;
+        let leaves =
+            value.leaves(&ty).into_iter().zip(ty.leaves()).map(|(leaf, (_, ty))| match (leaf, ty.clone()) {
                 (Value::Scalar(expression), DataType::Scalar(ty)) => Expr { ty, ..*expression }.into(),
                 (Value::Sequence(sequence), DataType::Sequence(element)) => {
                     Sequence { element, ..*sequence }.into()
                 }
                 (Value::Set(set), DataType::Set(member)) => Set { member, ..*set }.into(),
                 _ => unreachable!("the types are compatible"),
-            }
-        });
-        Value::assembled(&ty, leaves.collect())
+            });
+        Ok(Value::assembled(&ty, leaves.collect()))
     }
+}
+
+/// Looks up a field that a compatible record has.
+pub(super) fn compatible_field<'a, T>(fields: &'a [(String, T)], name: &str) -> &'a T {
+    field_named(fields, name).unwrap_or_else(|| unreachable!("the types are compatible"))
 }
 
 /// Looks up a field, which must exist.
@@ -157,10 +181,11 @@ pub(super) fn field_values<'e, T>(
 }
 
 impl Scope<'_> {
-    /// Returns the expression of a value that must be neither a record nor a set.
+    /// Returns the expression of a value that must be neither a record nor a set. It has a fault if its flag is false.
     pub(super) fn scalar(&self, value: Value, span: Span) -> Lowering<Expr> {
         let (found, help) = match value {
             Value::Scalar(expression) => return Ok(*expression),
+            Value::Optional(optional) => return self.scalar(optional.required(span), span),
             Value::Record(fields) => ("a record", format!("select a field, such as `.{}`", fields[0].0)),
             Value::Sequence(_) => (
                 "a sequence",
@@ -178,15 +203,15 @@ impl Scope<'_> {
 
     /// Returns the least type that includes `expected` and the type that was `found` at `span`.
     pub(super) fn joined(&self, expected: &DataType, found: &DataType, span: Span) -> Lowering<DataType> {
-        expected.join(found).ok_or_else(|| {
-            let help = match (expected, found) {
+        expected.join(found).map(|ty| self.protocol.with_flags(ty)).ok_or_else(|| {
+            let help = match (expected.content(), found) {
                 (DataType::Set(_), DataType::Set(_)) => "the members of both sets must have compatible types",
                 (DataType::Set(_), _) => "a set is written `{}` or `{a, b}`",
                 (DataType::Sequence(_), _) => {
                     "a sequence is written `[]` or `[a, b]`, with elements of one type"
                 }
                 (DataType::Record(_), _) => "a record lists all its fields, as in `{src: n, kind: ack}`",
-                (DataType::Scalar(_), _) => "use a value of the expected type",
+                (DataType::Scalar(_) | DataType::Optional(_), _) => "use a value of the expected type",
             };
             let message = format!(
                 "expected `{}`, found `{}`",
@@ -198,10 +223,24 @@ impl Scope<'_> {
     }
 
     /// Lowers an expression that is compatible with `ty`. The parts of a literal are checked one by one.
+    ///
+    /// The result need not have the same flags as `ty`.
     pub(super) fn typed(&mut self, expression: &Expression, ty: &DataType) -> Lowering<Value> {
         let span = expression.span;
-        match (&expression.kind, ty) {
-            (_, DataType::Scalar(ty)) => self.compatible(expression, ty).map(Value::from),
+        let is_optional = matches!(ty, DataType::Optional(_));
+        match (&expression.kind, ty.content()) {
+            _ if is_optional && expression.is_word("none") => Ok(Value::none(span)),
+            (_, DataType::Scalar(ty)) if expression.is_word("none") => {
+                self.compatible(expression, ty).map(Value::from)
+            }
+            (_, DataType::Scalar(ty)) => match self.single(expression)? {
+                none if is_optional && none.is_none() => Ok(none),
+                Value::Optional(optional) => {
+                    let content = self.conforming(self.scalar(optional.content, span)?, ty)?;
+                    Ok(Optional { content: content.into(), ..*optional }.into())
+                }
+                value => self.conforming(self.scalar(value, span)?, ty).map(Value::from),
+            },
             (Kind::Record(written), DataType::Record(types)) => self.nested(1, span, |scope| {
                 let mut fields = Vec::new();
                 for ((name, ty), value) in types.iter().zip(field_values(types, written, span)?) {
@@ -217,7 +256,7 @@ impl Scope<'_> {
             }
             _ => {
                 let value = self.operand(expression)?;
-                let value = self.adapted_value(value, ty);
+                let value = self.converted_value(value, ty);
                 self.joined(ty, &value.ty(), span)?;
                 Ok(value)
             }
@@ -251,37 +290,10 @@ impl Scope<'_> {
                 DataType::Sequence(element) => {
                     leaves.push(Sequence { element, form: sequences::Form::Empty }.into())
                 }
-                DataType::Record(_) => unreachable!("a leaf is not a record"),
+                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
             }
         }
         (Value::assembled(ty, leaves), locals)
-    }
-
-    /// Returns the condition that two compatible values are equal.
-    pub(super) fn equal(&mut self, left: &Value, right: &Value, span: Span) -> Lowering<Expr> {
-        let ty = left.ty();
-        let mut conjuncts = Vec::new();
-        for pair in left.leaves(&ty).into_iter().zip(right.leaves(&ty)) {
-            match pair {
-                (Value::Scalar(left), Value::Scalar(right)) => {
-                    conjuncts.push(Expr::compare(
-                        self.copy(left, span)?,
-                        Comparison::Equal,
-                        self.copy(right, span)?,
-                        span,
-                    ));
-                }
-                (Value::Sequence(left), Value::Sequence(right)) => {
-                    conjuncts.push(self.agree(left, Comparison::Equal, right, span)?)
-                }
-                (Value::Set(left), Value::Set(right)) => {
-                    conjuncts.extend(self.inclusion(left, right, span)?);
-                    conjuncts.extend(self.inclusion(right, left, span)?);
-                }
-                _ => unreachable!("the types are compatible"),
-            }
-        }
-        Ok(Expr::all(conjuncts, span))
     }
 
     /// Lowers `if … then … else …`.
@@ -291,7 +303,10 @@ impl Scope<'_> {
         let otherwise = self.operand(&parts[2])?;
         let then = self.adapted_value(then, &otherwise.ty());
         let otherwise = self.adapted_value(otherwise, &then.ty());
-        if let (Value::Scalar(then), Value::Scalar(otherwise)) = (&then, &otherwise) {
+        if !then.is_none()
+            && !otherwise.is_none()
+            && let (Value::Scalar(then), Value::Scalar(otherwise)) = (&then, &otherwise)
+        {
             then.ty.join(&otherwise.ty).ok_or_else(|| self.mismatch(otherwise, &then.ty))?;
         }
         let ty = self.joined(&then.ty(), &otherwise.ty(), parts[2].span)?;
@@ -306,12 +321,15 @@ impl Scope<'_> {
         ty: &DataType,
         span: Span,
     ) -> Lowering<Value> {
+        let then = self.aligned(then.clone(), ty, span)?;
+        let otherwise = self.aligned(otherwise.clone(), ty, span)?;
+
         let mut leaves = Vec::new();
         for (then, otherwise, (_, ty)) in itertools::izip!(then.leaves(ty), otherwise.leaves(ty), ty.leaves())
         {
             let condition = if leaves.is_empty() { condition.clone() } else { self.copy(condition, span)? };
 
-            leaves.push(match (then.clone(), otherwise.clone(), ty.clone()) {
+            leaves.push(match (then, otherwise, ty.clone()) {
                 (Value::Scalar(then), Value::Scalar(otherwise), DataType::Scalar(ty)) => {
                     Expr { kind: ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span }.into()
                 }

@@ -6,7 +6,9 @@
 use paramcheck_base::comparison::Comparison;
 use paramcheck_text::source::Span;
 
-use crate::model::{Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Type, VariableId};
+use crate::model::{
+    Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Type, VariableId,
+};
 
 impl Expr {
     /// Creates a Boolean expression.
@@ -34,6 +36,15 @@ impl Expr {
     /// Creates a read of a place whose variable has the type `ty`.
     pub fn read(place: Place, ty: Type) -> Expr {
         Expr { span: place.span, kind: ExprKind::Read(place), ty }
+    }
+
+    /// Creates a computation on two numbers whose types are ranges.
+    pub fn arithmetic(left: Expr, operator: Arithmetic, right: Expr, span: Span) -> Expr {
+        let (Some(first), Some(second)) = (left.ty.ends(), right.ty.ends()) else {
+            unreachable!("the types of both operands are ranges")
+        };
+        let ty = Type::of_results(operator, first, second);
+        Expr { kind: ExprKind::Arithmetic(operator, Box::new([left, right])), ty, span }
     }
 
     /// Creates a comparison.
@@ -65,6 +76,11 @@ pub fn condition(kind: ExprKind) -> Expr {
 /// Returns a value of a type.
 pub fn constant(value: i64, ty: &Type) -> Expr {
     Expr::constant(value, ty.clone(), Span::default())
+}
+
+/// Returns an integer, whose type has no other value.
+pub fn integer(value: i64) -> Expr {
+    constant(value, &Type::range(value, value))
 }
 
 /// Returns `true` or `false`.

@@ -22,7 +22,7 @@ use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};
 pub struct Expr {
     /// The operator and its operands.
     pub kind: ExprKind,
-    /// A type that contains every value of the expression. So arithmetic never overflows.
+    /// A type that contains every value of the expression.
     pub ty: Type,
     /// The position in the text.
     pub span: Span,
@@ -39,12 +39,18 @@ pub enum ExprKind {
     Read(Place),
     /// A negation.
     Not(Box<Expr>),
+    /// The test of the flag of an optional value that is used. It is true if its operand is, and otherwise has a fault.
+    Present(Box<Expr>),
     /// A conjunction. Evaluation goes from left to right, and stops at the first false operand.
     And(Vec<Expr>),
     /// A disjunction. Evaluation stops at the first true operand.
     Or(Vec<Expr>),
-    /// A computation. The divisor of `%` is a positive constant.
+    /// A computation. It has a fault if a divisor is not positive.
     Arithmetic(Arithmetic, Box<[Expr; 2]>),
+    /// The integer that a number of a [passive](super::passive) type stands for. The operand is not `none`.
+    Value(Box<Expr>),
+    /// The number of a passive type that stands for an integer. Lowering tests beforehand that the instance has it.
+    Numbered(Box<Expr>),
     /// A comparison of two integers, whatever they encode.
     Compare(Comparison, Box<[Expr; 2]>),
     /// A [subset](super::Domain::Subset), and a value of the type of its members: whether the value is a member.
@@ -53,8 +59,7 @@ pub enum ExprKind {
     If(Box<[Expr; 3]>),
     /// A quantifier over a finite type or a component type. Its body is evaluated for every value.
     Quantified(Quantifier, Local, Box<Expr>),
-    /// `count(j in T: F)`: the sum of the body over a finite type or a component type. The body is a condition or,
-    /// for several names, another sum.
+    /// The sum of the body over a finite type or a component type. A condition counts as 0 or 1; see [`Expr::is_count`].
     Sum(Local, Box<Expr>),
     /// The number of components of a type.
     Size(TypeId),
@@ -75,6 +80,10 @@ pub enum OwnFault<'a> {
     Never,
     /// The owner of the place is `none`, or an index is outside its type.
     Access(&'a Place),
+    /// This flag of an optional value is false.
+    Absent(&'a Expr),
+    /// This divisor, whose type has other numbers too, is not positive.
+    Division(&'a Expr),
 }
 
 /// The part of a state that a form reads, apart from what its operands read.
@@ -105,15 +114,21 @@ pub enum Evaluation<'a> {
 
 impl ExprKind {
     /// Returns the fault that the form adds to those of its operands.
-    pub(crate) fn own_fault(&self) -> OwnFault<'_> {
+    pub fn own_fault(&self) -> OwnFault<'_> {
         match self {
             ExprKind::Read(place) => OwnFault::Access(place),
+            ExprKind::Present(flag) => OwnFault::Absent(flag),
+            ExprKind::Arithmetic(operator, both) if operator.divides() && !both[1].is_positive() => {
+                OwnFault::Division(&both[1])
+            }
             ExprKind::Constant(_)
             | ExprKind::Local(_)
             | ExprKind::Not(_)
             | ExprKind::And(_)
             | ExprKind::Or(_)
             | ExprKind::Arithmetic(..)
+            | ExprKind::Value(_)
+            | ExprKind::Numbered(_)
             | ExprKind::Compare(..)
             | ExprKind::If(_)
             | ExprKind::Quantified(..)
@@ -136,9 +151,12 @@ impl ExprKind {
             ExprKind::Constant(_)
             | ExprKind::Local(_)
             | ExprKind::Not(_)
+            | ExprKind::Present(_)
             | ExprKind::And(_)
             | ExprKind::Or(_)
             | ExprKind::Arithmetic(..)
+            | ExprKind::Value(_)
+            | ExprKind::Numbered(_)
             | ExprKind::Compare(..)
             | ExprKind::If(_)
             | ExprKind::Quantified(..)
@@ -165,9 +183,12 @@ impl ExprKind {
             | ExprKind::Local(_)
             | ExprKind::Read(_)
             | ExprKind::Not(_)
+            | ExprKind::Present(_)
             | ExprKind::And(_)
             | ExprKind::Or(_)
             | ExprKind::Arithmetic(..)
+            | ExprKind::Value(_)
+            | ExprKind::Numbered(_)
             | ExprKind::Compare(..)
             | ExprKind::If(_)
             | ExprKind::Size(_)
@@ -192,7 +213,10 @@ impl ExprKind {
             | ExprKind::Local(_)
             | ExprKind::Read(_)
             | ExprKind::Not(_)
+            | ExprKind::Present(_)
             | ExprKind::Arithmetic(..)
+            | ExprKind::Value(_)
+            | ExprKind::Numbered(_)
             | ExprKind::Compare(..)
             | ExprKind::Size(_)
             | ExprKind::Member(_)
@@ -292,9 +316,12 @@ impl Expr {
             | ExprKind::Formula(_)
             | ExprKind::Deadlock => (None, &[]),
             ExprKind::Read(place) => (place.owner.as_deref(), &place.indices),
-            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => {
-                (Some(inner), &[])
-            }
+            ExprKind::Not(inner)
+            | ExprKind::Present(inner)
+            | ExprKind::Value(inner)
+            | ExprKind::Numbered(inner)
+            | ExprKind::Quantified(_, _, inner)
+            | ExprKind::Sum(_, inner) => (Some(inner), &[]),
             ExprKind::And(operands) | ExprKind::Or(operands) | ExprKind::Related(_, operands) => {
                 (None, operands)
             }
@@ -315,6 +342,16 @@ impl Expr {
         }
     }
 
+    /// Whether the expression is the sum of a condition, over one or more names.
+    pub fn is_count(&self) -> bool {
+        matches!(&self.kind, ExprKind::Sum(_, body) if body.ty == Type::BOOL || body.is_count())
+    }
+
+    /// Whether a number is a positive constant, or its type has only positive numbers.
+    fn is_positive(&self) -> bool {
+        matches!(self.kind, ExprKind::Constant(1..)) || self.ty.ends().is_some_and(|[low, _]| low >= 1)
+    }
+
     /// Whether one of `names` occurs in the expression.
     pub fn uses(&self, names: &[LocalId]) -> bool {
         self.contains(&|part| names.iter().any(|name| part.is_local(*name)))
@@ -330,7 +367,12 @@ impl Expr {
             | ExprKind::Formula(_)
             | ExprKind::Deadlock => Vec::new(),
             ExprKind::Read(place) => place.operands_mut().collect(),
-            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
+            ExprKind::Not(inner)
+            | ExprKind::Present(inner)
+            | ExprKind::Value(inner)
+            | ExprKind::Numbered(inner)
+            | ExprKind::Quantified(_, _, inner)
+            | ExprKind::Sum(_, inner) => vec![inner],
             ExprKind::And(operands) | ExprKind::Or(operands) | ExprKind::Related(_, operands) => {
                 operands.iter_mut().collect()
             }
@@ -409,7 +451,7 @@ impl Statement {
 }
 
 /// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
-pub(crate) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
+pub fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
     let has_same_operator = match (&left.kind, &right.kind) {
         (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
         (ExprKind::Local(left), ExprKind::Local(right)) => {

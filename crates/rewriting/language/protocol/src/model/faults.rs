@@ -5,8 +5,9 @@
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 
-use super::build::{all, any, by_cases, fits, forall, having, truth};
+use super::build::{all, any, by_cases, compare, fits, forall, having, integer, truth};
 use super::{Domain, Evaluation, Expr, OwnFault, Place, Protocol, Type};
 
 impl Protocol {
@@ -56,6 +57,10 @@ impl Protocol {
         // Nor has the form itself. This test comes last, because it evaluates the operands.
         match expression.kind.own_fault() {
             OwnFault::Never => {}
+            OwnFault::Absent(flag) => conditions.push(flag.clone()),
+            OwnFault::Division(divisor) => {
+                conditions.push(compare(divisor.clone(), Comparison::Greater, integer(0)))
+            }
             OwnFault::Access(place) => conditions.push(self.is_accessible(place)),
         }
         bounded(all(conditions))

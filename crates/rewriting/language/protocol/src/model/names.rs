@@ -3,6 +3,7 @@
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast;
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
@@ -21,6 +22,8 @@ pub struct Names {
     /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
     pub(crate) declared: FxHashMap<VariableId, DataType>,
     pub(crate) notation: Notation,
+    /// The error in each invalid type, variable or definition. It is empty once lowering has succeeded.
+    pub(crate) invalid: FxHashMap<String, Diagnostic>,
     /// The `final when` conditions, which `deadlock` excludes.
     pub(crate) termination: Vec<ast::data::Expression>,
     pub(crate) links: FxHashMap<String, LinkId>,

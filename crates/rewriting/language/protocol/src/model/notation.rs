@@ -2,13 +2,15 @@
 //!
 //! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
 //! further index for each field of its members. A sequence is lowered to its length, and one array for each field.
+//! An optional number, Boolean, enumeration or record is lowered to a Boolean flag, followed by its content.
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
 use rustc_hash::FxHashMap;
 
-use super::{ActionId, Protocol, Type, VariableId};
+use super::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
 
 /// A type before records and sets are lowered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +22,12 @@ pub(crate) enum DataType {
     Set(Option<Box<DataType>>),
     /// The type of the elements, which contain only scalars; `None` for the literal `[]`.
     Sequence(Option<Box<DataType>>),
+    /// The type of the content, which is a record, or a scalar without a `none` of its own.
+    Optional(Box<DataType>),
 }
+
+/// The type of the flag of an optional value.
+static FLAG_TYPE: DataType = DataType::Scalar(Type::BOOL);
 
 /// The origin of the variables and the parameters of a protocol. It does not affect their meaning.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +36,8 @@ pub(crate) struct Notation {
     pub(crate) parts: FxHashMap<VariableId, Part>,
     /// The sequences, by the variables that store their lengths.
     pub(crate) sequences: BTreeMap<VariableId, Elements>,
+    /// The optional types that are not part of another, by their flags. The variables of a content follow its flag.
+    pub(crate) optionals: BTreeMap<VariableId, DataType>,
     /// The names and types of each action's parameters as written, including `self`.
     pub(crate) parameters: FxHashMap<ActionId, Vec<(String, DataType)>>,
 }
@@ -66,8 +75,36 @@ impl DataType {
         if let DataType::Scalar(ty) = self { ty.component() } else { None }
     }
 
-    /// Returns the parts that are not records, each with its path, in the order of declaration.
+    /// Returns the type without its flag, if it has one.
+    pub(crate) fn content(&self) -> &DataType {
+        if let DataType::Optional(content) = self { content } else { self }
+    }
+
+    /// Returns the outermost parts that have a flag, each with the position of that flag among the leaves.
+    pub(crate) fn optionals(&self) -> Vec<(usize, &DataType)> {
+        let DataType::Record(fields) = self else {
+            return Vec::from_iter(matches!(self, DataType::Optional(_)).then_some((0, self)));
+        };
+
+        let mut optionals = Vec::new();
+        let mut offset = 0;
+        for (_, field) in fields {
+            optionals.extend(field.optionals().into_iter().map(|(position, ty)| (offset + position, ty)));
+            offset += field.leaves().len();
+        }
+        optionals
+    }
+
+    /// Whether some leaf is a flag.
+    pub(crate) fn has_flag(&self) -> bool {
+        !self.optionals().is_empty()
+    }
+
+    /// Returns the scalars, flags, sets and sequences, each with its path, in the order of declaration.
     pub(crate) fn leaves(&self) -> Vec<(String, &DataType)> {
+        if let DataType::Optional(content) = self {
+            return [vec![(FLAG.to_owned(), &FLAG_TYPE)], content.leaves()].concat();
+        }
         let DataType::Record(fields) = self else { return vec![(String::new(), self)] };
         let mut leaves = Vec::new();
         for (name, field) in fields {
@@ -80,6 +117,7 @@ impl DataType {
     pub(crate) fn scalars(&self) -> Vec<&Type> {
         match self {
             DataType::Scalar(ty) => vec![ty],
+            DataType::Optional(content) => [FLAG_TYPE.scalars(), content.scalars()].concat(),
             DataType::Record(fields) => fields.iter().flat_map(|(_, field)| field.scalars()).collect(),
             DataType::Set(_) | DataType::Sequence(_) => Vec::new(),
         }
@@ -91,13 +129,25 @@ impl DataType {
             DataType::Scalar(_) | DataType::Set(None) | DataType::Sequence(None) => 1,
             DataType::Record(fields) => 1 + fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
             DataType::Set(Some(member)) | DataType::Sequence(Some(member)) => 1 + member.size(),
+            DataType::Optional(content) => 1 + content.size(),
         }
     }
 
     /// Returns the least type that includes both, with its fields in the order of `self`, if they are compatible.
     pub(crate) fn join(&self, other: &DataType) -> Option<DataType> {
         match (self, other) {
-            (DataType::Scalar(left), DataType::Scalar(right)) => left.join(right).map(DataType::Scalar),
+            (DataType::Scalar(left), DataType::Scalar(right)) if let Some(ty) = left.join(right) => {
+                Some(DataType::Scalar(ty))
+            }
+            (DataType::Scalar(none), known) | (known, DataType::Scalar(none))
+                if none.domain == Domain::Empty =>
+            {
+                let is_collection = matches!(known, DataType::Set(_) | DataType::Sequence(_));
+                (!is_collection).then(|| DataType::Optional(Box::new(known.content().clone())))
+            }
+            (DataType::Optional(_), _) | (_, DataType::Optional(_)) => {
+                Some(DataType::Optional(Box::new(self.content().join(other.content())?)))
+            }
             (DataType::Record(left), DataType::Record(right)) if left.len() == right.len() => {
                 let fields = left
                     .iter()
@@ -121,6 +171,23 @@ impl DataType {
 }
 
 impl Protocol {
+    /// Returns the value of a scalar of type `ty` in an unused cell of a sequence, or in an absent optional value.
+    pub(crate) fn unused_value(&self, ty: &Type) -> i64 {
+        match &ty.domain {
+            _ if self.is_unbounded_number(ty) => 0,
+            Domain::Bool => 0,
+            Domain::Range { low, .. } => *low,
+            Domain::Enumeration(values) => values[0],
+            Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => NONE,
+        }
+    }
+
+    /// Returns the flag of the outermost optional value whose content includes `variable`.
+    pub fn enclosing_flag(&self, variable: VariableId) -> Option<VariableId> {
+        let (flag, ty) = self.names.notation.optionals.range(..variable).next_back()?;
+        (variable.index() < flag.index() + ty.leaves().len()).then_some(*flag)
+    }
+
     /// Whether `variable` stores a set.
     pub fn is_set(&self, variable: VariableId) -> bool {
         self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())

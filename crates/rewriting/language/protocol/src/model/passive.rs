@@ -1,12 +1,13 @@
-//! Natural numbers and sequences in a lowered protocol.
+//! Unbounded numbers and sequences in a lowered protocol.
 //!
-//! A *passive* type is a component type whose components are values: the numbers from 0 to some bound, or finitely
+//! A *passive* type is a component type whose components are values: the numbers up to some bound, or finitely
 //! many opaque values. They take no steps. So an instance fixes the bounds as well as the size, and its runs are those
 //! runs of the model whose values fit the bounds. `docs/internals/numbers.md` has the argument.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paramcheck_rewriting_rules::bounds::ValueKind;
 use paramcheck_rewriting_rules::component::TypeId;
 
 use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
@@ -14,10 +15,13 @@ use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 /// The name of the built-in type of natural numbers, which also indexes sequences.
 pub(crate) const NAT: &str = "nat";
 
+/// The name of the built-in type of integers.
+pub(crate) const INT: &str = "int";
+
 /// The name of each of the [lemmas](Passive::lemmas). No property can have it.
 pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";
 
-/// The greatest stored offset for which each successor is tested. With a count, provers cannot exclude `none`.
+/// The greatest stored offset that is encoded as a chain of successors.
 pub const MAX_TESTED: i64 = 12;
 
 /// The runtime error of a position outside a sequence.
@@ -36,6 +40,9 @@ pub struct Passive {
     ///
     /// It is only for the monitors of liveness properties, whose waits it ends.
     pub tight: Option<Expr>,
+    /// A sufficient condition for a step that stores a computed number to be enabled or cut. Unlike those two, it does
+    /// not depend on that number. It has no fault. `None` means false.
+    pub enabled: Option<Expr>,
     /// A necessary condition for the model to have a step that the instance lacks. It has no fault. `None` means false.
     pub open: Option<Expr>,
     /// Whether the model may have initial states, or values of a `param`, that an instance lacks.
@@ -63,7 +70,9 @@ pub struct Numeral {
 pub struct PassiveType {
     /// The component type, which has the name of the written type.
     pub ty: TypeId,
-    /// The arithmetic of a type of natural numbers; `None` for an opaque type.
+    /// The kind of its values.
+    pub kind: ValueKind,
+    /// The variables that count in the type, if its values are natural numbers.
     pub natural: Option<Natural>,
 }
 
@@ -99,6 +108,17 @@ impl Protocol {
     /// a run, and fairness distinguishes them.
     pub fn is_actor(&self, ty: &Type) -> bool {
         ty.component().is_some() && !self.is_passive(ty)
+    }
+
+    /// Whether the values of `ty` are all natural numbers, or all integers.
+    pub fn is_unbounded_number(&self, ty: &Type) -> bool {
+        self.natural(ty).is_some() || self.is_signed(ty)
+    }
+
+    /// Whether the values of `ty` are all integers.
+    pub fn is_signed(&self, ty: &Type) -> bool {
+        let passive = ty.component().and_then(|ty| self.passive_type(ty));
+        passive.is_some_and(|passive| passive.kind == ValueKind::Integer)
     }
 
     /// Returns the arithmetic of `ty`, if its values are natural numbers.
@@ -143,11 +163,11 @@ impl Protocol {
 }
 
 impl Initial {
-    /// Returns the only value, if it is a constant or a natural number.
+    /// Returns the only value, if it is a constant or a number.
     pub(crate) fn constant(&self) -> Option<i64> {
         match self {
             Initial::OneOf(values) if values.len() == 1 => Some(values[0]),
-            Initial::Number(number) => Some(*number as i64),
+            Initial::Number(number) => Some(*number),
             Initial::OneOf(_) | Initial::Any | Initial::Owner | Initial::Neighbor(_) => None,
         }
     }

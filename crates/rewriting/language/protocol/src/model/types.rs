@@ -6,13 +6,17 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
 
-use super::{Protocol, SortId, SymbolId};
+use super::{Arithmetic, Protocol, SortId, SymbolId};
 
 /// The value `none`. It is less than every reference and every value of a sort.
 pub const NONE: i64 = -1;
 
 /// The upper bound in the type of a count, a size or a symbolic parameter. The product of two such numbers is valid.
 pub const MAX_COUNT: i64 = 1 << 30;
+
+/// The end of a range that stands for infinity. Only computed numbers have such a range, and an instance in which one
+/// of them could get this large is not built.
+pub const UNBOUNDED: i64 = 1 << 61;
 
 /// The maximum number of possible members of a [`Domain::Subset`].
 pub const MAX_SUBSET: usize = 16;
@@ -22,7 +26,7 @@ pub const MAX_SUBSET: usize = 16;
 pub struct Type {
     /// The values other than `none`.
     pub domain: Domain,
-    /// Whether [`NONE`] is a value. Only references and sorts can be optional.
+    /// Whether [`NONE`] is a value. Only references and sorts have it; other optional types are lowered to a flag.
     pub is_optional: bool,
 }
 
@@ -31,7 +35,7 @@ pub struct Type {
 pub enum Domain {
     /// 0 for `false` and 1 for `true`.
     Bool,
-    /// The integers between two inclusive bounds. The range is not empty.
+    /// The integers between two inclusive bounds. The range is not empty, and an end can be [`UNBOUNDED`].
     Range {
         /// The least value.
         low: i64,
@@ -64,6 +68,40 @@ impl Type {
     /// Returns the type `low..high`.
     pub fn range(low: i64, high: i64) -> Type {
         Domain::Range { low, high }.into()
+    }
+
+    /// Returns the least and the greatest value, if the type is a range.
+    pub fn ends(&self) -> Option<[i64; 2]> {
+        if let Domain::Range { low, high } = self.domain { Some([low, high]) } else { None }
+    }
+
+    /// Whether the type is a range with an [`UNBOUNDED`] end.
+    pub fn is_unbounded_range(&self) -> bool {
+        self.ends().is_some_and(|[low, high]| low == -UNBOUNDED || high == UNBOUNDED)
+    }
+
+    /// Returns a range that contains all results of `operator`, for operands from ranges with these ends.
+    pub fn of_results(operator: Arithmetic, left: [i64; 2], right: [i64; 2]) -> Type {
+        // No finite summand brings an infinite end back into the finite range.
+        let widened = |end: i64| if end.abs() == UNBOUNDED { 2 * i128::from(end) } else { i128::from(end) };
+
+        let mut low = i128::from(UNBOUNDED - 1);
+        let mut high = -low;
+        for (left, right) in left.map(widened).into_iter().cartesian_product(right.map(widened)) {
+            let divisor = right.max(1);
+            let [one, other] = match operator {
+                Arithmetic::Add => [left + right; 2],
+                Arithmetic::Subtract => [left - right; 2],
+                Arithmetic::Multiply => [left * right; 2],
+                // Such an end may stand for infinity, or for the size of any instance.
+                Arithmetic::Divide if left.abs() >= i128::from(MAX_COUNT / 2) => [0, left],
+                Arithmetic::Divide => [left.div_euclid(divisor); 2],
+                Arithmetic::Modulo => [0, divisor - 1],
+            };
+            low = low.min(one).min(other);
+            high = high.max(one).max(other);
+        }
+        Type::range(low.max((-UNBOUNDED).into()) as i64, high.min(UNBOUNDED.into()) as i64)
     }
 
     /// Whether every value of `other` is a value of this type.

@@ -10,14 +10,20 @@ use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::live::Places;
 use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::source::Span;
 
 use super::{Fault, Halt, Interpreter, UNSET};
 use crate::instance::{SlotId, State, component};
 use crate::model::passive::NO_ELEMENT;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, Place, Quantifier, Statement};
+use crate::model::{
+    ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Local, NONE, Place, Quantifier, Statement,
+};
 
 /// The runtime error of a natural number below 0, which is encoded as `none`.
 const NEGATIVE: &str = "the number is negative";
+
+/// The outcome of a number that does not fit 64 bits: the evaluation gives up.
+const OVERFLOW: Stop = Stop::Work;
 
 /// An assignment that a block has executed.
 pub(super) struct Write {
@@ -83,10 +89,10 @@ impl<'a> Evaluator<'a> {
     }
 
     fn sum(&mut self, local: &Local, body: &Expr) -> Result<i64, Halt> {
-        let mut sum = 0;
+        let mut sum: i64 = 0;
         for value in self.interpreter.instance.values(&local.ty) {
             self.bind(local, value);
-            sum += self.value(body)?;
+            sum = sum.checked_add(self.value(body)?).ok_or(OVERFLOW)?;
         }
         Ok(sum)
     }
@@ -116,19 +122,20 @@ impl<'a> Evaluator<'a> {
                 let mut sum = 0..=0;
                 for value in self.interpreter.instance.values(&local.ty) {
                     self.bind(local, value);
-                    sum = interval(Arithmetic::Add, sum, self.bounds(body)?);
+                    sum = interval(Arithmetic::Add, sum, self.bounds(body)?)?;
                 }
                 Ok(sum)
             }
-            ExprKind::Arithmetic(operator, both) if *operator != Arithmetic::Modulo => {
-                Ok(interval(*operator, self.bounds(&both[0])?, self.bounds(&both[1])?))
+            ExprKind::Arithmetic(operator, both) if !operator.divides() => {
+                interval(*operator, self.bounds(&both[0])?, self.bounds(&both[1])?)
             }
             // Evaluating nested comparisons again would take exponential time.
             ExprKind::If(_) => Err(Halt::Unset),
             _ => match (self.value(expression), &expression.ty.domain) {
                 (Err(Halt::Unset), Domain::Range { .. })
-                    if expression
-                        .contains(&|part| self.interpreter.instance.protocol.has_own_fault(part)) =>
+                    if expression.ty.is_unbounded_range()
+                        || expression
+                            .contains(&|part| self.interpreter.instance.protocol.has_own_fault(part)) =>
                 {
                     Err(Halt::Unset)
                 }
@@ -147,17 +154,32 @@ impl<'a> Evaluator<'a> {
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
             ExprKind::Local(local) => self.locals[local.index()],
+            ExprKind::Read(place) if instance.protocol.is_arithmetic(place.variable) => {
+                let constant = instance.fixed_number(place.variable, self.owner(place)?);
+                constant.unwrap_or_else(|| unreachable!("the variable is arithmetic"))
+            }
             ExprKind::Read(place) => {
                 Some(self.state[self.slot(place)?]).filter(|value| *value != UNSET).ok_or(Halt::Unset)?
             }
 
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::Present(flag) => self.require(flag, expression.span).map(|()| 1)?,
             ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
             ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
 
-            ExprKind::Arithmetic(operator, both) => operator
-                .apply(self.value(&both[0])?, self.value(&both[1])?)
-                .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
+            ExprKind::Arithmetic(operator, both) => {
+                let left = self.value(&both[0])?;
+                let right = self.value(&both[1])?;
+                if operator.divides() && right <= 0 {
+                    let problem = "the divisor is not positive".to_owned();
+                    return Err(Halt::Fault(Fault { span: expression.span, problem }));
+                }
+                operator.apply(left, right).ok_or(OVERFLOW)?
+            }
+            ExprKind::Value(number) => self.value(number)? - instance.zero(&number.ty),
+            ExprKind::Numbered(integer) => {
+                instance.reference_to(&expression.ty, self.value(integer)?).unwrap_or(NONE)
+            }
             ExprKind::Compare(comparison, both) => i64::from(match self.compare(*comparison, both) {
                 Err(Halt::Unset) => self.compare_partial(*comparison, both)?,
                 result => result?,
@@ -200,6 +222,23 @@ impl<'a> Evaluator<'a> {
         })
     }
 
+    /// Fails unless the optional value with this flag, which is used at `span`, is present.
+    fn require(&mut self, flag: &Expr, span: Span) -> Result<(), Halt> {
+        if self.holds(flag)? {
+            return Ok(());
+        }
+
+        let mut problem = ABSENT.to_owned();
+        if let Some(Expr { kind: ExprKind::Read(place), .. }) = flag.conjuncts().first() {
+            let slot = self.slot(place)?;
+            if self.state[slot] == 0 {
+                problem =
+                    format!("{} is none", self.interpreter.instance.slot_name(slot).trim_end_matches(FLAG));
+            }
+        }
+        Err(Halt::Fault(Fault { span, problem }))
+    }
+
     /// Returns the components that are in one of these states.
     fn counted(&self, places: &Places) -> Vec<ComponentId> {
         let instance = self.interpreter.instance;
@@ -210,25 +249,28 @@ impl<'a> Evaluator<'a> {
             .collect()
     }
 
+    /// Returns the component that has a place, or `None` if the place is shared.
+    fn owner(&mut self, place: &Place) -> Result<Option<ComponentId>, Halt> {
+        let instance = self.interpreter.instance;
+        let Some(reference) = &place.owner else { return Ok(None) };
+        if let Some(owner) = component(self.value(reference)?) {
+            return Ok(Some(owner));
+        }
+
+        if let Some(natural) = instance.protocol.natural(&reference.ty) {
+            let problem = if place.variable == natural.up { NO_ELEMENT } else { NEGATIVE };
+            return Err(fault(place, problem.to_owned()));
+        }
+        let name = match &reference.kind {
+            ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
+            _ => "the reference".to_owned(),
+        };
+        Err(fault(place, format!("{name} is none")))
+    }
+
     fn slot(&mut self, place: &Place) -> Result<SlotId, Halt> {
         let instance = self.interpreter.instance;
-        let mut owner = None;
-        if let Some(reference) = &place.owner {
-            owner = component(self.value(reference)?);
-            if owner.is_none() {
-                if let Some(natural) = instance.protocol.natural(&reference.ty) {
-                    return Err(fault(
-                        place,
-                        if place.variable == natural.up { NO_ELEMENT } else { NEGATIVE }.to_owned(),
-                    ));
-                }
-                let name = match &reference.kind {
-                    ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
-                    _ => "the reference".to_owned(),
-                };
-                return Err(fault(place, format!("{name} is none")));
-            }
-        }
+        let owner = self.owner(place)?;
 
         let mut indices = Vec::new();
         for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
@@ -363,7 +405,9 @@ impl<'a> Evaluator<'a> {
                 }
             }
             // A count of numbers usually encodes a comparison, so its members would be meaningless.
-            ExprKind::Sum(local, body) if instance.protocol.natural(&local.ty).is_none() => {
+            ExprKind::Sum(local, body)
+                if condition.is_count() && instance.protocol.natural(&local.ty).is_none() =>
+            {
                 for value in instance.values(&local.ty).filter(|_| local.ty.component().is_some()) {
                     self.bind(local, value);
                     if self.holds(body)? {
@@ -418,17 +462,20 @@ fn compare(comparison: Comparison, left: i64, right: i64) -> bool {
     }
 }
 
-/// Applies `+`, `-` or `*` to two intervals.
+/// Applies `+`, `-` or `*` to two intervals. If that overflows, the result is unknown.
 fn interval(
     operator: Arithmetic,
     left: RangeInclusive<i64>,
     right: RangeInclusive<i64>,
-) -> RangeInclusive<i64> {
-    let corners = [*left.start(), *left.end()].into_iter().cartesian_product([*right.start(), *right.end()]);
-    let results = corners.map(|(left, right)| {
-        operator.apply(left, right).unwrap_or_else(|| unreachable!("the types exclude an overflow"))
-    });
-    results.clone().fold(i64::MAX, i64::min)..=results.fold(i64::MIN, i64::max)
+) -> Result<RangeInclusive<i64>, Halt> {
+    let mut corners = Vec::new();
+    for (left, right) in
+        [*left.start(), *left.end()].into_iter().cartesian_product([*right.start(), *right.end()])
+    {
+        corners.push(operator.apply(left, right).ok_or(Halt::Unset)?);
+    }
+    corners.sort_unstable();
+    Ok(corners[0]..=corners[3])
 }
 
 fn fault(place: &Place, problem: String) -> Halt {

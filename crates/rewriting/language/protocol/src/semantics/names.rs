@@ -5,7 +5,7 @@ use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::{Origin, Step, UNIT};
-use crate::instance::{Instance, Participant, SlotId, State, component};
+use crate::instance::{Instance, Participant, SlotId, State, component, reference};
 use crate::model::{Domain, NONE, SortId, Type};
 use crate::numbers::Number;
 use crate::print::subscript;
@@ -33,10 +33,11 @@ impl Instance<'_> {
         }
     }
 
-    /// Returns the name of a component. That of a natural number is its numeral.
+    /// Returns the name of a component. That of a number is its numeral.
     fn component_name(&self, component: ComponentId) -> String {
         if self.is_number(component) {
-            self.ordinal(component).to_string()
+            let zero = self.zero(&Domain::Component(self.type_of(component)).into());
+            (reference(component) - zero).to_string()
         } else {
             self.net.components()[component].name.clone()
         }

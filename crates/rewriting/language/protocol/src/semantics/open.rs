@@ -7,7 +7,7 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::Interpreter;
 use crate::instance::{Instance, State};
-use crate::model::{Expr, ExprKind, NONE, Protocol, Reads, VariableId, build};
+use crate::model::{Domain, Expr, ExprKind, NONE, Protocol, Reads, VariableId, build};
 
 impl Expr {
     /// Whether the value depends on which steps are enabled, as that of `deadlock` does.
@@ -43,9 +43,9 @@ impl Instance<'_> {
         state
     }
 
-    /// Whether a component is a natural number.
+    /// Whether a component is a number.
     pub fn is_number(&self, component: ComponentId) -> bool {
-        self.protocol.passive_type(self.type_of(component)).is_some_and(|passive| passive.natural.is_some())
+        self.protocol.is_unbounded_number(&Domain::Component(self.type_of(component)).into())
     }
 }
 

@@ -110,11 +110,11 @@ impl Constants {
             Kind::Negative(inner) => -self.value(inner)?,
             Kind::Binary(Operator::Arithmetic(operator), operands) => operator
                 .apply(self.value(&operands[0])?, self.value(&operands[1])?)
-                .ok_or_else(|| error("the divisor of `%` is not positive", "use a positive constant"))?,
+                .ok_or_else(|| error("the divisor is not positive", "use a positive constant"))?,
             _ => {
                 return Err(error(
                     "expected a constant number",
-                    "use numbers, constants, `+`, `-`, `*` and `%`",
+                    "use numbers, constants, `+`, `-`, `*`, `/` and `%`",
                 ));
             }
         };

@@ -38,8 +38,8 @@ pub enum Kind {
     Count(CountTerm),
     /// `#inbox[n]`: the size of any other set.
     Size(Box<Expression>),
-    /// `count(j in Proc: e)`
-    Cardinality(Box<Binder>, Box<Expression>),
+    /// `count(j in Proc: e)` or `sum(j in Proc: e)`
+    Aggregate(Aggregate, Box<Binder>, Box<Expression>),
     /// `{a, b}` or `{}`
     Set(Vec<Expression>),
     /// `{j in Proc: e}`, with one name.
@@ -98,6 +98,30 @@ impl Operator {
     }
 }
 
+/// A function of the values that an expression has for all choices of some names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Aggregate {
+    /// The number of choices for which a condition holds.
+    Count,
+    /// The sum of a number over all choices.
+    Sum,
+}
+
+impl Aggregate {
+    /// Returns the name of the function.
+    pub fn name(self) -> &'static str {
+        match self {
+            Aggregate::Count => "count",
+            Aggregate::Sum => "sum",
+        }
+    }
+
+    /// Returns the function with this name.
+    pub fn named(word: &str) -> Option<Aggregate> {
+        [Aggregate::Count, Aggregate::Sum].into_iter().find(|aggregate| aggregate.name() == word)
+    }
+}
+
 /// An arithmetic operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Arithmetic {
@@ -107,6 +131,8 @@ pub enum Arithmetic {
     Subtract,
     /// `*`
     Multiply,
+    /// `/`. The divisor is positive, and the result is rounded down.
+    Divide,
     /// `%`. The divisor is positive, and the result is never negative.
     Modulo,
 }
@@ -118,8 +144,14 @@ impl Arithmetic {
             Arithmetic::Add => "+",
             Arithmetic::Subtract => "-",
             Arithmetic::Multiply => "*",
+            Arithmetic::Divide => "/",
             Arithmetic::Modulo => "%",
         }
+    }
+
+    /// Whether the right operand is a divisor.
+    pub fn divides(self) -> bool {
+        matches!(self, Arithmetic::Divide | Arithmetic::Modulo)
     }
 
     /// Applies the operator. Returns `None` on overflow, or if a divisor is not positive.
@@ -128,6 +160,7 @@ impl Arithmetic {
             Arithmetic::Add => left.checked_add(right),
             Arithmetic::Subtract => left.checked_sub(right),
             Arithmetic::Multiply => left.checked_mul(right),
+            Arithmetic::Divide => (right > 0).then(|| left.div_euclid(right)),
             Arithmetic::Modulo => (right > 0).then(|| left.rem_euclid(right)),
         }
     }
@@ -187,6 +220,8 @@ pub enum Type {
     Set(Box<Type>),
     /// `seq of Entry`
     Sequence(Box<Type>),
+    /// `Proc?`. The mark binds more tightly than `set of` and `seq of`.
+    Optional(Box<Type>),
     /// `< e` or `<= e`: the natural numbers below or up to a bound. Only in a [`Binder`].
     Below(Comparison, Box<Expression>),
     /// The members of a set or a sequence, such as `n.votes`. Only in a [`Binder`], where a name can denote a set too.
@@ -198,7 +233,7 @@ impl Type {
     pub fn span(&self) -> Span {
         match self {
             Type::Named(name) => name.span,
-            Type::Set(element) | Type::Sequence(element) => element.span(),
+            Type::Set(inner) | Type::Sequence(inner) | Type::Optional(inner) => inner.span(),
             Type::Members(operand) | Type::Below(_, operand) => operand.span,
             Type::Range(bounds) => bounds[0].span.to(bounds[1].span),
             Type::Enumeration(values) => Span::covering(values.iter().map(|value| value.span)),
@@ -213,8 +248,6 @@ pub struct Parameters {
     pub names: Vec<Ident>,
     /// Their type.
     pub domain: Type,
-    /// Whether the type is followed by `?`.
-    pub is_optional: bool,
 }
 
 /// `const NAME = e` or `def NAME(parameters) = e`
@@ -250,6 +283,8 @@ pub enum TypeBody {
     Ordered,
     /// `: nat`: a separate copy of the natural numbers.
     Natural,
+    /// `: int`: a separate copy of the integers.
+    Integer,
     /// Another name for a type.
     Alias(Type),
     /// `{src, dst: Proc, kind: Kind}`, with at least one field.
@@ -275,8 +310,6 @@ pub struct Variables {
     pub declared: Vec<Declared>,
     /// The type of each variable, or of its elements.
     pub domain: Type,
-    /// Whether the type is followed by `?`.
-    pub is_optional: bool,
     /// The initial value. Lowering rejects a declaration without one.
     pub initial: Option<Expression>,
     /// The span of the declaration.
@@ -475,7 +508,7 @@ impl Expression {
             | Kind::Negative(inner)
             | Kind::Size(inner) => vec![inner],
             Kind::Quantified(_, binder, body)
-            | Kind::Cardinality(binder, body)
+            | Kind::Aggregate(_, binder, body)
             | Kind::Filter(binder, body) => {
                 let domains = binder.groups().filter_map(|group| match &group.domain {
                     Type::Members(operand) | Type::Below(_, operand) => Some(&**operand),

@@ -34,7 +34,7 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
             }
             "type" => matches!(
                 [after.word(), after.advance().word()],
-                ["=" | ";", _] | ["ordered", ";"] | [":", "nat"]
+                ["=" | ";", _] | ["ordered", ";"] | [":", "nat" | "int"]
             ),
             "action" => after.at(Symbol::LeftParen) && input.peek().starts_line,
             _ => false,
@@ -164,7 +164,8 @@ fn type_definition(start: Input<'_>) -> ParseResult<'_, TypeDefinition> {
     let (input, body) = match input.word() {
         "ordered" => (input.advance(), TypeBody::Ordered),
         ":" if input.advance().at_word("nat") => (input.advance().advance(), TypeBody::Natural),
-        ":" => return input.advance().expected("`nat`, as in `type Term: nat;`"),
+        ":" if input.advance().at_word("int") => (input.advance().advance(), TypeBody::Integer),
+        ":" => return input.advance().expected("`nat` or `int`, as in `type Term: nat;`"),
         "=" if begins_record(input.advance()) => record(input.advance())?,
         "=" => type_of(input.advance(), 0).map(|(rest, alias)| (rest, TypeBody::Alias(alias)))?,
         _ => (input, TypeBody::Opaque),
@@ -180,8 +181,8 @@ fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
         let (rest, names) = input.list(Symbol::Comma, |input| name("a field").parse(input))?;
         let (rest, _) = symbol(Symbol::Colon, "`:` and the type of the field").parse(rest)?;
         let (rest, domain) = type_of(rest, 0)?;
-        groups.push(Fields { names, domain, is_optional: rest.at(Symbol::Optional) });
-        input = rest.skip(Symbol::Optional);
+        groups.push(Fields { names, domain });
+        input = rest;
         if is_semicolon_for_comma(input)
             || input.at(Symbol::Semicolon) && input.is_ahead(1, Symbol::RightBrace)
         {
@@ -198,9 +199,7 @@ fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
 pub(super) fn variables(start: Input<'_>) -> ParseResult<'_, Variables> {
     let (input, declared) = start.advance().list(Symbol::Comma, declared)?;
     let (input, _) = symbol(Symbol::Colon, "`:` and a type, as in `var n: 0..3 = 0;`").parse(input)?;
-    let (input, domain) = type_of(input, 0)?;
-    let is_optional = input.at(Symbol::Optional);
-    let mut input = input.skip(Symbol::Optional);
+    let (mut input, domain) = type_of(input, 0)?;
     let mut initial = None;
     if input.at(Symbol::Assign) {
         input.report(
@@ -210,10 +209,7 @@ pub(super) fn variables(start: Input<'_>) -> ParseResult<'_, Variables> {
     if input.at(Symbol::Equal) || input.at(Symbol::Assign) {
         (input, initial) = expression.map(Some).parse(input.advance())?;
     }
-    Ok((
-        input,
-        Variables { declared, domain, is_optional, initial, span: input.span_from(start.peek().span) },
-    ))
+    Ok((input, Variables { declared, domain, initial, span: input.span_from(start.peek().span) }))
 }
 
 fn declared(input: Input<'_>) -> ParseResult<'_, Declared> {
@@ -229,8 +225,7 @@ fn parameters(input: Input<'_>) -> ParseResult<'_, Parameters> {
     let (input, names) = input.list(Symbol::Comma, |input| name("a parameter").parse(input))?;
     let (input, _) = symbol(Symbol::Colon, "`:` and a type, as in `i, j: Proc`").parse(input)?;
     let (input, domain) = type_of(input, 0)?;
-    let is_optional = input.at(Symbol::Optional);
-    Ok((input.skip(Symbol::Optional), Parameters { names, domain, is_optional }))
+    Ok((input, Parameters { names, domain }))
 }
 
 /// Parses parameters in parentheses. The list may be empty.

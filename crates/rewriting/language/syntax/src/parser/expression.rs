@@ -13,7 +13,9 @@ use super::mistakes::{
     is_temporal, is_word_not, single_component, temporal, wrong_comparison, wrong_connective,
 };
 use super::{hints, structure, wsks};
-use crate::ast::data::{Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type};
+use crate::ast::data::{
+    Aggregate, Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type,
+};
 use crate::ast::quantified_interaction::Side;
 use crate::ast::structure::Relation;
 use crate::ast::{Comparison, ComponentFormula, CountTerm};
@@ -223,6 +225,7 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
         "+" => arithmetic(Level::Sum, Arithmetic::Add),
         "-" => arithmetic(Level::Sum, Arithmetic::Subtract),
         "*" if !input.is_ahead(1, Symbol::RightArrow) => arithmetic(Level::Product, Arithmetic::Multiply),
+        "/" => arithmetic(Level::Product, Arithmetic::Divide),
         "%" => arithmetic(Level::Product, Arithmetic::Modulo),
         _ => return None,
     })
@@ -297,11 +300,12 @@ fn last_name(mut input: Input<'_>) -> Input<'_> {
     input
 }
 
-/// Whether `count(x in` or `count(x, y in` comes next.
-pub(super) fn begins_count(input: Input<'_>) -> bool {
-    input.at_word("count")
-        && input.is_ahead(1, Symbol::LeftParen)
-        && begins_domain(last_name(input.advance().advance()).advance())
+/// Returns the function if a text such as `count(x in` or `sum(x, y in` comes next.
+fn next_aggregate(input: Input<'_>) -> Option<Aggregate> {
+    let function = Aggregate::named(input.word())?;
+    let has_binder =
+        input.is_ahead(1, Symbol::LeftParen) && begins_domain(last_name(input.advance().advance()).advance());
+    has_binder.then_some(function)
 }
 
 /// Whether `{x:` or `{x, y:` comes next.
@@ -432,8 +436,9 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
             Ok((rest, Kind::Sequence(elements)))
         }
 
-        TokenKind::Name if begins_count(input) => {
-            count(rest, depth).map_err(|error| hints::add(error, Some(hints::COUNT)))
+        TokenKind::Name if let Some(function) = next_aggregate(input) => {
+            let hint = if function == Aggregate::Count { hints::COUNT } else { hints::SUM };
+            aggregate(function, rest, depth).map_err(|error| hints::add(error, Some(hint)))
         }
         TokenKind::Name if rest.at(Symbol::LeftParen) && begins_binder(rest.advance()) => {
             let (feature, help) = hints::aggregate(input.word());
@@ -483,13 +488,15 @@ fn size(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
     Ok((rest, Kind::Size(Box::new(set))))
 }
 
-/// Parses `(j in Proc: e)`, after `count`.
-fn count(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+/// Parses `(j in Proc: e)`, after `count` or `sum`.
+fn aggregate(function: Aggregate, open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let colon =
+        if function == Aggregate::Count { "`:` before the condition" } else { "`:` before the summand" };
     let (rest, binder) = binder(open.advance(), depth)?;
-    let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
+    let (rest, _) = symbol(Symbol::Colon, colon).parse(rest)?;
     let (rest, body) = climb(rest, Level::Arrow, depth + binder.all_names().count())?;
     let (rest, ()) = rest.close(open.peek().span, Symbol::RightParen)?;
-    Ok((rest, Kind::Cardinality(Box::new(binder), Box::new(body))))
+    Ok((rest, Kind::Aggregate(function, Box::new(binder), Box::new(body))))
 }
 
 /// Parses a set or a record. The input is at the opening brace.
@@ -607,6 +614,13 @@ pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
         let collection = if input.at_word("set") { Type::Set } else { Type::Sequence };
         return Ok((rest, collection(Box::new(element))));
     }
+
+    let (rest, ty) = simple_type(input, depth)?;
+    Ok(if rest.at(Symbol::Optional) { (rest.advance(), Type::Optional(Box::new(ty))) } else { (rest, ty) })
+}
+
+/// Parses a name, an enumeration or a range.
+fn simple_type(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
     if begins_record(input) {
         let error = input.diagnose(&codes::UNEXPECTED, "a record type needs a name", "");
         return input.fail(error.help("declare it, as in `type Message = {src, dst: Node};`"));
@@ -615,7 +629,9 @@ pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
         let (rest, values) = cut(names("a value")).parse(input.advance())?;
         return Ok((rest.close(input.peek().span, Symbol::RightBrace)?.0, Type::Enumeration(values)));
     }
-    if input.kind() == TokenKind::Name && !matches!(input.advance().word(), ".." | "+" | "-" | "*" | "%") {
+    if input.kind() == TokenKind::Name
+        && !matches!(input.advance().word(), ".." | "+" | "-" | "*" | "/" | "%")
+    {
         return Ok((input.advance(), Type::Named(input.ident())));
     }
     if !begins_operand(input) {

@@ -77,6 +77,9 @@ pub(super) const COUNT: &str = "write `count(j in Proc: j.flag)`, or `#Proc` for
 /// The syntax of conditional expressions.
 pub(super) const CONDITIONAL: &str = "a conditional expression is written `if c then a else b`";
 
+/// The form of a sum.
+pub(super) const SUM: &str = "a sum is written `sum(a in Account: a.balance)`";
+
 /// The alternatives to a procedure.
 pub(super) const PROCEDURE: &str = "instead of a procedure, repeat the statements, or merge the steps into one action with \
     an `if`; `def waits(p: Proc) = …;` names an expression";
@@ -84,10 +87,6 @@ pub(super) const PROCEDURE: &str = "instead of a procedure, repeat the statement
 /// Returns the feature that `word(j in T: …)` would need, and the alternative.
 pub(super) fn aggregate(word: &str) -> (&'static str, &'static str) {
     match word.to_lowercase().as_str() {
-        "sum" => (
-            "sums over a set",
-            "write `count(j in T: …)` for a number of members, or keep the total in a variable",
-        ),
         "min" | "max" => (
             "minima and maxima over a set",
             "let a parameter `m` be the best member, as in `when m in s & forall j in s: m.x <= j.x`",
@@ -95,7 +94,10 @@ pub(super) fn aggregate(word: &str) -> (&'static str, &'static str) {
         "choose" => {
             ("choices in an expression", "let the step have a parameter, and constrain it in the guard")
         }
-        _ => ("functions that bind a name", "write `forall`, `exists`, `count(j in T: …)` or `{j in T: …}`"),
+        _ => (
+            "functions that bind a name",
+            "write `forall`, `exists`, `count(j in T: …)`, `sum(j in T: …)` or `{j in T: …}`",
+        ),
     }
 }
 
@@ -123,7 +125,7 @@ pub(super) fn in_block(word: &str) -> Option<&'static str> {
 fn operator(at: Input<'_>) -> Option<&'static str> {
     Some(match [at.slice(at.previous()), at.word(), at.advance().word()] {
         [":=", "?" | "." | "*", _] => "write `any` for an arbitrary value",
-        [_, "?", ";"] => "only a variable can be optional: `var owner: Proc? = none;`",
+        [_, "?", ";"] => "`?` follows a type where it is used, as in `var owner: Proc? = none;`",
         [_, "?", _] | ["IF" | "case" | "CASE", ..] => CONDITIONAL,
         [_, "#", _] if at.peek().span.end < at.peek_at(1).span.start => "write `!=` for inequality",
         [_, "<-", ">"] => "write `<=>` for equivalence",

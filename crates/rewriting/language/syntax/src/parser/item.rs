@@ -59,7 +59,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
                 )
                 .help("move it into a component: `component Node { states idle; init idle; }`"),
         ),
-        TokenKind::Symbol(Symbol::Hash | Symbol::Percent) => comment(input),
+        TokenKind::Symbol(Symbol::Hash | Symbol::Percent | Symbol::Slash) => comment(input),
         TokenKind::Symbol(Symbol::Dash) if input.advance().at(Symbol::Dash) => comment(input),
         _ => input.expected("a rule, or an item such as `component`, `var`, `action` or `invariant`"),
     }

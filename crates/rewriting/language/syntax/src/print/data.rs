@@ -93,6 +93,7 @@ impl<'a> Printer<'a> {
             Type::Named(name) => vec![text(&name.text)],
             Type::Set(element) => vec![text("set of "), self.domain(element, tail)],
             Type::Sequence(element) => vec![text("seq of "), self.domain(element, tail)],
+            Type::Optional(content) => vec![self.domain(content, tail + 1), text("?")],
             Type::Members(operand) | Type::Below(_, operand) => vec![self.expression(operand, tail)],
             Type::Range(bounds) => {
                 vec![self.expression(&bounds[0], 0), text(".."), self.expression(&bounds[1], tail)]
@@ -137,8 +138,7 @@ impl<'a> Printer<'a> {
     }
 
     fn fields(&mut self, fields: &Fields, tail: usize) -> Doc {
-        let mark = if fields.is_optional { "?" } else { "" };
-        Doc::group(vec![self.typed(&fields.names, ": ", &fields.domain, tail + mark.len()), text(mark)])
+        self.typed(&fields.names, ": ", &fields.domain, tail)
     }
 
     /// Lays out `prefix` and an expression whose further lines are indented.
@@ -178,9 +178,10 @@ impl<'a> Printer<'a> {
                 vec![text("{"), inside, text("}")]
             }
 
-            Kind::Cardinality(binder, body) => {
+            Kind::Aggregate(function, binder, body) => {
                 vec![
-                    text("count("),
+                    text(function.name()),
+                    text("("),
                     self.bound_names(binder, 1),
                     text(":"),
                     self.body(body, tail + 1),
@@ -340,6 +341,7 @@ impl<'a> Printer<'a> {
                 vec![text(" = {"), inside, text("}")]
             }
             TypeBody::Natural => vec![text(": nat")],
+            TypeBody::Integer => vec![text(": int")],
             TypeBody::Ordered => vec![text(" ordered")],
             TypeBody::Alias(domain) => vec![text(" = "), self.domain(domain, 1)],
         };
@@ -348,11 +350,7 @@ impl<'a> Printer<'a> {
 
     /// Lays out a `var` declaration.
     pub(super) fn variables(&mut self, variables: &Variables) -> Doc {
-        let end = format!(
-            "{}{}",
-            if variables.is_optional { "?" } else { "" },
-            if variables.initial.is_some() { " =" } else { ";" }
-        );
+        let end = if variables.initial.is_some() { " =" } else { ";" };
         let declared = self.list(
             &variables.declared,
             ": ".len() + unbreakable_width(&variables.domain) + end.len(),
@@ -472,6 +470,7 @@ fn is_compound(operand: &Expression) -> bool {
 fn unbreakable_width(domain: &Type) -> usize {
     match domain {
         Type::Named(name) => name.text.len(),
+        Type::Optional(content) => unbreakable_width(content) + "?".len(),
         Type::Range(_) | Type::Members(_) | Type::Below(..) => RANGE_WIDTH,
         Type::Set(element) | Type::Sequence(element) => "set of ".len() + unbreakable_width(element),
         Type::Enumeration(values) => values.first().map_or(0, |first| first.text.len() + "{,".len()),

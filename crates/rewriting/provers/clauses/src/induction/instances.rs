@@ -89,7 +89,7 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
             all.extend(unbalanced(sorts.len(), few, many));
         }
         all.retain(|sizes| sizes.iter().sum::<usize>() <= MAX_SIZE || sizes.iter().any(|size| *size <= 2));
-        for natural in theory.architecture.bounded.iter().filter(|bounded| bounded.is_natural) {
+        for natural in theory.architecture.bounded.iter().filter(|bounded| bounded.is_natural()) {
             for sizes in &mut all {
                 sizes[natural.ty.index()] = sizes[natural.ty.index()].max(MIN_NUMBERS);
             }

@@ -20,7 +20,7 @@ pub(super) fn is_natural(theory: &Theory, sort: SortId) -> bool {
         .architecture
         .bounded
         .iter()
-        .any(|bounded| bounded.is_natural && Some(bounded.ty) == theory.component_type(sort))
+        .any(|bounded| bounded.is_natural() && Some(bounded.ty) == theory.component_type(sort))
 }
 
 /// Whether an atom of `cube` is the order of two natural numbers of the same type.

@@ -93,7 +93,7 @@ impl<'a> Frozen<'a> {
         for margin in MARGINS {
             let mut bounds = system.bounds(net.tree());
             for (bound, &bounded) in
-                bounds.iter_mut().zip_eq(&system.bounded).filter(|(_, bounded)| bounded.is_natural)
+                bounds.iter_mut().zip_eq(&system.bounded).filter(|(_, bounded)| bounded.is_numeric())
             {
                 *bound = (*bound + margin).min(*system.possible_bounds(bounded).end());
             }

@@ -4,7 +4,7 @@ use super::Random;
 use super::combination::{Grammar, expand};
 
 /// The types of elements with their initial values, and the statements that change the element `@`.
-pub const ELEMENTS: [(&str, &[&str]); 22] = [
+pub const ELEMENTS: [(&str, &[&str]); 25] = [
     ("bool = false", &["@ := !@;", "@ := $truth;"]),
     ("bool = true", &["@ := false;", "@ := any;"]),
     ("0..2 = $digit", &["@ $update 1;", "@ := $digit;"]),
@@ -15,6 +15,9 @@ pub const ELEMENTS: [(&str, &[&str]); 22] = [
     ("A? = none", &["@ := p;", "@ := none;"]),
     ("Id? = none", &["@ := d;", "@ := none;"]),
     ("Key? = none", &["@ := any;", "@ := none;"]),
+    ("nat? = none", &["@ := $number;", "@ := none;", "@ $update 1;"]),
+    ("Entry? = none", &["@ := {at: $number, by: p};", "@.at += 1;", "@ := none;"]),
+    ("Poll? = {round: $digit, missing: {}}", &["@.missing += p;", "@ := none;"]),
     ("set of A = {}", &["@ $update p;", "@ := {};"]),
     ("set of A = A", &["@ -= p;", "@ := {};", "@ := @ - {p};"]),
     ("set of Color = {}", &["@ $update $color;", "@ := any;"]),

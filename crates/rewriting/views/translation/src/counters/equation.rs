@@ -8,12 +8,13 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::build::values;
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Local, Place, Protocol, Quantifier, Reads, SafetyKind, VariableId,
+    Arithmetic, Expr, ExprKind, Local, Place, Protocol, Quantifier, Reads, SafetyKind, VariableId,
 };
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::NoReduction;
+use super::naturals::ordered_pair;
 use super::substitution::{arithmetic, relocate};
 use crate::monitor::{Condition, Rewriter};
 
@@ -84,6 +85,11 @@ fn solve(protocol: &Protocol, bound: &[&Local], side: &Expr, other: &Expr) -> Op
 
     match &side.kind {
         ExprKind::Read(place) => definition(protocol, bound, place, other),
+        ExprKind::Value(number) => solve(protocol, bound, number, other),
+        // A natural number is also encoded as the count of those below it.
+        ExprKind::Sum(name, body) if protocol.natural(&name.ty).is_some() => {
+            solve(protocol, bound, &ordered_pair(body)?[1], other)
+        }
         ExprKind::Arithmetic(Add, terms) => {
             let [left, right] = &**terms;
             isolate(left, Subtract, [other, right]).or_else(|| isolate(right, Subtract, [other, left]))
@@ -96,12 +102,22 @@ fn solve(protocol: &Protocol, bound: &[&Local], side: &Expr, other: &Expr) -> Op
     }
 }
 
+/// Whether a variable holds integers of a range, or finitely many natural numbers, that steps may assign.
+pub(super) fn is_definable(protocol: &Protocol, id: VariableId) -> bool {
+    let variable = &protocol.variables[id];
+    if protocol.natural(&variable.ty).is_none() {
+        return variable.ty.ends().is_some() && !protocol.parameters.variables.contains(&id);
+    }
+
+    let is_infinite = variable.indices.iter().any(|index| protocol.is_passive(index));
+    !is_infinite && !variable.ty.is_optional && !protocol.is_arithmetic(id) && protocol.cells(id).is_none()
+}
+
 /// Returns `place == value` as an equation, if it defines every element of an integer variable by counts.
 fn definition(protocol: &Protocol, bound: &[&Local], place: &Place, value: &Expr) -> Option<Equation> {
     let variable = place.variable;
-    let is_integer = matches!(protocol.variables[variable].ty.domain, Domain::Range { .. });
-    let has_count = value.contains(&|part| matches!(part.kind, ExprKind::Sum(..) | ExprKind::Count(_)));
-    if !is_integer || !has_count || protocol.parameters.variables.contains(&variable) {
+    let has_count = value.contains(&|part| part.is_count() || matches!(part.kind, ExprKind::Count(_)));
+    if !is_definable(protocol, variable) || !has_count || value.ty.ends().is_none() {
         return None;
     }
 

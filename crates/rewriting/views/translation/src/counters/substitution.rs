@@ -15,6 +15,7 @@ use paramcheck_rewriting_protocol::model::{
 use paramcheck_text::source::Span;
 
 use super::Equation;
+use super::naturals::Decoder;
 use crate::monitor::{Condition, Inexpressible, Rewriter};
 
 type Replaced = Result<(), Inexpressible>;
@@ -24,10 +25,9 @@ type Replaced = Result<(), Inexpressible>;
 pub(super) struct Definitions(pub(super) BTreeMap<VariableId, Equation>);
 
 impl Definitions {
-    /// Whether the reduced protocol omits a statement.
+    /// Whether a statement assigns one of the variables. The reduced protocol omits it, with the test of its bounds.
     pub(super) fn drops(&self, statement: &Statement) -> bool {
-        statement.is_counter_check()
-            || matches!(statement, Statement::Assign { place, .. } if self.0.contains_key(&place.variable))
+        matches!(statement, Statement::Assign { place, .. } if self.0.contains_key(&place.variable))
     }
 
     /// Rewrites a condition whose free names are among `names`.
@@ -81,22 +81,10 @@ pub(super) fn arithmetic(
     operands: [Expr; 2],
     span: Span,
 ) -> Result<Expr, Inexpressible> {
-    let [&Domain::Range { low, high }, &Domain::Range { low: from, high: to }] =
-        operands.each_ref().map(|operand| &operand.ty.domain)
-    else {
+    let [Some(left), Some(right)] = operands.each_ref().map(|operand| operand.ty.ends()) else {
         return Err(Inexpressible);
     };
-
-    let ty = if operator == Arithmetic::Modulo {
-        Type::range(0, to - 1)
-    } else {
-        let mut corners = Vec::new();
-        for (left, right) in [low, high].into_iter().cartesian_product([from, to]) {
-            corners.push(operator.apply(left, right).ok_or(Inexpressible)?);
-        }
-        corners.sort_unstable();
-        Type::range(corners[0], corners[3])
-    };
+    let ty = Type::of_results(operator, left, right);
     Ok(Expr { kind: ExprKind::Arithmetic(operator, Box::new(operands)), ty, span })
 }
 
@@ -112,7 +100,13 @@ struct Substitution<'a> {
 
 impl Substitution<'_> {
     fn block(&mut self, block: &mut Vec<Statement>) -> Replaced {
-        block.retain(|statement| !self.definitions.drops(statement));
+        // The test of a counter's bounds directly follows its assignment.
+        let mut is_dropped = false;
+        block.retain(|statement| {
+            is_dropped = self.definitions.drops(statement) || is_dropped && statement.is_counter_check();
+            !is_dropped
+        });
+
         for statement in block {
             match statement {
                 Statement::Assign { place, value } => {
@@ -139,8 +133,16 @@ impl Substitution<'_> {
         Ok(())
     }
 
+    fn decoded(&self, expression: &Expr) -> Option<Expr> {
+        Decoder { protocol: self.protocol, definitions: self.definitions }.decoded(expression)
+    }
+
     fn affects(&self, expression: &Expr) -> bool {
+        // After `n := 0`, the equation of a natural number converts a constant.
+        let is_conversion =
+            |part: &Expr| matches!(part.kind, ExprKind::Value(_)) && self.decoded(part).is_some();
         expression.mentions(|variable| self.definitions.0.contains_key(&variable))
+            || expression.contains(&is_conversion)
             || self.types.keys().any(|name| expression.contains(&|part| part.is_local(*name)))
     }
 
@@ -150,6 +152,10 @@ impl Substitution<'_> {
         }
         if !self.affects(expression) {
             return Ok(());
+        }
+        if let Some(decoded) = self.decoded(expression) {
+            *expression = decoded;
+            return self.expression(expression);
         }
         expression.operands_mut().into_iter().try_for_each(|operand| self.expression(operand))?;
 
@@ -178,6 +184,11 @@ impl Substitution<'_> {
 
     /// Returns the replacement for a `read` of the variable of `equation`.
     fn read(&mut self, read: &Expr, equation: &Equation) -> Result<Expr, Inexpressible> {
+        // A natural number that has not been decoded is an index, or meets the number of another variable.
+        if read.ty.ends().is_none() {
+            return Err(Inexpressible);
+        }
+
         let operands = read.operands().into_iter().cloned().collect_vec();
         let definition = Condition { names: equation.names.clone(), body: equation.value.clone() };
         let mut value = self.rewriter.apply(&definition, &operands)?;

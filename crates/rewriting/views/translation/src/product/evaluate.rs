@@ -58,6 +58,9 @@ pub(super) enum Exit {
     Failed(NoProduct),
 }
 
+/// The outcome of a computation whose results have no bound.
+const UNBOUNDED_ARITHMETIC: Exit = Exit::Unsupported("computes with unbounded numbers");
+
 impl From<NoProduct> for Exit {
     fn from(reason: NoProduct) -> Self {
         Exit::Failed(reason)
@@ -311,6 +314,7 @@ impl<'r, 'a> Run<'r, 'a> {
             }
 
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::Present(flag) => self.holds(flag)?.then_some(1).ok_or(Exit::Fault)?,
             ExprKind::And(operands) | ExprKind::Or(operands) => {
                 let decisive = matches!(expression.kind, ExprKind::Or(_));
                 for operand in operands {
@@ -321,9 +325,18 @@ impl<'r, 'a> Run<'r, 'a> {
                 i64::from(!decisive)
             }
 
-            ExprKind::Arithmetic(operator, both) => operator
-                .apply(self.value(&both[0])?, self.value(&both[1])?)
-                .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
+            ExprKind::Value(_) | ExprKind::Numbered(_) => return Err(UNBOUNDED_ARITHMETIC),
+            ExprKind::Arithmetic(..) if expression.ty.is_unbounded_range() => {
+                return Err(UNBOUNDED_ARITHMETIC);
+            }
+            ExprKind::Arithmetic(operator, both) => {
+                let left = self.value(&both[0])?;
+                let right = self.value(&both[1])?;
+                if operator.divides() && right <= 0 {
+                    return Err(Exit::Fault);
+                }
+                operator.apply(left, right).unwrap_or_else(|| unreachable!("the type excludes an overflow"))
+            }
             ExprKind::Compare(comparison, both) => i64::from(self.compare(*comparison, both)?),
             ExprKind::If(parts) => {
                 let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
@@ -361,6 +374,7 @@ impl<'r, 'a> Run<'r, 'a> {
     /// Evaluates a sum, except for its counts, whose states it appends to `counted`.
     fn sum(&mut self, expression: &Expr, counted: &mut Places) -> Running<i64> {
         match &expression.kind {
+            _ if expression.ty.is_unbounded_range() => return Err(UNBOUNDED_ARITHMETIC),
             ExprKind::Count(places) => counted.extend(places),
             ExprKind::Arithmetic(Arithmetic::Add, both) => {
                 return Ok(self.sum(&both[0], counted)? + self.sum(&both[1], counted)?);

@@ -64,6 +64,11 @@ impl Translation<'_> {
                 Ok(translation.state_in(x, |state| !types[x.1].states[state].is_final))
             })?;
             condition = Formula::all([condition, is_running]);
+
+            // No step is enabled or cut.
+            if let Some(enabled) = self.protocol.passive.enabled.as_ref().filter(|_| !uncut.is_empty()) {
+                condition = Formula::all([condition, self.condition(enabled)?.holds.negated()]);
+            }
         }
         Ok(ErrorStates { condition, is_deadlock })
     }

@@ -146,7 +146,7 @@ impl Translation<'_> {
             }
             return Ok(total);
         } else if body.ty.domain != Domain::Bool {
-            return Err(NoTheory::Count { span: Some(sum.span), problem: "ranges over several names" });
+            return self.unknown_sum(sum, local, body);
         }
         self.with_anchors(&free_locals(sum), Vec::new(), &|translation, anchors| {
             let (binder, mut conditions) =
@@ -174,7 +174,9 @@ impl Translation<'_> {
             let mut anchors = anchors.clone();
             match (&term, translation.sort(&usage.ty)) {
                 (Term::Element(name), Some(sort)) => anchors.push((*name, sort)),
-                (Term::Linear(linear), _) => return linear.declined("is used inside another count"),
+                (Term::Linear(linear) | Term::Quotient(linear, _), _) => {
+                    return linear.declined("is used inside another count");
+                }
                 _ => {}
             }
             translation.locals.insert(id, only(term));

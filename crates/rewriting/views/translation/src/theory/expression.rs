@@ -9,12 +9,14 @@ use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name, TRUE, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, Range, SortId};
 
+use super::arithmetic::Sign;
 use super::conditions::Weights;
+use super::counters::compare_with_size;
 use super::counts::Linear;
 use super::intervals::{Interval, inexact};
 use super::{MAX_ITEMS, Translated, Translation, finite_values, subsets, unsupported};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, subset_members,
+    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, is_same, subset_members,
 };
 
 /// The maximum number of subformulas of a formula.
@@ -40,9 +42,17 @@ pub(super) enum Term {
     Linear(Linear),
     /// An unknown value of an interval.
     Interval(Interval),
+    /// A linear combination that is divided by a positive constant, and rounded down.
+    Quotient(Linear, i64),
+    /// An unknown integer, or an unknown element that is not `none`.
+    Unknown(Sign),
 }
 
 impl Term {
+    pub(super) fn is_unknown(&self) -> bool {
+        matches!(self, Term::Unknown(_))
+    }
+
     /// Returns the bounds of a number that is a constant or an interval.
     fn interval(&self) -> Option<Interval> {
         match self {
@@ -127,6 +137,7 @@ pub(super) fn denotes(term: &Term, name: Name) -> Formula {
     match term {
         Term::Element(element) => Formula::same(*element, name, true),
         Term::Reference(atom) => atom.points_to(name),
+        Term::Unknown(_) => inexact(),
         _ => Formula::constant(false),
     }
 }
@@ -215,11 +226,16 @@ impl Translation<'_> {
     pub(super) fn checked(&mut self, expression: &Expr, ty: &Type) -> Translated<Cases> {
         let cases = self.term(expression)?;
         self.then(cases, |translation, term| {
+            // No field can hold an integer that depends on the size.
+            if matches!(term, Term::Linear(_) | Term::Quotient(..) | Term::Unknown(_)) && ty.ends().is_some()
+            {
+                return translation.forgotten(expression, &term, ty);
+            }
+
             let is_outside = match &term {
                 Term::Constant(value) => Formula::constant(!ty.contains(*value)),
                 Term::Table(atom, table) => translation.select(atom, table, |value| !ty.contains(value)),
                 Term::Interval(interval) if !ty.includes(&expression.ty) => interval.leaves(ty),
-                Term::Linear(linear) => return linear.declined("is stored, or used as an index"),
                 Term::Reference(atom) if !ty.is_optional => translation.is_none(atom),
                 _ => Formula::constant(false),
             };
@@ -266,8 +282,10 @@ impl Translation<'_> {
                 values.retain(|value| interval.overlaps(Interval::point(*value)));
                 Ok(when(values.into_iter().map(|value| (inexact(), Some(Term::Constant(value))))))
             }
-            Term::Count(..) | Term::Linear(_) => unsupported("a count is used as an index"),
-            Term::Constant(_) | Term::Element(_) | Term::Reference(_) => Ok(only(term)),
+            Term::Count(..) | Term::Linear(_) | Term::Quotient(..) => {
+                unsupported("a count is used as an index")
+            }
+            Term::Constant(_) | Term::Element(_) | Term::Reference(_) | Term::Unknown(_) => Ok(only(term)),
             Term::New(_) => unreachable!("no index is opaque or ordered"),
         }
     }
@@ -276,6 +294,7 @@ impl Translation<'_> {
     fn elements(&mut self, terms: Vec<Term>) -> Translated<Cases<Option<Vec<Name>>>> {
         let mut cases = only(Some(Vec::new()));
         for term in terms {
+            assert!(!term.is_unknown(), "an unknown element has no name");
             cases = self.then(cases, |translation, before| {
                 let Some(before) = before else { return Ok(only(None)) };
                 let resolved = translation.resolved(term.clone());
@@ -305,6 +324,10 @@ impl Translation<'_> {
                 }
                 return Ok(only(Interval::of(&translation.protocol.variables[place.variable].ty).term()));
             };
+
+            if arguments.iter().any(Term::is_unknown) {
+                return Ok(translation.any_value(&translation.protocol.variables[place.variable].ty));
+            }
 
             // The address has excluded `none`.
             let mut names = translation.elements(arguments)?;
@@ -352,17 +375,32 @@ impl Translation<'_> {
             }
             ExprKind::Arithmetic(operator, both) => {
                 let operands = self.terms(&both[..])?;
-                self.then(operands, |translation, operands| {
-                    translation.arithmetic(*operator, &operands[0], &operands[1])
-                })
+                let results = self.then(operands, |translation, operands| {
+                    if operands.iter().any(Term::is_unknown) {
+                        translation.note_approximation(expression.span);
+                    }
+                    if operator.divides() {
+                        translation.division(*operator, &operands[0], &operands[1])
+                    } else {
+                        translation.arithmetic(*operator, &operands[0], &operands[1])
+                    }
+                })?;
+                Ok(self.refined(expression, results))
+            }
+            ExprKind::Value(operand) | ExprKind::Numbered(operand) => {
+                let operands = self.term(operand)?;
+                Ok(self.unknown_unless(expression, fault(&operands)))
             }
             ExprKind::If(parts) => {
                 let truth = self.truth(&parts[0])?;
-                self.then(truth, |translation, truth| translation.term(&parts[if truth { 1 } else { 2 }]))
+                let results = self
+                    .then(truth, |translation, truth| translation.term(&parts[if truth { 1 } else { 2 }]))?;
+                Ok(self.refined(expression, results))
             }
 
             // A condition is the number 0 or 1.
             ExprKind::Not(_)
+            | ExprKind::Present(_)
             | ExprKind::And(_)
             | ExprKind::Or(_)
             | ExprKind::Compare(..)
@@ -384,6 +422,7 @@ impl Translation<'_> {
         Ok(when([case(true), case(false), (fault.clone(), None)]))
     }
 
+    /// Applies an operator. A divisor is positive.
     pub(super) fn arithmetic(
         &mut self,
         operator: Arithmetic,
@@ -395,6 +434,8 @@ impl Translation<'_> {
         };
         Ok(only(match (left, right, operator) {
             (Term::Constant(left), Term::Constant(right), _) => Term::Constant(apply(*left, *right)?),
+
+            (Term::Unknown(_), ..) | (_, Term::Unknown(_), _) => Term::unknown_result(operator, right),
 
             // A table absorbs a constant. Next to any other term, it is split into its values.
             (Term::Table(atom, table), Term::Constant(right), _) => {
@@ -421,7 +462,7 @@ impl Translation<'_> {
             // The other terms are intervals, or are linear in counts, parameters and sizes.
             _ => match left.interval().zip(right.interval()) {
                 Some((left, right)) => left.apply(operator, right)?.term(),
-                None => Term::Linear(self.linear_arithmetic(operator, left, right)?),
+                None => self.symbolic_result(operator, left, right)?,
             },
         }))
     }
@@ -441,7 +482,7 @@ impl Translation<'_> {
     }
 
     /// Compares two terms. `sort` is that of their values, if they are not numbers.
-    fn compare(
+    pub(super) fn compare(
         &mut self,
         comparison: Comparison,
         left: &Term,
@@ -464,6 +505,13 @@ impl Translation<'_> {
             (New(_), _) | (Element(_), Constant(_)) => Formula::constant(holds(Ordering::Greater)),
             (_, New(_)) | (Constant(_), Element(_)) => Formula::constant(holds(Ordering::Less)),
 
+            // An unknown element is only known to exceed `none`, and an unknown integer may have a known sign.
+            (Term::Unknown(sign), Constant(right)) => sign.compare(*right, holds),
+            (Constant(left), Term::Unknown(sign)) => {
+                sign.compare(*left, |ordering| holds(ordering.reverse()))
+            }
+            (Term::Unknown(_), _) | (_, Term::Unknown(_)) => inexact(),
+
             // A finite field is compared value by value.
             (Table(atom, table), Constant(right)) => self.select(atom, table, |left| holds(left.cmp(right))),
             (Constant(left), Table(atom, table)) => self.select(atom, table, |right| holds(left.cmp(&right))),
@@ -480,11 +528,11 @@ impl Translation<'_> {
             (Constant(bound), Count(weights, offset)) => {
                 self.count(weights, bound.saturating_sub(*offset), |ordering| holds(ordering.reverse()))?
             }
-            (Count(..) | Term::Linear(_) | Term::Interval(_), _)
-            | (_, Count(..) | Term::Linear(_) | Term::Interval(_)) => {
+            (Count(..) | Term::Linear(_) | Term::Quotient(..) | Term::Interval(_), _)
+            | (_, Count(..) | Term::Linear(_) | Term::Quotient(..) | Term::Interval(_)) => {
                 match left.interval().zip(right.interval()) {
                     Some((left, right)) => left.compare(right, holds),
-                    None => self.compare_linear(left, right, holds)?,
+                    None => self.compare_symbolic(left, right, holds)?,
                 }
             }
 
@@ -547,6 +595,10 @@ impl Translation<'_> {
             ExprKind::Not(inner) => {
                 let Condition { holds, fault } = self.condition(inner)?;
                 Condition { holds: holds.negated(), fault }
+            }
+            ExprKind::Present(flag) => {
+                let Condition { holds, fault } = self.condition(flag)?;
+                Condition { holds: Formula::constant(true), fault: Formula::any([fault, holds.negated()]) }
             }
             ExprKind::And(operands) => self.junction(true, operands)?,
             ExprKind::Or(operands) => self.junction(false, operands)?,
@@ -628,13 +680,24 @@ impl Translation<'_> {
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
             ExprKind::Compare(comparison, both) => {
+                if let Some(rewritten) = compare_with_size(self.protocol, *comparison, both) {
+                    return self.literal(&rewritten);
+                }
                 if let Some(cases) = self.compare_tuples(*comparison, both)? {
                     return Ok(cases);
                 }
 
                 let operands = self.terms(&both[..])?;
                 let sort = both.iter().find_map(|side| self.sort(&side.ty));
+                // The encoding of numbers compares a term with itself, in order to get its faults.
+                let is_reflexive = *comparison == Comparison::Equal && is_same(&both[0], &both[1], &[]);
                 self.then(operands, |translation, operands| {
+                    if operands.iter().any(Term::is_unknown) {
+                        if is_reflexive {
+                            return Ok(only(Formula::constant(true)));
+                        }
+                        translation.note_approximation(expression.span);
+                    }
                     translation.compare(*comparison, &operands[0], &operands[1], sort)
                 })
             }
@@ -647,9 +710,16 @@ impl Translation<'_> {
                     return unsupported("a link has too many parameters");
                 };
                 let operands = self.terms(arguments)?;
-                let names = self.then(operands, Self::elements)?;
-                let related = |names| Atom::new(field, names).within(TRUE);
-                self.then(names, |_, names| Ok(only(names.map_or_else(|| Formula::constant(false), related))))
+                self.then(operands, |translation, operands| {
+                    if operands.iter().any(Term::is_unknown) {
+                        return Ok(only(inexact()));
+                    }
+                    let names = translation.elements(operands)?;
+                    let related = |names| Atom::new(field, names).within(TRUE);
+                    translation.then(names, |_, names| {
+                        Ok(only(names.map_or_else(|| Formula::constant(false), related)))
+                    })
+                })
             }
             _ => {
                 let values = self.term(expression)?;

@@ -159,7 +159,10 @@ pub(super) fn cuts(protocol: &Protocol, variable: VariableId) -> Option<Vec<i64>
         });
     }
 
+    // The range of a counter ends far beyond its real bound.
+    let ends = if protocol.counters.bounds.contains_key(&variable) { vec![low] } else { vec![low, high] };
+
     // Each constant gets an interval of its own. Any choice is sound, provided that it includes `low`.
-    let cuts = [low, high].into_iter().chain(constants).flat_map(|value| [value, value.saturating_add(1)]);
+    let cuts = ends.into_iter().chain(constants).flat_map(|value| [value, value.saturating_add(1)]);
     Some(cuts.filter(|cut| (low..=high).contains(cut)).unique().take(MAX_INTERVALS).sorted().collect())
 }

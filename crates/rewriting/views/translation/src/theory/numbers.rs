@@ -25,7 +25,8 @@ pub(super) fn is_unused(protocol: &Protocol, variable: VariableId) -> bool {
 /// Whether an expression counts the numbers of a type that has numerals.
 fn is_count(protocol: &Protocol, part: &Expr) -> bool {
     let ExprKind::Sum(local, _) = &part.kind else { return false };
-    protocol.passive.numerals.keys().any(|numeral| local.ty.component() == Some(numeral.ty))
+    part.is_count()
+        && protocol.passive.numerals.keys().any(|numeral| local.ty.component() == Some(numeral.ty))
 }
 
 /// Whether the model has both numerals and counts of numbers, so that the theory must relate them.
@@ -178,16 +179,16 @@ impl Translation<'_> {
         [exists, Formula::forall(x, sort, Formula::forall(z, sort, is_nearest))]
     }
 
-    /// Returns the formula that `atom`, whose values are natural numbers, is `number`.
-    pub(super) fn is_number(&mut self, atom: &Atom, number: usize) -> Formula {
+    /// Returns the formula that `atom`, whose values are numbers, is `number`. For an integer, it is just true.
+    pub(super) fn is_number(&mut self, atom: &Atom, number: i64) -> Formula {
         let variable = self.sources[&atom.field].variable;
         let Some(natural) = self.protocol.natural(&self.protocol.variables[variable].ty) else {
-            unreachable!("the variable holds natural numbers")
+            return Formula::constant(true);
         };
         if self.protocol.is_arithmetic(variable) {
             return Formula::constant(true);
         }
-        if let Some(numeral) = self.protocol.numeral(&self.protocol.variables[variable].ty, number as i64) {
+        if let Some(numeral) = self.protocol.numeral(&self.protocol.variables[variable].ty, number) {
             let name = self.fresh();
             return Formula::target(
                 name,

@@ -109,7 +109,10 @@ fn assigning(source: &Source, term: &Term) -> Update {
             atom.clone(),
             table.iter().map(|entry| source.mask(Interval::point(*entry))).collect(),
         ),
-        Term::New(_) | Term::Count(..) | Term::Linear(_) => unreachable!("no such term is assigned"),
+        Term::Unknown(_) => Update::Any,
+        Term::New(_) | Term::Count(..) | Term::Linear(_) | Term::Quotient(..) => {
+            unreachable!("no such term is assigned")
+        }
     }
 }
 
@@ -325,9 +328,7 @@ impl Translation<'_> {
                 Statement::Assign { place, value } => {
                     faults.push(expression::fault(&self.address(place)?));
                     if let Some(value) = value {
-                        faults.push(expression::fault(
-                            &self.checked(value, &self.protocol.variables[place.variable].ty)?,
-                        ));
+                        faults.push(expression::fault(&self.assigned(place, value)?));
                     }
                 }
                 Statement::Let(local, value) => faults.push(self.bind(local, value)?),
@@ -434,8 +435,7 @@ impl Translation<'_> {
         updates: &mut Updates,
     ) -> Translated<()> {
         let address = self.address(place)?;
-        let ty = &self.protocol.variables[place.variable].ty;
-        let value = value.map(|value| self.checked(value, ty)).transpose()?;
+        let value = value.map(|value| self.assigned(place, value)).transpose()?;
 
         // The assignment applies to the arguments of a field that the address denotes.
         for field in address.iter().filter_map(|case| case.result.as_ref()?.0).unique() {

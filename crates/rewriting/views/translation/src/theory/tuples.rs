@@ -44,7 +44,7 @@ impl Tally {
 /// Whether `expression` is a count in which one component can contribute more than 1.
 fn counts_tuples(expression: &Expr) -> bool {
     let ExprKind::Sum(local, body) = &expression.kind else { return false };
-    body.ty.domain != Domain::Bool && (local.ty.component().is_some() || counts_tuples(body))
+    body.is_count() && (local.ty.component().is_some() || counts_tuples(body))
 }
 
 impl Translation<'_> {
@@ -80,7 +80,7 @@ impl Translation<'_> {
     fn tally(&mut self, count: &Expr, limit: usize) -> Translated<Tally> {
         let mut total = Tally::zero(limit);
         let ExprKind::Sum(local, body) = &count.kind else {
-            assert_eq!(count.ty.domain, Domain::Bool, "the body of a sum is a condition or another sum");
+            assert_eq!(count.ty.domain, Domain::Bool, "the body of a count is a condition or another count");
             let Condition { holds, fault } = self.condition(count)?;
             total.at_least[1] = holds;
             return Ok(Tally { fault, ..total });

@@ -243,6 +243,10 @@ impl<'a> Structure<'a> {
         let owner = self.instance.protocol.variables[source.variable]
             .owner
             .and_then(|_| component(arguments.next()?));
+        if let Some(constant) = self.instance.fixed_number(source.variable, owner) {
+            return constant;
+        }
+
         let indices =
             source.indices.iter().filter_map(|index| index.or_else(|| arguments.next())).collect_vec();
         let slot = self.instance.slot(source.variable, owner, &indices);

@@ -20,7 +20,7 @@ use paramcheck_rewriting_syntax::ast::{
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Limit, protocol};
-use paramcheck_rewriting_test_support::random::{idioms, unbounded};
+use paramcheck_rewriting_test_support::random::{idioms, optional, unbounded};
 use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -62,7 +62,7 @@ kinds! {
     Operator: Implies Iff Compare Related Arithmetic;
     Arithmetic: Add Subtract Multiply Modulo;
     Quantifier: Forall Exists;
-    Type: Named Range Enumeration Set Members Sequence Below;
+    Type: Named Range Enumeration Set Members Sequence Below Optional;
     TypeBody: Opaque Ordered Alias Record Natural;
     StatementKind: Assign Let If For Update Assert;
     SafetyKind: Error Invariant;
@@ -220,7 +220,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
 fn the_translations_of_idioms_and_unbounded_types_are_valid() {
     let mut validated = 0;
     for seed in seeds(6, 25) {
-        for text in [idioms::text(seed), unbounded::text(seed)] {
+        for text in [idioms::text(seed), unbounded::text(seed), optional::small_text(seed)] {
             let Some(protocol) = load(&text).protocol else { continue };
             let _context = Context(seed, &text);
             validate(&protocol, &mut Random::new(seed), 2_000);

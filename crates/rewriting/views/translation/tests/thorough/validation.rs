@@ -95,6 +95,19 @@ fn the_translations_of_the_cases_are_valid() {
 }
 
 #[test]
+fn the_approximations_of_random_arithmetic_are_valid() {
+    let mut theories = 0;
+    for seed in seeds(40, 1_100) {
+        let text = random::arithmetic::text(seed);
+        let _context = Context(seed, &text);
+        let Some(protocol) = load(&text).protocol else { continue };
+        let translations = validate(&protocol, &mut Random::new(seed), PRODUCT_WORK).translations;
+        theories += translations.iter().filter(|name| *name == "the theory").count();
+    }
+    assert_enough!(theories >= 30, "{theories}");
+}
+
+#[test]
 fn the_theories_of_random_systems_are_valid() {
     let mut translations = 0;
     for seed in seeds(15, 15) {

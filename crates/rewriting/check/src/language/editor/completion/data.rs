@@ -76,7 +76,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
                 cursor.symbols(&[RECORD_FIELD]);
             }
             cursor.symbols(if tokens.contains(&STATE_VARIABLE) { &[STATE, LINK] } else { &[LINK] });
-            cursor.keywords(&["true", "false", "none", "forall", "exists", "count", "if"]);
+            cursor.keywords(&["true", "false", "none", "forall", "exists", "count", "sum", "if"]);
             if last == ":=" || last == "=" && scope.introducer == "var" {
                 cursor.keywords(&["any"]);
             }
@@ -102,7 +102,7 @@ fn sets(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
 
 fn types(cursor: &mut Cursor<'_>) {
     cursor.symbols(&[TYPE, DATA_TYPE, CONSTANT]);
-    cursor.keywords(&["bool", "nat"]);
+    cursor.keywords(&["bool", "nat", "int"]);
 }
 
 /// The construct that the next token belongs to.
@@ -155,10 +155,12 @@ impl<'a> Scope<'a> {
                 self.begin(token);
             }
             (Mode::Expression, "(")
-                if before.last() == Some(&"count") && environment.entity("", "count").is_none() =>
+                if let Some(function) =
+                    ["count", "sum"].into_iter().find(|name| before.last() == Some(name))
+                    && environment.entity("", function).is_none() =>
             {
                 self.punctuation(before, token);
-                self.begin("count");
+                self.begin(function);
             }
             (Mode::Expression, "=") if matches!(before, ["type", _]) => self.mode = Mode::Type,
             (Mode::Expression, _) if is_field => {

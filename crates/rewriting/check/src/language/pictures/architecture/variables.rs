@@ -66,7 +66,8 @@ impl Rows {
             let ty = instance.slot_type(*slot);
             match ty.domain {
                 _ if valuation.is_collection(*slot) => {
-                    vec![valuation.full_collection(*slot)]
+                    let none = valuation.has_flag(*slot).then(|| "none".to_owned());
+                    none.into_iter().chain([valuation.full_collection(*slot)]).collect()
                 }
                 Domain::Range { low, high } => vec![low.to_string(), high.to_string()],
                 Domain::Sort(sort) => vec![format!("{}#0.00", instance.protocol.sorts[sort].name)],

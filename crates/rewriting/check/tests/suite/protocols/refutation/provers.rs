@@ -163,6 +163,32 @@ pub(super) fn bounded_numbers(case: &Case) -> Findings {
     findings(&*instance, results)
 }
 
+/// Tries the provers for a short time, since much of a model with arithmetic is beyond them.
+pub(super) fn arithmetic(case: &Case) -> Findings {
+    let mut model = case.model();
+    let options = Options { skip: Some(SEARCHES), max_states: Some(200), ..Options::default() };
+    let results = decide(&mut *model, &[], &options, &Budget::unlimited().with_work(600)).unwrap();
+    findings(&*model, results)
+}
+
+/// Like [`bounded_numbers`], and asserts that no symbolic engine contradicts the explicit one.
+pub(super) fn each_engine(case: &Case) -> Findings {
+    let mut instance = bounded(&*case.model(), DEFAULT_BOUND).unwrap();
+    let [explicit, symbolic @ ..] = ["explicit", "bdd", "ic3"].map(|engine| {
+        let options = Options { engine: Some(engine), ..Options::default() };
+        let names = ["first", "second", "deadlock", "fault"];
+        decide(&mut *instance, &names, &options, &Budget::unlimited().with_work(2_000)).unwrap()
+    });
+
+    for results in symbolic {
+        for (expected, found) in explicit.iter().zip(results) {
+            let is_open = expected.stop().is_some() || found.stop().is_some();
+            assert!(is_open || expected.verdict() == found.verdict(), "{}", found.property.name);
+        }
+    }
+    findings(&*instance, explicit)
+}
+
 /// Proves the invariant of [`models::capped`].
 pub(super) fn cap(case: &Case) -> Findings {
     let mut model = case.model();

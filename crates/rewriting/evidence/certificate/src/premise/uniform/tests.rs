@@ -72,6 +72,24 @@ fn bounds_on_the_size_are_never_missed() {
 }
 
 #[test]
+fn an_atom_is_a_witness_only_if_every_instance_has_it() {
+    let optional = "S() <- new x . (P[on](x)); S() <- new x . (P(x));";
+    for (system, condition, expected) in [
+        ("system P[on], many P;", "chosen.state == on", true),
+        ("system many P, P[on], P;", "exists p in P: p.state == on", true),
+        ("system P[on], many P;", "forall p in P: p.state == on", false),
+        ("system P[on], many P[on], P;", "count(p in P: p.state == on) == 1", false),
+        ("system P, P[on], P;", "chosen.state == on & forall p in P: !(p left of chosen)", false),
+        (optional, "chosen.state == on", false),
+    ] {
+        let text = format!(
+            "component P {{ states off, on; init off; }} var chosen: P = any; {system} init {condition};"
+        );
+        assert_eq!(every_instance_starts(&protocol(&text)), expected, "{text}");
+    }
+}
+
+#[test]
 fn small_instances_confirm_every_claim() {
     let atoms = ["p == q", "p != q", "p.b", "!q.b", "p.b != q.b", "p.to == q", "!p.to.b", "p left of q"];
     let binders = ["forall NAME in P: BODY", "exists NAME in P: BODY", "count(NAME in P: BODY) == 1"];

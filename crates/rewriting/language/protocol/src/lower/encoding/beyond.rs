@@ -12,6 +12,7 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 
 use super::facts::holds;
+use crate::lower::numbers::is_nonnegative;
 use crate::model::{
     Arithmetic, Domain, Evaluation, Expr, ExprKind, Local, LocalId, OwnFault, Place, Protocol, Quantifier,
     Statement, Type, is_same,
@@ -51,18 +52,9 @@ fn offset(ideal: &Expr) -> Option<(&Expr, i64)> {
     }
 }
 
-/// Whether an ideal natural number is evidently not negative. Its `let` names have been expanded.
-pub(super) fn is_nonnegative(number: &Expr) -> bool {
-    match &number.kind {
-        ExprKind::Local(_) | ExprKind::Read(_) | ExprKind::Constant(0..) => true,
-        ExprKind::If(parts) => parts[1..].iter().all(is_nonnegative),
-        _ => offset(number).is_some_and(|(base, offset)| offset >= 0 && is_nonnegative(base)),
-    }
-}
-
 /// Whether an ideal value may be outside `ty`.
 pub(super) fn may_be_outside(protocol: &Protocol, value: &Expr, ty: &Type) -> bool {
-    !ty.includes(&value.ty) || protocol.natural(ty).is_some() && !is_nonnegative(value)
+    !ty.includes(&value.ty) || protocol.natural(ty).is_some() && !is_nonnegative(protocol, value, &[])
 }
 
 /// Returns the operands of an ideal place that may be outside their types.
@@ -82,6 +74,8 @@ pub(super) fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<
 pub(super) fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
     ideal.contains(&|part| match part.kind.own_fault() {
         OwnFault::Never => false,
+        OwnFault::Absent(_) => true,
+        OwnFault::Division(_) => true,
         OwnFault::Access(place) => !unsafe_operands(protocol, place).is_empty(),
     })
 }
@@ -124,7 +118,15 @@ impl<'a> Beyond<'a> {
         match &ideal.kind {
             ExprKind::Constant(value) => Some(*value),
             ExprKind::Read(place) => self.element(place),
+            ExprKind::Value(number) => self.value(number),
+            ExprKind::Arithmetic(operator, both) => {
+                match both.each_ref().map(|operand| self.value(operand)) {
+                    [Some(0), _] | [_, Some(0)] if *operator == Arithmetic::Multiply => Some(0),
+                    [left, right] => operator.apply(left?, right?),
+                }
+            }
             ExprKind::Not(inner) => Some(1 - self.value(inner)?),
+            ExprKind::Present(_) => Some(1),
             ExprKind::And(operands) => self.junction(operands, 0),
             ExprKind::Or(operands) => self.junction(operands, 1),
             ExprKind::Compare(comparison, sides) => self.comparison(*comparison, sides).map(i64::from),
@@ -174,12 +176,29 @@ impl<'a> Beyond<'a> {
         None
     }
 
-    /// Returns a lower bound on the difference between a value and K.
+    /// Returns a lower bound on the difference between a value and K, if the value grows with the name.
     fn least(&self, ideal: &Expr) -> Option<i64> {
-        match offset(ideal) {
-            Some((base, offset)) => self.least(base)?.checked_add(offset),
-            None => ideal.is_local(self.name).then_some(self.excess),
+        if let Some((base, offset)) = offset(ideal) {
+            return self.least(base)?.checked_add(offset);
         }
+        let ExprKind::Arithmetic(operator, both) = &ideal.kind else {
+            return ideal.is_local(self.name).then_some(self.excess);
+        };
+
+        let (growing, other) =
+            if both[0].uses(&[self.name]) { (&both[0], &both[1]) } else { (&both[1], &both[0]) };
+        let is_no_smaller = match operator {
+            Arithmetic::Add => !other.uses(&[self.name]) && self.is_nonnegative(other),
+            Arithmetic::Multiply => {
+                matches!(other.kind, ExprKind::Constant(1..)) && self.is_nonnegative(growing)
+            }
+            Arithmetic::Subtract | Arithmetic::Divide | Arithmetic::Modulo => false,
+        };
+        self.least(growing).filter(|_| is_no_smaller)
+    }
+
+    fn is_nonnegative(&self, ideal: &Expr) -> bool {
+        is_nonnegative(self.protocol, ideal, &[])
     }
 
     /// Returns an upper bound on that difference.
@@ -192,6 +211,11 @@ impl<'a> Beyond<'a> {
             _ if !self.protocol.is_passive(&ideal.ty) => None,
             ExprKind::Local(id) if !self.unbounded.contains(id) => Some(0),
             ExprKind::Read(_) => Some(0),
+            ExprKind::Arithmetic(Arithmetic::Subtract, both) if self.is_nonnegative(&both[1]) => {
+                self.greatest(&both[0])
+            }
+            ExprKind::Arithmetic(Arithmetic::Divide, both) => Some(self.greatest(&both[0])?.max(0)),
+            ExprKind::Arithmetic(Arithmetic::Modulo, both) => self.greatest(&both[1]),
             ExprKind::If(parts) => {
                 let [then, otherwise] = [&parts[1], &parts[2]].map(|branch| self.greatest(branch));
                 let is_minimum = matches!(&parts[0].kind, ExprKind::Compare(Comparison::Less, sides)
@@ -214,6 +238,9 @@ impl<'a> Beyond<'a> {
     fn faults(&self, ideal: &Expr) -> Faults {
         let mut faults = match ideal.kind.own_fault() {
             OwnFault::Never => Faults::None,
+            OwnFault::Absent(flag) if self.value(flag) == Some(1) => Faults::None,
+            OwnFault::Absent(flag) => Faults::Visible.after_tests(self.is_steady(flag)),
+            OwnFault::Division(divisor) => self.operand_faults(divisor),
             OwnFault::Access(place) => self.access_faults(place),
         };
 
@@ -250,11 +277,19 @@ impl<'a> Beyond<'a> {
     fn access_faults(&self, place: &Place) -> Faults {
         let mut faults = Faults::None;
         for operand in unsafe_operands(self.protocol, place) {
-            // The name plus a constant is negative only if K plus that constant is.
-            let is_visible = self.is_steady(operand) || self.least(operand).is_some();
-            faults = faults.max(if is_visible { Faults::Visible } else { Faults::Hidden });
+            faults = faults.max(self.operand_faults(operand));
         }
         faults
+    }
+
+    /// Bounds the fault that an operand of a place is outside its type, or that a divisor is not positive.
+    fn operand_faults(&self, operand: &Expr) -> Faults {
+        // A number that grows with the name is too small only if it is for K.
+        if self.is_steady(operand) || self.least(operand).is_some() {
+            Faults::Visible
+        } else {
+            Faults::Hidden
+        }
     }
 
     fn possible_branches<T>(&self, test: &Expr, then: T, otherwise: T) -> Vec<T> {

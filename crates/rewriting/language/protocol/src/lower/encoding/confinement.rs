@@ -74,7 +74,13 @@ pub(super) fn check_block(protocol: &Protocol, block: &[Statement], span: Span) 
 
 /// Whether the ideal `condition` is false for all values of `name` that an instance lacks.
 pub(in crate::lower) fn confines(protocol: &Protocol, condition: &Expr, name: &Local) -> bool {
-    !protocol.is_passive(&name.ty) || Beyond::new(protocol, name.id, &[]).is_always(condition, 0)
+    !protocol.is_passive(&name.ty) || is_false_beyond(protocol, condition, name, &[])
+}
+
+/// Like [`confines`], for a name of a passive type, while the `others` have any values.
+fn is_false_beyond(protocol: &Protocol, condition: &Expr, name: &Local, others: &[LocalId]) -> bool {
+    // The analysis does not cover the integers below the bound.
+    !protocol.is_signed(&name.ty) && Beyond::new(protocol, name.id, others).is_always(condition, 0)
 }
 
 /// Returns the error for a name that is not confined. `what` binds it.
@@ -109,9 +115,10 @@ pub(super) fn free_parameters(protocol: &Protocol, parameters: &[Local], guard: 
         .filter(|parameter| protocol.is_passive(&parameter.ty))
         .map(|parameter| parameter.id)
         .collect();
-    while let Some(confined) = parameters.iter().find(|parameter| {
-        free.contains(&parameter.id) && Beyond::new(protocol, parameter.id, &free).is_always(guard, 0)
-    }) {
+    while let Some(confined) = parameters
+        .iter()
+        .find(|parameter| free.contains(&parameter.id) && is_false_beyond(protocol, guard, parameter, &free))
+    {
         free.retain(|id| *id != confined.id);
     }
     free

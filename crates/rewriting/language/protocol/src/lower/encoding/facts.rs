@@ -6,12 +6,14 @@
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 
-use crate::lower::expression::{Lowering, too_large};
-use crate::lower::numbers::no_arithmetic;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, LocalId, MAX_COUNT, Protocol, build, is_same};
+use super::numbers::MAX_CHAIN;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, LocalId, MAX_COUNT, Protocol, Type, build, is_same};
 
 /// The maximum number of facts. Further ones are ignored.
 const MAX_FACTS: usize = 32;
+
+/// The maximum number of [`cases`] into which a computation is split.
+const MAX_CASES: usize = 256;
 
 /// A local name or a read, whose value is a natural number that fits the instance; `None` for 0.
 pub(super) type Atom<'e> = Option<&'e Expr>;
@@ -27,11 +29,10 @@ pub(super) struct Difference<'e> {
 }
 
 impl<'e> Difference<'e> {
-    /// Returns the value of a number, or the difference of the sides of a comparison. It must have no [`cases`].
-    pub(super) fn of(ideal: &'e Expr) -> Lowering<Self> {
+    /// Returns the value of a natural number, or the difference of the sides of a comparison, if it has this form.
+    pub(super) fn of(protocol: &Protocol, ideal: &'e Expr) -> Option<Self> {
         let mut difference = Difference::default();
-        difference.add(ideal, true)?;
-        Ok(difference)
+        difference.add(protocol, ideal, true).then_some(difference)
     }
 
     /// Returns the value of the only atom for which the difference is 0, if all other terms are constants.
@@ -43,46 +44,82 @@ impl<'e> Difference<'e> {
         }
     }
 
-    fn add(&mut self, term: &'e Expr, is_positive: bool) -> Lowering<()> {
+    /// Adds or subtracts a term. Returns whether the result is still a difference.
+    fn add(&mut self, protocol: &Protocol, term: &'e Expr, is_positive: bool) -> bool {
         match &term.kind {
-            _ if term.ty.is_optional => {
-                return Err(no_arithmetic("a natural number cannot be `none`", term.span));
-            }
+            _ if term.ty.is_optional => false,
             ExprKind::Constant(value) => {
                 self.offset = self.offset.saturating_add(if is_positive { *value } else { -value });
-                if !(-MAX_COUNT..=MAX_COUNT).contains(&self.offset) {
-                    return Err(too_large("this constant is too large for a natural number", term.span));
-                }
+                (-MAX_COUNT..=MAX_COUNT).contains(&self.offset)
             }
-            _ if matches!(term.ty.domain, Domain::Range { .. }) => {
+            _ if term.ty.ends().is_some() => {
                 self.parameters
                     .push((if is_positive { Arithmetic::Add } else { Arithmetic::Subtract }, term));
+                is_linear_in_parameters(protocol, term)
             }
             ExprKind::Arithmetic(Arithmetic::Add, both) => {
-                self.add(&both[0], is_positive)?;
-                self.add(&both[1], is_positive)?;
+                self.add(protocol, &both[0], is_positive) && self.add(protocol, &both[1], is_positive)
             }
             ExprKind::Arithmetic(Arithmetic::Subtract, both) | ExprKind::Compare(_, both) => {
-                self.add(&both[0], is_positive)?;
-                self.add(&both[1], !is_positive)?;
+                self.add(protocol, &both[0], is_positive) && self.add(protocol, &both[1], !is_positive)
             }
             ExprKind::Local(_) | ExprKind::Read(_) => {
                 let side = if is_positive { &mut self.plus } else { &mut self.minus };
-                if side.replace(term).is_some() {
-                    return Err(no_arithmetic("two natural numbers cannot be added", term.span));
-                }
+                side.replace(term).is_none()
             }
-            _ => unreachable!("a natural number has no other form"),
+            _ => false,
         }
-        Ok(())
     }
 }
 
-/// Moves the first `if` of a number or a comparison to the top. Returns its condition, and the two results.
+/// Whether a number is a linear term in the parameters.
+fn is_linear_in_parameters(protocol: &Protocol, term: &Expr) -> bool {
+    match &term.kind {
+        ExprKind::Constant(_) => true,
+        ExprKind::Read(place) => protocol.parameters.variables.contains(&place.variable),
+        ExprKind::Arithmetic(operator, both) => {
+            let is_linear = match operator {
+                Arithmetic::Add | Arithmetic::Subtract => true,
+                Arithmetic::Multiply => {
+                    both.iter().any(|factor| matches!(factor.kind, ExprKind::Constant(_)))
+                }
+                Arithmetic::Divide | Arithmetic::Modulo => false,
+            };
+            is_linear && both.iter().all(|operand| is_linear_in_parameters(protocol, operand))
+        }
+        _ => false,
+    }
+}
+
+/// Returns the number of results into which repeated calls of [`cases`] would split an expression, without a limit.
+fn case_count(ideal: &Expr) -> usize {
+    match (&ideal.kind, ideal.ty.ends()) {
+        (ExprKind::Constant(_), _) => 1,
+        (ExprKind::If(parts), _) => case_count(&parts[1]).saturating_add(case_count(&parts[2])),
+        (_, Some([low, high])) if high - low <= MAX_CHAIN => (high - low + 1) as usize,
+        (
+            ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, both) | ExprKind::Compare(_, both),
+            None,
+        ) => case_count(&both[0]).saturating_mul(case_count(&both[1])),
+        _ => 1,
+    }
+}
+
+/// Splits a number or a comparison at its first summand that is an `if`, or that has few values. Returns the
+/// condition, and the two results, which are more likely to be differences.
 pub(super) fn cases(ideal: &Expr) -> Option<[Expr; 3]> {
-    match &ideal.kind {
-        ExprKind::If(parts) => Some((**parts).clone()),
-        ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) => {
+    match (&ideal.kind, ideal.ty.ends()) {
+        (ExprKind::If(parts), _) => Some((**parts).clone()),
+        _ if !(2..=MAX_CASES).contains(&case_count(ideal)) => None,
+        (_, Some([low, high])) => {
+            let is =
+                |value| Expr::compare(ideal.clone(), Comparison::Equal, build::integer(value), ideal.span);
+            let rest = (low + 1..high).rfold(build::integer(high), |greater, value| {
+                build::choice(is(value), build::integer(value), greater, &Type::range(value, high))
+            });
+            Some([is(low), build::integer(low), rest])
+        }
+        (ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both), None) => {
             let (side, [test, then, otherwise]) =
                 (0..2).find_map(|side| Some((side, cases(&both[side])?)))?;
             let [then, otherwise] = [then, otherwise].map(|branch| {
@@ -92,7 +129,7 @@ pub(super) fn cases(ideal: &Expr) -> Option<[Expr; 3]> {
             });
             Some([test, then, otherwise])
         }
-        _ => None,
+        _ => unreachable!("any other form has one case"),
     }
 }
 
@@ -153,7 +190,7 @@ impl<'a> Facts<'a> {
                         self.assume(&test, true);
                         self.assume(&then, truth);
                     }
-                } else if let Ok(difference) = Difference::of(condition)
+                } else if let Some(difference) = Difference::of(self.protocol, condition)
                     && difference.parameters.is_empty()
                 {
                     self.assume_sign(&difference, |sign| holds(sign, *comparison, 0) == truth);

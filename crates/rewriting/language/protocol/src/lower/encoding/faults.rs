@@ -4,8 +4,9 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use super::Encoder;
-use super::beyond::{is_nonnegative, may_fault};
+use super::beyond::may_fault;
 use crate::lower::expression::Lowering;
+use crate::lower::numbers::is_nonnegative;
 use crate::model::{Domain, Expr, Statement, Type, build};
 
 /// The runtime error of an assignment.
@@ -62,7 +63,7 @@ impl Encoder<'_> {
     fn type_test(&mut self, value: &Expr, ty: &Type, span: Span) -> Lowering<Option<Statement>> {
         let fits = if self.protocol.natural(ty).is_none() {
             self.expression(&build::fits(value, ty))?
-        } else if is_nonnegative(value) {
+        } else if is_nonnegative(self.protocol, value, &[]) {
             return Ok(None);
         } else {
             self.expression(&Expr::compare(

@@ -1,5 +1,5 @@
 //! Encodes natural numbers as references. A small offset is a chain of successors, and a large one is compared with
-//! a count of the smaller numbers. A large constant is a reference of its own.
+//! a count of the smaller numbers. A large constant is a reference of its own. What is not such a difference is left to `integers`.
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
@@ -8,8 +8,8 @@ use paramcheck_text::source::Span;
 
 use super::Encoder;
 use super::facts::{Atom, Difference, cases, holds};
-use crate::lower::expression::{Lowering, Scope, too_large};
-use crate::lower::numbers::{MAX_STORED, no_arithmetic};
+use crate::lower::expression::{Lowering, Scope};
+use crate::model::build::integer;
 use crate::model::passive::{MAX_TESTED, Natural};
 use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Relation, Type, VariableId, build};
 
@@ -33,23 +33,14 @@ fn compared(number: Expr, numeral: Expr, wanted: [bool; 3]) -> Expr {
     build::having(!below, build::any(exceptions.into_iter().flatten()))
 }
 
-fn integer(value: i64) -> Expr {
-    build::constant(value, &Type::range(value, value))
-}
-
-/// Splits a number without [`cases`], which is stored or is an index, into an atom and an offset.
-fn stored(ideal: &Expr) -> Lowering<(Atom<'_>, i64)> {
-    let Difference { plus, minus, offset, parameters } = Difference::of(ideal)?;
-    if minus.is_some() {
-        Err(no_arithmetic("a difference of natural numbers can only be compared", ideal.span))
-    } else if !parameters.is_empty() {
-        Err(no_arithmetic("a natural number that depends on a `param` can only be compared", ideal.span))
-    } else if offset.abs() > MAX_STORED {
-        let message = format!("a natural number with an offset above {MAX_STORED} can only be compared");
-        Err(too_large(message, ideal.span).help("use a smaller constant, or a range"))
-    } else {
-        Ok((plus, offset))
-    }
+/// The ways to encode a number without [`cases`] that is stored or is an index.
+enum Stored<'e> {
+    /// The reference to a large constant, with its value.
+    Numeral(Expr, i64),
+    /// An atom, plus a small offset.
+    Shifted(Atom<'e>, i64),
+    /// Any other number.
+    Computed,
 }
 
 impl Encoder<'_> {
@@ -76,40 +67,53 @@ impl Encoder<'_> {
         Some(self.follow(self.protocol.numeral(ty, value)?, None, span))
     }
 
-    /// Like [`Encoder::numeral`], for a number without [`cases`], which need not be a constant.
-    fn stored_numeral(&self, ideal: &Expr) -> Lowering<Option<Expr>> {
-        let Difference { plus, minus, offset, parameters } = Difference::of(ideal)?;
-        let is_constant = plus.is_none() && minus.is_none() && parameters.is_empty();
-        Ok(self.numeral(&ideal.ty, offset, ideal.span).filter(|_| is_constant))
+    /// Selects the encoding of a number without [`cases`] that is stored or is an index.
+    fn stored<'e>(&self, ideal: &'e Expr) -> Stored<'e> {
+        let Some(Difference { plus, minus, offset, parameters }) = Difference::of(self.protocol, ideal)
+        else {
+            return Stored::Computed;
+        };
+        let is_copy = plus.is_some() && offset == 0;
+        if minus.is_some() || !parameters.is_empty() || self.protocol.is_signed(&ideal.ty) && !is_copy {
+            return Stored::Computed;
+        }
+
+        match self.numeral(&ideal.ty, offset, ideal.span) {
+            Some(numeral) if plus.is_none() => Stored::Numeral(numeral, offset),
+            _ if offset.abs() <= MAX_TESTED => Stored::Shifted(plus, offset),
+            _ => Stored::Computed,
+        }
     }
 
     /// Adds `offset` to an encoded number. One step outside the instance gives `none`, and further ones a fault.
     fn shifted(&self, number: &Expr, offset: i64) -> Expr {
-        let Natural { up, down, .. } = self.natural(&number.ty);
         let mut shifted = number.clone();
         for _ in 0..offset.abs() {
+            let Natural { up, down, .. } = self.natural(&number.ty);
             shifted = self.follow(if offset > 0 { up } else { down }, Some(shifted), number.span);
         }
         shifted
     }
 
-    /// Encodes a number that is stored or is an index. If it is negative, the result is `none` or has a fault.
+    /// Encodes a number that is stored or is an index. If a natural number is negative, the result is `none` or has a fault.
     pub(super) fn number(&mut self, ideal: &Expr) -> Lowering<Expr> {
         if let Some(parts) = cases(ideal) {
             return self.branch(&parts, Self::number);
         }
-        if let Some(numeral) = self.stored_numeral(ideal)? {
-            return Ok(numeral);
+        match self.stored(ideal) {
+            Stored::Numeral(numeral, _) => Ok(numeral),
+            Stored::Shifted(atom, offset) => {
+                let atom = self.atom(atom, &ideal.ty, ideal.span)?;
+                Ok(self.shifted(&atom, offset))
+            }
+            Stored::Computed => self.numbered(ideal),
         }
-        let (atom, offset) = stored(ideal)?;
-        let atom = self.atom(atom, &ideal.ty, ideal.span)?;
-        Ok(self.shifted(&atom, offset))
     }
 
-    /// Returns the condition that `ideal` is a natural number above the bound. It has a fault only if `ideal` has one,
+    /// Returns the condition that `ideal` is a number beyond the bound. It has a fault only if `ideal` has one,
     /// and it is true only if `ideal` has none.
     pub(super) fn exceeds(&mut self, ideal: &Expr) -> Lowering<Expr> {
-        if self.protocol.natural(&ideal.ty).is_none() {
+        if !self.protocol.is_unbounded_number(&ideal.ty) {
             return Ok(build::truth(false));
         }
         if let Some(parts) = cases(ideal) {
@@ -118,21 +122,21 @@ impl Encoder<'_> {
             return Ok(if is_never { build::truth(false) } else { exceeds });
         }
 
-        if let Some(numeral) = self.stored_numeral(ideal)? {
-            let fits = self.facts.fits(None, Difference::of(ideal)?.offset, &ideal.ty.domain);
-            return Ok(if fits { build::truth(false) } else { build::equal(numeral, build::none()) });
+        let domain = &ideal.ty.domain;
+        match self.stored(ideal) {
+            Stored::Numeral(_, value) if self.facts.fits(None, value, domain) => Ok(build::truth(false)),
+            Stored::Numeral(numeral, _) => Ok(build::equal(numeral, build::none())),
+            Stored::Shifted(atom, offset) if offset <= 0 || self.facts.fits(atom, offset, domain) => {
+                Ok(build::truth(false))
+            }
+            Stored::Shifted(atom, offset) => {
+                let atom = self.atom(atom, &ideal.ty, ideal.span)?;
+                Ok(build::any(
+                    (1..=offset).map(|step| build::equal(self.shifted(&atom, step), build::none())),
+                ))
+            }
+            Stored::Computed => self.integer_exceeds(ideal),
         }
-
-        let (atom, offset) = stored(ideal)?;
-        if offset <= 0 || self.facts.fits(atom, offset, &ideal.ty.domain) {
-            return Ok(build::truth(false));
-        }
-        let atom = self.atom(atom, &ideal.ty, ideal.span)?;
-        if offset > MAX_TESTED {
-            let greater = self.count(&ideal.ty, |other| precedes(atom, other));
-            return Ok(Expr::compare(greater, Comparison::Less, integer(offset), ideal.span));
-        }
-        Ok(build::any((1..=offset).map(|step| build::equal(self.shifted(&atom, step), build::none()))))
     }
 
     /// Returns the count of the numbers of the instance that satisfy `condition`.
@@ -148,7 +152,10 @@ impl Encoder<'_> {
             return self.branch(&parts, Self::comparison);
         }
         let ExprKind::Compare(comparison, sides) = &ideal.kind else { unreachable!("this is a comparison") };
-        let difference @ Difference { plus, minus, offset, .. } = Difference::of(ideal)?;
+        let Some(difference @ Difference { plus, minus, offset, .. }) = Difference::of(self.protocol, ideal)
+        else {
+            return self.operands(ideal, Self::integer);
+        };
         let ty = &sides[0].ty;
         let left = self.atom(plus, ty, ideal.span)?;
         let right = self.atom(minus, ty, ideal.span)?;

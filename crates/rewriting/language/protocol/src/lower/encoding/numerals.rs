@@ -1,6 +1,6 @@
 //! Declares the [numerals](crate::model::passive::Passive::numerals) of a protocol, before it is encoded.
 //!
-//! The choice of the numerals affects no verdict's truth: a constant without one is encoded exactly too, or is rejected.
+//! The choice of the numerals affects no verdict's truth: a constant without one is encoded exactly too.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ pub(super) fn declare(protocol: &mut Protocol) {
     let mut survey = Survey { protocol, numerals: BTreeSet::new(), work: 0 };
     for variable in protocol.variables.iter() {
         if let Initial::Number(number) = variable.initial {
-            survey.note(&variable.ty, number as i64);
+            survey.note(&variable.ty, number);
         }
     }
     for expression in expressions(protocol) {
@@ -32,7 +32,7 @@ pub(super) fn declare(protocol: &mut Protocol) {
             owner: None,
             indices: Vec::new(),
             ty: Type { domain: Domain::Component(ty), is_optional: true },
-            initial: Initial::Number(value as usize),
+            initial: Initial::Number(value),
             span: Span::default(),
         });
         protocol.passive.numerals.insert(numeral, variable);
@@ -64,7 +64,7 @@ struct Survey<'a> {
 
 impl Survey<'_> {
     fn note(&mut self, ty: &Type, value: i64) {
-        if let Some(ty) = ty.component().filter(|_| value > MAX_CHAIN) {
+        if let Some(ty) = ty.component().filter(|_| value > MAX_CHAIN && !self.protocol.is_signed(ty)) {
             self.numerals.insert(Numeral { ty, value });
         }
     }
@@ -84,8 +84,13 @@ impl Survey<'_> {
             return;
         }
 
-        // The encoding reports a malformed number.
-        let Ok(difference) = Difference::of(ideal) else { return };
+        // The fault of a sequence is a read through `none`, which is not a number.
+        if ideal.ty.is_optional {
+            return;
+        }
+
+        // Any other arithmetic computes with its constants.
+        let Some(difference) = Difference::of(self.protocol, ideal) else { return };
         let atoms = Vec::from_iter(difference.plus.into_iter().chain(difference.minus));
         if is_comparison && let Some(root) = difference.root() {
             self.note(&atoms[0].ty, root);

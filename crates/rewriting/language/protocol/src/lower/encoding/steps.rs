@@ -1,7 +1,8 @@
 //! Encodes guards and blocks, and derives the conditions under which an instance lacks a step of the model.
 
+use std::cmp::Ordering;
+
 use itertools::Itertools;
-use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -9,6 +10,7 @@ use rustc_hash::FxHashMap;
 use super::Encoder;
 use super::beyond::may_fault;
 use super::confinement::{self, free_parameters, holds_beyond};
+use super::facts::holds;
 use crate::lower::expression::Lowering;
 use crate::model::{
     Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, VariableId, build,
@@ -21,6 +23,7 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
     let ideal = protocol.clone();
     let mut cut = Vec::new();
     let mut tight = Vec::new();
+    let mut enabled = Vec::new();
     let mut open = Vec::new();
     let mut bodies = Vec::new();
 
@@ -29,6 +32,7 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
         bodies.push(expanded);
         cut.push(lacking.surely);
         tight.push(lacking.tight);
+        enabled.push(lacking.enabled);
         open.push(lacking.possibly);
     }
 
@@ -44,6 +48,7 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
     let unless_false = |cases| Some(build::any(cases)).filter(|condition| !build::is(condition, false));
     protocol.passive.cut = unless_false(cut);
     protocol.passive.tight = unless_false(tight);
+    protocol.passive.enabled = unless_false(enabled);
     protocol.passive.open = unless_false(open);
     protocol.passive.ideal = Some(bodies.into());
     Ok(())
@@ -55,6 +60,8 @@ struct Lacking {
     /// The part of `surely` that a larger bound makes false.
     tight: Expr,
     possibly: Expr,
+    /// A condition under which the instance has the step, or `surely` holds.
+    enabled: Expr,
 }
 
 /// Replaces an ideal `body` by its encoding. Returns the ideal one, with each `let` expanded.
@@ -112,13 +119,16 @@ fn step(
         let weakened = encoder.expression(&Expr::all(weakened, span))?;
 
         let mut reasons = vec![build::truth(assigns_any)];
-        for &parameter in &free {
-            let mut limits =
-                conjuncts.iter().filter_map(|conjunct| upper_limit(protocol, conjunct, parameter));
-            let limit = limits.find(|limit| !limit.uses(&unknown));
-            // A limit that cannot be stored, such as `x - y`, is assumed to exceed the bound.
-            let exceeds = limit.and_then(|limit| encoder.exceeds(limit).ok());
-            reasons.push(exceeds.unwrap_or_else(|| build::truth(true)));
+        for parameter in parameters.iter().filter(|parameter| free.contains(&parameter.id)) {
+            let below = protocol.is_signed(&parameter.ty).then_some(Ordering::Less);
+            for side in [Ordering::Greater].into_iter().chain(below) {
+                let mut limits =
+                    conjuncts.iter().filter_map(|conjunct| limit(protocol, conjunct, parameter.id, side));
+                reasons.push(match limits.find(|limit| !limit.uses(&unknown)) {
+                    Some(limit) => encoder.exceeds(limit)?,
+                    None => build::truth(true),
+                });
+            }
         }
         may_choose = encoder.may_hold(build::all([weakened, build::any(reasons)]), span)?;
     }
@@ -135,6 +145,14 @@ fn step(
     let is_tight = build::all([without(&guard, &sorted, false), without(&cut, &unknown, false)]);
     let tight = for_some(protocol, parameters, encoder.holds(is_tight, span)?);
 
+    // A prover cannot decide whether a computed number exceeds the bound, but either result excludes a deadlock.
+    let is_computed = cut.contains(&|part| matches!(part.kind, ExprKind::Value(_) | ExprKind::Size(_)));
+    let enabled = if is_computed && !cut.uses(&sorted) {
+        for_some(protocol, parameters, encoder.holds(without(&guard, &sorted, false), span)?)
+    } else {
+        build::truth(false)
+    };
+
     body.guard = if build::is(&cut, false) {
         guard
     } else {
@@ -149,25 +167,34 @@ fn step(
     body.block = block;
     let either =
         |both: [Expr; 2]| build::any(both.map(|condition| for_some(protocol, parameters, condition)));
-    let lacking =
-        Lacking { surely: either([does_choose, surely]), tight, possibly: either([may_choose, possibly]) };
+    let lacking = Lacking {
+        surely: either([does_choose, surely]),
+        tight,
+        possibly: either([may_choose, possibly]),
+        enabled,
+    };
     Ok((expanded, lacking))
 }
 
-/// Returns a natural number that `parameter` cannot exceed if `condition` holds, as the `2` in `k < 2`.
-fn upper_limit<'e>(protocol: &Protocol, condition: &'e Expr, parameter: LocalId) -> Option<&'e Expr> {
+/// Returns a number that `parameter` cannot pass to this `side` if `condition` holds, as the `2` in `k < 2`.
+fn limit<'e>(
+    protocol: &Protocol,
+    condition: &'e Expr,
+    parameter: LocalId,
+    side: Ordering,
+) -> Option<&'e Expr> {
     let ExprKind::Compare(comparison, sides) = &condition.kind else { return None };
     let [left, right] = &**sides;
-    if protocol.natural(&left.ty).is_none() || left.ty != right.ty {
+    if !protocol.is_unbounded_number(&left.ty) || left.ty != right.ty {
         return None;
     }
 
-    match comparison {
-        Comparison::Less | Comparison::AtMost | Comparison::Equal if left.is_local(parameter) => Some(right),
-        Comparison::Greater | Comparison::AtLeast | Comparison::Equal if right.is_local(parameter) => {
-            Some(left)
-        }
-        _ => None,
+    if left.is_local(parameter) && !holds(side as i64, *comparison, 0) {
+        Some(right)
+    } else if right.is_local(parameter) && !holds(0, *comparison, side as i64) {
+        Some(left)
+    } else {
+        None
     }
 }
 

@@ -98,6 +98,8 @@ impl Cone<'_> {
 
         match expression.kind.own_fault() {
             OwnFault::Never => {}
+            OwnFault::Absent(flag) => self.observe(flag),
+            OwnFault::Division(divisor) => self.observe(divisor),
             OwnFault::Access(place) => {
                 for operand in unsafe_operands(self.protocol, place) {
                     self.observe(operand);

@@ -1,9 +1,9 @@
 //! Generates random syntax trees with variables, expressions, actions and shapes.
 
 use paramcheck_rewriting_syntax::ast::data::{
-    Action, Arithmetic, Behavior, Binder, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
-    ModelParameters, NamedValue, Operator, Parameters, Part, Quantifier, Safety, SafetyKind, Shape,
-    Statement, StatementKind, Topology, Type, TypeBody, TypeDefinition, Variables,
+    Action, Aggregate, Arithmetic, Behavior, Binder, Block, Constraint, Declared, Definition, Expression,
+    Fields, Kind, ModelParameters, NamedValue, Operator, Parameters, Part, Quantifier, Safety, SafetyKind,
+    Shape, Statement, StatementKind, Topology, Type, TypeBody, TypeDefinition, Variables,
 };
 use paramcheck_rewriting_syntax::ast::structure::Relation;
 use paramcheck_rewriting_syntax::ast::{
@@ -98,14 +98,14 @@ fn binary(operator: Operator, left: Expression, right: Expression) -> Kind {
 }
 
 fn operator() -> impl Strategy<Value = Operator> {
-    use Arithmetic::{Add, Modulo, Multiply, Subtract};
+    use Arithmetic::{Add, Divide, Modulo, Multiply, Subtract};
     prop_oneof![
         select(vec![Operator::Implies, Operator::Iff]),
         comparison().prop_map(Operator::Compare),
         relation()
             .prop_filter("only in formulas", |it| !matches!(it, Relation::Meets(..) | Relation::Closure(_)))
             .prop_map(Operator::Related),
-        select(vec![Add, Subtract, Multiply, Modulo]).prop_map(Operator::Arithmetic),
+        select(vec![Add, Subtract, Multiply, Divide, Modulo]).prop_map(Operator::Arithmetic),
     ]
 }
 
@@ -126,6 +126,15 @@ fn domain() -> BoxedStrategy<Type> {
         vec(name(), 1..12).prop_map(Type::Enumeration),
     ]
     .boxed()
+}
+
+/// A type that may have a `?`.
+fn declared_type() -> BoxedStrategy<Type> {
+    let optional = domain().prop_map(|ty| match ty {
+        Type::Set(element) => Type::Sequence(Box::new(Type::Optional(element))),
+        content => Type::Optional(Box::new(content)),
+    });
+    prop_oneof![domain(), optional].boxed()
 }
 
 fn binder() -> BoxedStrategy<Binder> {
@@ -185,7 +194,8 @@ pub(super) fn expression() -> BoxedStrategy<Expression> {
             1 => vec((name(), inner.clone()).prop_map(|(name, value)| NamedValue { name, value }), 1..4)
                 .prop_map(Kind::Record),
             1 => boxed(Level::Open).prop_map(|set| Kind::Size(Box::new(node(Kind::Parenthesized(set))))),
-            1 => (binder(), boxed(Level::Open)).prop_map(|(binder, body)| Kind::Cardinality(Box::new(binder), body)),
+            1 => (select(vec![Aggregate::Count, Aggregate::Sum]), binder(), boxed(Level::Open))
+            .prop_map(|(function, binder, body)| Kind::Aggregate(function, Box::new(binder), body)),
             1 => (binder(), boxed(Level::Open)).prop_map(|(mut binder, body)| {
                 binder.names.truncate(1);
                 binder.next = None;
@@ -231,22 +241,13 @@ fn block(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Block> {
 }
 
 fn parameters() -> impl Strategy<Value = Vec<Parameters>> {
-    vec(
-        (names(), domain()).prop_map(|(names, domain)| Parameters { names, domain, is_optional: false }),
-        0..3,
-    )
+    vec((names(), declared_type()).prop_map(|(names, domain)| Parameters { names, domain }), 0..3)
 }
 
 fn variables(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Variables> {
     let declared = (name(), vec(domain(), 0..3)).prop_map(|(name, indices)| Declared { name, indices });
-    (vec(declared, 1..4), domain(), any::<bool>(), option::of(expression.clone()))
-        .prop_map(|(declared, domain, is_optional, initial)| Variables {
-            declared,
-            domain,
-            is_optional,
-            initial,
-            span: NOWHERE,
-        })
+    (vec(declared, 1..4), declared_type(), option::of(expression.clone()))
+        .prop_map(|(declared, domain, initial)| Variables { declared, domain, initial, span: NOWHERE })
         .boxed()
 }
 
@@ -304,11 +305,7 @@ pub(super) fn model() -> BoxedStrategy<Model> {
     let behavior = (parameters(), option::of(expression.clone()), option::of(block(&expression)))
         .prop_map(|(parameters, guard, block)| Behavior { parameters, guard, block })
         .boxed();
-    let fields = (names(), domain(), any::<bool>()).prop_map(|(names, domain, is_optional)| Fields {
-        names,
-        domain,
-        is_optional,
-    });
+    let fields = (names(), declared_type()).prop_map(|(names, domain)| Fields { names, domain });
     let body = prop_oneof![
         vec(fields, 1..4).prop_map(TypeBody::Record),
         Just(TypeBody::Opaque),
