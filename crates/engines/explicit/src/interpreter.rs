@@ -109,6 +109,8 @@ struct Compiled {
     unrolled: Unrolled,
     /// Whether the command assigns an opaque or ordered value.
     renames: bool,
+    /// Whether the guard may lack a conjunct, such as the one that keeps an assigned value within its type.
+    is_weakened: bool,
     /// The maximum number of values that the command tries in one state.
     max_tries: usize,
     /// Whether the command has been enabled in some state.
@@ -291,7 +293,8 @@ impl Interpreter {
                 .collect_vec()
         };
         let kept = command.guard.iter().filter(|conjunct| !is_ignored(&slots(conjunct)));
-        let compiled = Compiled::new(self, command, kept.cloned().collect());
+        let compiled =
+            Compiled { is_weakened: true, ..Compiled::new(self, command, kept.cloned().collect()) };
         self.enter(from, &mut scratch);
         let _ = self.outcomes(command, &compiled, from, &mut scratch, &mut |target, _| {
             target.map_or(ControlFlow::Continue(()), &mut *each)
@@ -397,6 +400,7 @@ impl Compiled {
             unrolled: Unrolled::default(),
             renames: joins.chain([&command.effects]).any(|effects| renames(effects, &system.is_sorted)),
             max_tries: MAX_TRIES,
+            is_weakened: false,
             was_enabled: AtomicBool::new(false),
         }
     }

@@ -244,23 +244,31 @@ impl Interpreter {
         if compiled.renames || !command.joins.is_empty() {
             next.extend_from_slice(&frame.values);
         }
-        self.apply(&command.effects, frame, next, target.words_mut());
+        let mut fits = self.apply(&command.effects, frame, next, target.words_mut());
 
         for join in &command.joins {
             joining.values.clone_from(next);
             joining.renew(self);
-            self.apply(&self.program.joins[*join], joining, next, target.words_mut());
+            fits &= self.apply(&self.program.joins[*join], joining, next, target.words_mut());
         }
 
         for sort in self.sorts.iter().filter(|_| compiled.renames) {
             sort.renumber(next, order);
-            sort.slots.iter().for_each(|slot| self.set(target.words_mut(), slot.index(), next[slot.index()]));
+            for slot in &sort.slots {
+                fits &= self.set(target.words_mut(), slot.index(), next[slot.index()]);
+            }
         }
-        Some(target)
+
+        assert!(
+            fits || compiled.is_weakened,
+            "a step without a fault assigns only values of the slot's type"
+        );
+        fits.then_some(target)
     }
 
-    /// Writes to `next` unless it is empty, and to `target` unless the slot holds a sort.
-    fn apply(&self, effects: &[Effect], frame: &mut Frame, next: &mut [i64], target: &mut [u64]) {
+    /// Writes to `next` unless it is empty, and to `target` unless the slot holds a sort. Returns whether the values fit.
+    fn apply(&self, effects: &[Effect], frame: &mut Frame, next: &mut [i64], target: &mut [u64]) -> bool {
+        let mut fits = true;
         for effect in effects {
             match effect {
                 Effect::Set(slot, value) => {
@@ -269,22 +277,22 @@ impl Interpreter {
                         *unpacked = value;
                     }
                     if !self.is_sorted[*slot] {
-                        self.set(target, slot.index(), value);
+                        fits &= self.set(target, slot.index(), value);
                     }
                 }
                 Effect::If(condition, then, otherwise) => {
                     let branch = if frame.holds(self, condition) { then } else { otherwise };
                     if !branch.is_empty() {
-                        self.apply(branch, frame, next, target);
+                        fits &= self.apply(branch, frame, next, target);
                     }
                 }
             }
         }
+        fits
     }
 
     #[inline]
-    fn set(&self, target: &mut [u64], slot: usize, value: i64) {
-        let fits = self.layout.set_value(target, FieldId::new(slot), value);
-        assert!(fits, "a step without a fault assigns only values of the slot's type");
+    fn set(&self, target: &mut [u64], slot: usize, value: i64) -> bool {
+        self.layout.set_value(target, FieldId::new(slot), value)
     }
 }
