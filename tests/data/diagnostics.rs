@@ -13,6 +13,9 @@ use paramcheck_text::diagnostic::render::render;
 use super::harness::{Test, functions};
 use super::variants::{self, Annotation, Variant};
 
+/// The start of an annotation that applies a hint.
+const FIX: &str = "fix: ";
+
 pub(crate) fn tests() -> Vec<Test> {
     let mut tests = functions![a_wrong_annotation_fails];
     tests.extend(variants::tests("tests/diagnostics", Tier::Quick, check));
@@ -59,7 +62,7 @@ impl Description {
     }
 
     /// Whether the diagnostic is the one that a code and its details expect.
-    fn satisfies(&self, annotations: &[Annotation], is_exact: bool) -> bool {
+    fn satisfies(&self, annotations: &[&Annotation], is_exact: bool) -> bool {
         let (head, wanted) = annotations.split_first().unwrap();
         let (code, message) = head.text.split_once(": ").unwrap_or((&head.text, "…"));
         let is_on_line = self.line.is_none_or(|line| line == head.line);
@@ -100,10 +103,12 @@ fn check(path: &str, variant: &Variant) -> Result<(), String> {
         }
     }
 
-    let expected = variant.annotations.chunk_by(|_, next| !next.text.starts_with(['E', 'W'])).collect_vec();
+    let (fixes, annotations): (Vec<_>, Vec<_>) =
+        variant.annotations.iter().partition(|annotation| annotation.text.starts_with(FIX));
+    let expected = annotations.chunk_by(|_, next| !next.text.starts_with(['E', 'W'])).collect_vec();
     let mut pairs = found.iter().zip(&expected);
     if found.len() == expected.len() && pairs.all(|(found, expected)| found.satisfies(expected, is_exact)) {
-        return Ok(());
+        return fixes.into_iter().try_for_each(|fix| check_fix(path, variant, fix, &diagnostics));
     }
 
     let mut report = format!("the diagnostics differ; found {}\n", found.len());
@@ -111,6 +116,33 @@ fn check(path: &str, variant: &Variant) -> Result<(), String> {
         report += &format!("  {code}: {message}\n    {}\n", details.join("\n    "));
     }
     Err(report)
+}
+
+/// Checks that the model loads once `fix` has applied the hint of the first error.
+fn check_fix(
+    path: &str,
+    variant: &Variant,
+    fix: &Annotation,
+    diagnostics: &[Diagnostic],
+) -> Result<(), String> {
+    let error = diagnostics.iter().find(|diagnostic| diagnostic.is_error());
+    let hint = error.and_then(|error| error.help.as_deref()).ok_or("there is no hint to apply")?;
+    let template = &fix.text[FIX.len()..];
+    let mut line = template.to_owned();
+    for (number, quoted) in (1..).zip(hint.split('`').skip(1).step_by(2)) {
+        line = line.replace(&format!("${number}"), quoted);
+    }
+    if line == template {
+        return Err(format!("the fix uses no text of the hint: {hint}"));
+    }
+
+    let mut lines = variant.lines.clone();
+    lines[fix.line - 1] = line;
+    let source = SourceFile::new(path, lines.join("\n"));
+    match load(&source).diagnostics.iter().find(|diagnostic| diagnostic.is_error()) {
+        Some(error) => Err(format!("the hint does not fix the model: {hint}\n{}", render(&source, error))),
+        None => Ok(()),
+    }
 }
 
 fn a_wrong_annotation_fails() {
@@ -129,6 +161,8 @@ fn a_wrong_annotation_fails() {
         ("//~ help", "// help"),
         ("//~", "//"),
         ("`b.0`", "`b.0`\n//~ E0313"),
+        ("`b.0`", "`b.0`\n//~ fix: system a.b.0;"),
+        ("`b.0`", "`b.0`\n//~ fix: system a.$1.;"),
         ("exact", "exakt"),
     ] {
         assert!(!passes(&right.replace(old, new)), "{new}");

@@ -11,7 +11,7 @@ pub(super) struct Variant {
     /// The line of the file on which the variant starts.
     start: usize,
     /// The lines of the model, without comment lines and annotations.
-    lines: Vec<String>,
+    pub lines: Vec<String>,
     /// The numbers of the lines that are not common to the section, counted from 1.
     pub own_lines: Vec<usize>,
     /// The directives of the section that are not about its structure.

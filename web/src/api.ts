@@ -70,7 +70,9 @@ export type Calls = {
     response: {
       /** The bound of each infinite type. */
       bounds: Array<{
-        /** Whether its values are natural numbers. Otherwise they are opaque. */
+        /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
+        is_integer: boolean;
+        /** Whether its values are natural numbers. */
         is_natural: boolean;
         /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
         max: number | null;
@@ -705,7 +707,9 @@ export type Outcome = {
 export type Overview = {
   /** The infinite types, with their default bounds if an instance could be built. Empty in the call `check`. */
   bounds: Array<{
-    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
+    is_integer: boolean;
+    /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
     max: number | null;
@@ -847,7 +851,9 @@ export type Scope = ({
   assumption?: "no-overflow" | "initial-state" | null;
   /** The infinite types that instances bound. The result covers the runs whose values are within these bounds. */
   bounds?: Array<{
-    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
+    is_integer: boolean;
+    /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
     max: number | null;
@@ -938,7 +944,9 @@ export type Step = {
 export type StepResponse = {
   /** The bound of each infinite type. Only the steps within these bounds count as enabled. */
   bounds: Array<{
-    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
+    is_integer: boolean;
+    /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
     max: number | null;

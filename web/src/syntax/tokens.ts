@@ -42,7 +42,7 @@ const RULES: Record<string, Rule[]> = {
     ],
     [/(?:many|by|(?<=system\s+)(?:line|ring|star|tree))(?=\s+[\p{L}_])|ordered(?=\s*;)/uy, "keyword"],
     [/(?:when|assume|assert|if|then|else)(?=\s+[\p{L}\p{N}_(!#{]|\s*$)/uy, "keyword"],
-    [/count(?=\([\p{L}\p{N}_',\s]+\sin\b)/uy, "keyword"],
+    [/(?:count|sum)(?=\([\p{L}\p{N}_',\s]+\sin\b)/uy, "keyword"],
     [words("bool int nat se[tq]\\s+of"), "typeName"],
     [words("deadlock forbidden true false none self (?<==\\s*)any"), "atom"],
     [/:=|\.\./y, "operator"],

@@ -257,7 +257,7 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
         .collect_vec();
 
     // These bounds are too low for a step that stores or reaches a large constant.
-    let large = system.beyond_constants(system.default_bounds());
+    let large = system.beyond_constants(system.default_bounds(1));
     if large != system.bounds_from(BOUNDS[0]) {
         instances.extend(own_trees.first().map(|smallest| system.with_bounds(smallest.clone(), &large)));
     }

@@ -78,8 +78,8 @@ pub(crate) struct SyntaxInterpreter<'a> {
     untouched: State<'a>,
     /// The initial values, with one write to each place that is not a record.
     initial: Vec<Write<'a>>,
-    /// The elements of counters with their initial values, which may depend on the parameters.
-    counters: Vec<(Place<'a>, &'a Expression)>,
+    /// The numbers with their initial values, if these may depend on the parameters.
+    computed: Vec<(Place<'a>, &'a Expression)>,
     pub(crate) budget: Budget,
     operations: Cell<u32>,
 }
@@ -162,7 +162,7 @@ impl<'a> SyntaxInterpreter<'a> {
             arrays: BTreeMap::new(),
             untouched: Vec::new(),
             initial: Vec::new(),
-            counters: Vec::new(),
+            computed: Vec::new(),
             budget: budget.clone(),
             operations: Cell::new(0),
         };
@@ -251,10 +251,12 @@ impl<'a> SyntaxInterpreter<'a> {
             // An infinite array starts with a constant, which its elements beyond the bounds keep.
             let is_constant = matches!(initial.kind, Kind::Number(0))
                 || types.iter().any(|ty| matches!(ty, Type::Natural(_) | Type::Integer(_) | Type::Data(_)));
+            let is_unbounded = matches!(ty, Type::Natural(_) | Type::Integer(_));
+            let is_computed = bound.is_some() || is_unbounded && self.depends_on_instance(initial);
             for indices in tuples(&types, self.architecture.universe(0), &[])? {
                 let place = self.add(Variable { owner, name }, indices, ty.clone());
-                if bound.is_some() && !is_constant {
-                    self.counters.push((place.clone(), initial));
+                if is_computed && !is_constant {
+                    self.computed.push((place.clone(), initial));
                     self.initial.push(Write { place, effect: Effect::Any });
                     continue;
                 }
@@ -265,6 +267,19 @@ impl<'a> SyntaxInterpreter<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Whether an expression names a size, a `param`, or a definition that could use them.
+    fn depends_on_instance(&self, expression: &Expression) -> bool {
+        let is_direct = match &expression.kind {
+            Kind::Count(_) => true,
+            Kind::Name(name) | Kind::Call(name, _) => {
+                self.declarations.parameters.contains_key(text(name))
+                    || self.declarations.definitions.contains_key(text(name))
+            }
+            _ => false,
+        };
+        is_direct || expression.operands().into_iter().any(|operand| self.depends_on_instance(operand))
     }
 
     /// Returns the number of components of type `C`, if the type is `0..#C`.
@@ -431,7 +446,7 @@ impl<'a> SyntaxInterpreter<'a> {
             }
         }
 
-        for (place, initial) in &self.counters {
+        for (place, initial) in &self.computed {
             if Scope::new(self, state, None).value(initial)? != *self.read(place, state) {
                 return Ok(false);
             }

@@ -37,6 +37,8 @@ pub struct BoundedType {
     pub max_searched: usize,
     /// Whether these numbers are only the lengths of sequences, and the positions in them.
     pub is_length: bool,
+    /// Whether the model combines these numbers with a size, a count of components or a counter.
+    pub is_mixed_with_size: bool,
 }
 
 /// The values of an infinite type, of which an instance with the bound K has some.
@@ -99,11 +101,15 @@ impl System {
         self.bounded.iter().map(|bounded| wanted.max(*self.possible_bounds(*bounded).start())).collect()
     }
 
-    /// Returns the bounds that apply if the user gives none. They exceed the constants of the model, unless these are huge.
-    pub fn default_bounds(&self) -> Vec<usize> {
+    /// Returns the bounds that apply to `size` components if the user gives none. They exceed the constants of the model,
+    /// and include the size if the model computes with it, unless these are huge.
+    pub fn default_bounds(&self, size: usize) -> Vec<usize> {
         let mut bounds = self.bounds_from(DEFAULT_BOUND);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
             *bound = (bounded.greatest_constant + 1).max(*bound);
+            if bounded.is_mixed_with_size {
+                *bound = size.min(bounded.max_searched).max(*bound);
+            }
         }
         bounds
     }

@@ -53,16 +53,23 @@ pub fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>
     counts
 }
 
+/// Returns the largest total that is considered. The numbers up to the initial values do not count toward [`MAX_SIZE`].
+fn max_total(system: &System) -> usize {
+    let least = system.bounded.iter().zip_eq(system.bounds_from(0));
+    MAX_SIZE + least.map(|(bounded, bound)| bounded.kind.count(bound)).sum::<usize>()
+}
+
 /// Returns the totals that are searched in order. The assumptions exclude all smaller instances.
 pub(crate) fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
     let system = &protocol.architecture;
-    let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+    let limit = max_total(system);
+    let smallest = usize::try_from(smallest_size(system)).unwrap_or(limit).min(limit);
     if let Some(largest) = largest_size(system) {
         return smallest..=largest;
     }
 
     let first = least_admitted(protocol, &vec![1; system.types.len()]).max(smallest);
-    first..=(first + SEARCHED_SIZES).min(MAX_SIZE)
+    first..=(first + SEARCHED_SIZES).min(limit)
 }
 
 /// Returns the size of the largest instance, if no rule is recursive and that size is at most [`MAX_SIZE`].
@@ -125,7 +132,7 @@ fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
 /// each type, one more of one type, and one more of each.
 pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<RewritingTree> {
     let system = &protocol.architecture;
-    let is_small = smallest_size(system) < MAX_SIZE as u64 && system.types.len() < MAX_RULES;
+    let is_small = smallest_size(system) < max_total(system) as u64 && system.types.len() < MAX_RULES;
     let Some(smallest) = is_small.then(|| smallest_tree(system)).flatten() else { return Vec::new() };
     let mut least = counts_of(system, &smallest);
     for (position, count) in least.iter_mut().enumerate() {

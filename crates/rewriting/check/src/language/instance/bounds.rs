@@ -54,13 +54,13 @@ pub(super) fn select(
         return Err(Failure::invalid(message, "omit --bound"));
     }
     let written = system.without_bounds().into_owned();
-    let mut bounds = system.default_bounds();
+    let mut bounds_of_term = None;
 
     // First the user's components.
     let instances = match instances {
         Some(Selection::Tree(term)) => {
             let tree = parse_tree(system, term)?;
-            bounds = system.bounds(&tree);
+            bounds_of_term = Some(system.bounds(&tree));
             let tree = system.strip_bounds(&tree).into_owned();
             Selected::One(Box::new(SelectedInstance::unfold(&written, tree, budget).map_err(not_unfolded)?))
         }
@@ -84,6 +84,12 @@ pub(super) fn select(
     };
 
     // Then the values.
+    let size = match &instances {
+        Selected::One(instance) | Selected::Alike(instance) => instance.tree.size(),
+        Selected::Sizes(sizes) => *sizes.end(),
+        Selected::Bounded(_) => unreachable!("the user's components have no bounds"),
+    };
+    let mut bounds = bounds_of_term.unwrap_or_else(|| system.default_bounds(size));
     if let Some(given) = given {
         replace_bounds(system, given, &mut bounds)?;
     }

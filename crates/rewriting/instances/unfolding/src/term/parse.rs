@@ -26,16 +26,20 @@ const MAX_LISTED: usize = 8;
 /// `text` has a syntax error, is not a rewriting tree of `system`, or has more than [`MAX_TERM_SIZE`] nodes
 /// or components. The spans refer to `text`.
 pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
-    let mut bounds = system.default_bounds();
+    let mut given = None;
     let mut term = text;
-    if let Some((head, list)) = text.split_once(WITH).filter(|_| !bounds.is_empty()) {
+    if let Some((head, list)) = text.split_once(WITH).filter(|_| !system.bounded.is_empty()) {
         let span = Span::new(text.len() - list.len(), text.len());
-        let help = format!("give a bound for each type, as in `{}`", system.bounds_text(&bounds));
+        let help =
+            format!("give a bound for each type, as in `{}`", system.bounds_text(&system.default_bounds(1)));
         let error = problem("the model has no instance with these bounds".to_owned(), span, "").help(help);
-        bounds = parse_bounds(system, list).ok_or(vec![error])?;
+        given = Some(parse_bounds(system, list).ok_or(vec![error])?);
         term = head;
     }
-    Ok(system.with_bounds(parse_tree(&system.without_bounds(), term)?, &bounds))
+
+    let tree = parse_tree(&system.without_bounds(), term)?;
+    let bounds = given.unwrap_or_else(|| system.default_bounds(tree.size()));
+    Ok(system.with_bounds(tree, &bounds))
 }
 
 /// Parses `Term=4,nat=1`, which must give each bounded type a possible bound.

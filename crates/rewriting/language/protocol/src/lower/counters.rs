@@ -10,10 +10,11 @@ use paramcheck_text::source::Span;
 
 use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
+use super::numbers::start_with;
 use crate::codes;
 use crate::model::counters::{InitialCount, OUT_OF_RANGE};
 use crate::model::notation::DataType;
-use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId, build};
+use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId};
 
 /// Returns `C` if the variables have the type `0..#C`.
 pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
@@ -70,10 +71,7 @@ pub(super) fn initialize(
     if let ExprKind::Constant(constant) = value.kind {
         protocol.variables[counter].initial = Initial::OneOf(vec![constant]);
     } else {
-        let names = protocol.operand_names(counter);
-        let current = build::read(protocol, counter, build::values(&names));
-        let condition = build::forall(&names, build::equal(current, value.clone()));
-        protocol.initial.push(Expr { span: written.span, ..condition });
+        start_with(protocol, counter, value.clone(), written.span);
     }
 
     let value = Expr { span: written.span, ..value };
@@ -87,7 +85,7 @@ pub(super) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lo
         return Ok(());
     }
     let error = Diagnostic::new(&codes::MISPLACED, "`any` does not apply to a counter", span, "");
-    Err(error.help("change it in steps, with `+= 1` and `-= 1`"))
+    Err(error.help("assign a parameter of type `nat` instead, or change it with `+= 1` and `-= 1`"))
 }
 
 /// Returns the test that `value` is within the bounds of `place`, if that is a counter.

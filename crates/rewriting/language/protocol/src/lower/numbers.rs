@@ -21,7 +21,9 @@ use super::value::Value;
 use crate::codes;
 use crate::model::notation::{DataType, field_named};
 use crate::model::passive::{INT, NAT};
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Initial, LocalId, Protocol, Type, UNBOUNDED};
+use crate::model::{
+    Arithmetic, Domain, Expr, ExprKind, Initial, LocalId, Protocol, Type, UNBOUNDED, VariableId, build,
+};
 
 /// Returns `number + offset`.
 pub(super) fn plus(number: Expr, offset: i64) -> Expr {
@@ -79,6 +81,28 @@ pub(super) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: 
         return Ok(Initial::Number(number));
     };
     Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "").help(help))
+}
+
+/// Whether an ideal number is computed from constants, sizes and parameters alone, and without a runtime error.
+pub(super) fn is_fixed(protocol: &Protocol, number: &Expr) -> bool {
+    match &number.kind {
+        ExprKind::Constant(_) | ExprKind::Size(_) => true,
+        ExprKind::Read(place) => protocol.parameters.variables.contains(&place.variable),
+        ExprKind::Arithmetic(operator, both) => {
+            let is_defined = !operator.divides() || matches!(both[1].kind, ExprKind::Constant(1..));
+            is_defined && both.iter().all(|operand| is_fixed(protocol, operand))
+        }
+        _ => false,
+    }
+}
+
+/// Gives all elements of `variable` an initial `value` that is not a constant, by means of an initial condition.
+pub(super) fn start_with(protocol: &mut Protocol, variable: VariableId, value: Expr, span: Span) {
+    let names = protocol.operand_names(variable);
+    let current = build::read(protocol, variable, build::values(&names));
+    let condition = build::forall(&names, build::equal(current, value));
+    protocol.variables[variable].initial = Initial::Any;
+    protocol.initial.push(Expr { span, ..condition });
 }
 
 /// Gives a range to an ideal number of an unbounded type.

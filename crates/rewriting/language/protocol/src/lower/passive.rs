@@ -166,6 +166,7 @@ impl<'a> Extension<'a> {
                 scale: 0,
                 max_searched: 0,
                 is_length: false,
+                is_mixed_with_size: false,
             });
 
             // Values do not keep a system from being final. But a system that has nothing else can deadlock.

@@ -18,7 +18,7 @@ use super::architecture::{atoms, bracketed_atoms};
 use super::counters;
 use super::declarations::{defined_twice, field, unused_initial};
 use super::expression::{Context, Lowering, Origin, Scope};
-use super::numbers::initial_number;
+use super::numbers::{initial_number, is_fixed, is_nonnegative, start_with};
 use super::optional::unused;
 use super::places::{Target, known_field};
 use super::sequences;
@@ -79,6 +79,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         state_ids,
         protocol,
         actions: FxHashMap::default(),
+        computed: FxHashSet::default(),
     };
 
     lowerer.initialize(model, report);
@@ -129,6 +130,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
             kind: SafetyKind::Error,
             text: print_formula(system, &error.formula),
             error: Expr::condition(ExprKind::Formula(error.formula.clone()), span.unwrap_or_default()),
+            ideal: None,
             has_free_witness: false,
             span,
         });
@@ -170,6 +172,7 @@ pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<S
         kind,
         text: print::one_line(&safety.body),
         error,
+        ideal: None,
         has_free_witness: false,
         span: Some(safety.span),
     })
@@ -225,6 +228,8 @@ struct Lowerer<'a> {
     protocol: &'a mut Protocol,
     /// The position of each action's name.
     actions: FxHashMap<String, Span>,
+    /// The unbounded numbers whose initial values depend on sizes or parameters.
+    computed: FxHashSet<VariableId>,
 }
 
 /// A transition or a `guard` statement, as written.
@@ -345,11 +350,48 @@ impl<'a> Lowerer<'a> {
                 counters::initialize(self.protocol, &mut self.scope, id, value)?;
                 continue;
             }
+            if let Some(number) = self.computed_number(id, value)? {
+                start_with(self.protocol, id, number, value.span);
+                self.computed.insert(id);
+                continue;
+            }
             for (leaf, initial) in self.initial_values(id, value)? {
                 self.protocol.variables[leaf].initial = initial;
             }
         }
         Ok(())
+    }
+
+    fn enter_declaration(&mut self, variable: VariableId, span: Span) {
+        match self.scope.protocol.variables[variable].owner {
+            Some(owner) => drop(self.scope.enter_component(Context::Step, owner, span)),
+            None => self.scope.enter(Context::Step),
+        }
+    }
+
+    /// Returns the initial value of a declared variable, if it is an unbounded number that depends on sizes or parameters.
+    fn computed_number(&mut self, variable: VariableId, written: &Expression) -> Lowering<Option<Expr>> {
+        let declarations = self.scope.protocol;
+        let declared @ DataType::Scalar(ty) = &declarations.names.declared[&variable] else {
+            return Ok(None);
+        };
+        if !declarations.is_unbounded_number(ty) || written.is_word("any") {
+            return Ok(None);
+        }
+
+        self.enter_declaration(variable, written.span);
+        let Value::Scalar(number) = self.scope.typed(written, declared)? else { return Ok(None) };
+        if matches!(number.kind, ExprKind::Constant(_)) || !is_fixed(declarations, &number) {
+            return Ok(None);
+        }
+
+        // A negative value would leave an instance without an initial state.
+        if !declarations.is_signed(ty) && !is_nonnegative(declarations, &number, &[]) {
+            let error =
+                Diagnostic::new(&codes::BAD_INITIAL_VALUE, "this value may be negative", written.span, "");
+            return Err(error.help("use `int`, or write `= any` and constrain the variable with `init`"));
+        }
+        Ok(Some(*number))
     }
 
     /// Returns the initial values of the leaves of a declared variable.
@@ -359,10 +401,7 @@ impl<'a> Lowerer<'a> {
         value: &Expression,
     ) -> Lowering<Vec<(VariableId, Initial)>> {
         let declarations = self.scope.protocol;
-        match declarations.variables[variable].owner {
-            Some(owner) => drop(self.scope.enter_component(Context::Step, owner, value.span)),
-            None => self.scope.enter(Context::Step),
-        }
+        self.enter_declaration(variable, value.span);
         let ty = &declarations.names.declared[&variable];
         let leaves = self.initial_leaves(ty, value)?;
         let is_chosen = |&(flag, optional): &(usize, &DataType)| {
@@ -520,6 +559,11 @@ impl<'a> Lowerer<'a> {
             let variable = known_field(declarations, owner, name)?;
             if declarations.counters.bounds.contains_key(&variable) {
                 return Err(counters::bad_initial_value(value.span));
+            }
+            if self.computed.contains(&variable) {
+                let message = "an initial value that depends on a size or a `param` cannot be overridden";
+                let error = Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "");
+                return Err(error.help("declare the variable with `= any`, and constrain it with `init`"));
             }
             if values.iter().any(|(earlier, _)| *earlier == variable) {
                 return Err(defined_twice("the initial value of", name, atom.name.span));

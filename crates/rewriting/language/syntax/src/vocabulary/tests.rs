@@ -112,7 +112,7 @@ fn an_unclosed_comment_is_reported_once() {
 fn junk_is_merged_and_reported_once() {
     assert_eq!(tokens("a @$@b"), [(TokenKind::Name, "a"), (TokenKind::Junk, "@$@"), (TokenKind::Name, "b"),]);
     assert_eq!(messages("a @$@b"), ["invalid text `@$@`"]);
-    assert_eq!(messages("/ ::= '$/"), ["invalid text `/`", "invalid text `::=`", "invalid text `'$/`"]);
+    assert_eq!(messages("$ ::= '$@"), ["invalid text `$`", "invalid text `::=`", "invalid text `'$@`"]);
     // A comment ends a run of invalid characters.
     assert_eq!(tokens("$// c"), [(TokenKind::Junk, "$")]);
     assert_eq!(messages("\u{200b}"), ["invalid character U+200B"]);

@@ -4,7 +4,7 @@ use super::Random;
 use super::combination::{Grammar, expand};
 
 /// The declarations, of which a model has only those whose name it uses.
-const VARIABLES: [(&str, &str); 9] = [
+const VARIABLES: [(&str, &str); 11] = [
     ("x", "var x: nat = 1;"),
     ("y", "var y: nat = 0;"),
     ("z", "var z: int = -1;"),
@@ -14,6 +14,8 @@ const VARIABLES: [(&str, &str); 9] = [
     ("a", "var a[nat]: nat = 0;"),
     ("s", "var s: set of nat = {};"),
     ("q", "var q: seq of int = [];"),
+    ("m", "type Money: nat; var m: Money = #P;"),
+    ("d", "type Debt: int; var d: Debt = 0;"),
 ];
 
 const MODEL: &str = "\
@@ -52,6 +54,8 @@ const GRAMMAR: &Grammar = &[
             "if q != [] { z += head(q); q := tail(q); }",
             "a[$number] := $atom;",
             "o := none;",
+            "m := m $operator $ranged;",
+            "r := d % 3; d := $ranged $operator d;",
         ],
     ),
     ("target", &["x", "y", "z", "z", "r", "o", "p.v"]),
@@ -72,6 +76,8 @@ const GRAMMAR: &Grammar = &[
             "$atom $comparison $number",
             "$atom $comparison $constant",
             "!b",
+            "m $operator $ranged $comparison m",
+            "d $operator $ranged $comparison $ranged",
             "$number in s",
             "(o == none | o $comparison $number)",
             "count(j in P: j.v > 0) $comparison #P / 2",
@@ -103,6 +109,9 @@ const GRAMMAR: &Grammar = &[
             "sum(j in 0..1: j * $atom)",
         ],
     ),
+    // A declared type mixes with no other unbounded one.
+    ("ranged", &["2", "r", "#P", "$constant"]),
+    ("operator", &["+", "+", "-", "-", "*", "/", "%"]),
     ("divisor", &["2", "3", "(y + 1)", "$atom"]),
     ("atom", &["x", "x", "y", "y", "z", "r", "p.v", "#P", "$constant", "(if o == none then 0 else o)"]),
     ("constant", &["1", "0", "2", "3", "5"]),

@@ -9,8 +9,8 @@ use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::live::Liveness;
 use paramcheck_rewriting_syntax::ast::data::{
-    Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind, StatementKind, Topology,
-    Type, TypeBody,
+    Aggregate, Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind,
+    StatementKind, Topology, Type, TypeBody,
 };
 use paramcheck_rewriting_syntax::ast::live::{Form, States, Transitions};
 use paramcheck_rewriting_syntax::ast::structure::{Position, Relation};
@@ -20,7 +20,7 @@ use paramcheck_rewriting_syntax::ast::{
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Limit, protocol};
-use paramcheck_rewriting_test_support::random::{idioms, optional, unbounded};
+use paramcheck_rewriting_test_support::random::{arithmetic, idioms, optional, unbounded};
 use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -58,12 +58,13 @@ kinds! {
     Relation: Side Above Below Within Meets Closure;
     WsksFormula: Constant Atom Structural Not And Or Implies Iff Quantified;
     Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If Quantified
-        Size Cardinality Set Record Filter Sequence;
+        Size Aggregate Set Record Filter Sequence;
     Operator: Implies Iff Compare Related Arithmetic;
-    Arithmetic: Add Subtract Multiply Modulo;
+    Arithmetic: Add Subtract Multiply Divide Modulo;
+    Aggregate: Count Sum;
     Quantifier: Forall Exists;
     Type: Named Range Enumeration Set Members Sequence Below Optional;
-    TypeBody: Opaque Ordered Alias Record Natural;
+    TypeBody: Opaque Ordered Alias Record Natural Integer;
     StatementKind: Assign Let If For Update Assert;
     SafetyKind: Error Invariant;
     Topology: Clique Line Ring Star Tree;
@@ -138,6 +139,7 @@ impl Seen {
     fn expression(&mut self, expression: &Expression) {
         self.note(&expression.kind);
         match &expression.kind {
+            Kind::Aggregate(aggregate, ..) => self.note(aggregate),
             Kind::Formula(formula) => self.error(formula),
             Kind::Quantified(quantifier, binder, _) => {
                 self.note(quantifier);
@@ -197,7 +199,12 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
         }
     }
     for seed in 0..50 {
-        for text in [protocol(seed, Fragment::Notation).0, idioms::text(seed), unbounded::text(seed)] {
+        for text in [
+            protocol(seed, Fragment::Notation).0,
+            idioms::text(seed),
+            unbounded::text(seed),
+            arithmetic::text(seed),
+        ] {
             parse(&text).model.items.iter().for_each(|item| seen.item(item));
         }
     }
@@ -262,7 +269,9 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
         Limit::Counted => {
             theory().is_some_and(|theory| theory.fields.iter().any(|field| field.is_threshold()))
         }
-        Limit::Coefficient => has_no_theory("a number that is too large"),
+        Limit::Coefficient => {
+            Translation::new(protocol, budget).is_ok_and(|translation| !translation.approximated.is_empty())
+        }
         Limit::Unrolling => has_no_theory("`t` has too many values"),
         Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
         Limit::Fields => has_no_theory("too many variables"),

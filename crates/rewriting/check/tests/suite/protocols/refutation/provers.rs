@@ -174,10 +174,14 @@ pub(super) fn arithmetic(case: &Case) -> Findings {
 /// Like [`bounded_numbers`], and asserts that no symbolic engine contradicts the explicit one.
 pub(super) fn each_engine(case: &Case) -> Findings {
     let mut instance = bounded(&*case.model(), DEFAULT_BOUND).unwrap();
+    let names = ["first", "second", "deadlock", "fault"];
+    let requests = names.map(|name| Request { text: name.to_owned(), kind: None });
+    let properties = select(&mut *instance, &requests).properties;
+
     let [explicit, symbolic @ ..] = ["explicit", "bdd", "ic3"].map(|engine| {
-        let options = Options { engine: Some(engine), ..Options::default() };
-        let names = ["first", "second", "deadlock", "fault"];
-        decide(&mut *instance, &names, &options, &Budget::unlimited().with_work(2_000)).unwrap()
+        let mut checker = instance.checker(engine, &Options::default()).unwrap();
+        let results = checker.decide(&properties, &Budget::unlimited().with_work(2_000)).unwrap();
+        Vec::from_iter(results.into_iter().map(Result::unwrap))
     });
 
     for results in symbolic {

@@ -20,6 +20,7 @@ pub(super) fn survey(protocol: &mut Protocol) {
     for numbers in bounded.iter_mut().filter(|numbers| numbers.is_numeric()) {
         numbers.max_searched = max_searched(protocol, numbers.ty);
         numbers.is_length = is_length(protocol, numbers.ty);
+        numbers.is_mixed_with_size = is_mixed_with_size(protocol, numbers.ty);
         note_constants(protocol, numbers);
     }
     Arc::make_mut(&mut protocol.architecture).bounded = bounded;
@@ -41,18 +42,47 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
         _ => {}
     };
 
-    protocol.visit(&mut note);
-    for property in &protocol.properties {
-        property.error.visit(&mut note);
-    }
-    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
-        side.visit(&mut note);
-    }
+    visit_with_properties(protocol, &mut note);
 
     let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter(|it| *it < limit).max();
     numbers.greatest_constant =
         greatest_below(numbers.max_searched.min(MAX_CONSTANT + 1), compared).unwrap_or(0);
     numbers.scale = greatest_below(numbers.max_searched, all).unwrap_or(0);
+}
+
+fn visit_with_properties(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
+    protocol.visit(each);
+    for property in &protocol.properties {
+        property.error.visit(each);
+    }
+    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+        side.visit(each);
+    }
+}
+
+/// Computes [`BoundedType::is_mixed_with_size`].
+fn is_mixed_with_size(protocol: &Protocol, numbers: TypeId) -> bool {
+    let grows_with_size = |part: &Expr| match &part.kind {
+        ExprKind::Size(_) | ExprKind::Count(_) => true,
+        ExprKind::Sum(local, _) => {
+            part.is_count() && local.ty.component().is_some() && !protocol.is_passive(&local.ty)
+        }
+        ExprKind::Read(place) => protocol.counters.bounds.contains_key(&place.variable),
+        _ => false,
+    };
+
+    let mut is_mixed = false;
+    visit_with_properties(protocol, &mut |part| {
+        // A number of a range takes an unbounded type only as an operand of an addition.
+        if let ExprKind::Arithmetic(_, operands) = &part.kind
+            && part.ty.component() == Some(numbers)
+        {
+            is_mixed |= operands
+                .iter()
+                .any(|operand| operand.ty.ends().is_some() && operand.contains(&grows_with_size));
+        }
+    });
+    is_mixed
 }
 
 /// Computes [`BoundedType::max_searched`].
