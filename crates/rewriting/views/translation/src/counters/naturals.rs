@@ -3,8 +3,8 @@
 //! Lowering encodes a natural number as a reference, and `n + 1` as its successor, which is `none` beyond the bound. Here,
 //! that case becomes a comparison with the size of the passive type. So the same steps are cut in every instance.
 //!
-//! The neighbor of `none` has a fault, which decoding omits. But lowering reads it only in an index or in a stored value,
-//! and these are not tests.
+//! The neighbor of `none` has a fault, which decoding omits. A test reads it only if that `none` is a constant, which
+//! encodes the runtime error of a sequence. Such a read is not decoded.
 
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::model::build::{all, any, choice, compare, equal, integer, not, truth};
@@ -130,7 +130,8 @@ impl Decoder<'_> {
             });
         }
 
-        let mut number = self.number(place.owner.as_ref()?)?;
+        let owner = place.owner.as_ref().filter(|owner| !matches!(owner.kind, ExprKind::Constant(NONE)))?;
+        let mut number = self.number(owner)?;
         let operator = if variable == natural.up {
             number.may_exceed = ty.component();
             Arithmetic::Add
