@@ -20,7 +20,14 @@ pub struct Machine;
 impl Host for Machine {
     /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`.
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
-        let lists: Vec<_> = ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
+        let mut lists: Vec<_> =
+            ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
+        // A Python environment has the programs of its packages next to ours, even if it is not activated.
+        let own = std::env::current_exe().ok();
+        lists.extend(
+            own.as_deref().and_then(Path::parent).and_then(|folder| std::env::join_paths([folder]).ok()),
+        );
+
         // Skip empty entries: they denote the current folder, which will be the scratch folder when the
         // verifier runs.
         let folders = || lists.iter().flat_map(std::env::split_paths).filter(|path| path != Path::new(""));

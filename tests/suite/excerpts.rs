@@ -77,8 +77,10 @@ fn the_guide_to_modeling_shows_all_its_models() {
     assert!(expected.len() >= 15);
     expected.extend(
         [
+            "examples/variables/bank.rws",
             "examples/ccs/observer.ccs",
             "examples/variables/alternating-bit.rws",
+            "examples/variables/deadline.rws",
             "examples/variables/network.rws",
         ]
         .map(str::to_owned),

@@ -46,6 +46,7 @@ mod properties;
 mod semantics;
 mod sizes;
 mod sliced;
+mod smt;
 mod temporal;
 mod title;
 mod unknown;

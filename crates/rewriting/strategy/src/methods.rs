@@ -23,10 +23,11 @@ mod probe;
 mod ranking;
 mod search;
 mod sets;
+mod smt;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 9] = [
+pub(crate) const TABLE: [Row; 10] = [
     Row { name: "search",    share: Some(3),  role: Search,    properties: All,      start: Joint(search::start) },
     Row { name: "bounds",    share: Some(15), role: Search,    properties: All,      start: Each(bounds::start) },
     Row { name: "mona",      share: None,     role: SetProver, properties: Safety,   start: Each(mona::start) },
@@ -35,6 +36,7 @@ pub(crate) const TABLE: [Row; 9] = [
     Row { name: "limits",    share: Some(6),  role: Prover,    properties: Liveness, start: Each(limits::start) },
     Row { name: "ranking",   share: Some(15), role: Prover,    properties: Liveness, start: Each(ranking::start) },
     Row { name: "equations", share: None,     role: Prover,    properties: All,      start: Joint(equations::start) },
+    Row { name: "smt",       share: None,     role: Prover,    properties: Safety,   start: Joint(smt::start) },
     Row { name: "probe",     share: Some(5),  role: Search,    properties: All,      start: Each(probe::start) },
 ];
 
@@ -81,7 +83,7 @@ impl Turn<'_> {
 pub(crate) struct Row {
     /// The name in `--verbose`, in JSON and in `--skip`.
     pub(crate) name: &'static str,
-    /// The multiple of a round's budget that it gets. MONA cannot pause, and `equations` only runs other methods.
+    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and `equations` only runs other methods.
     pub(crate) share: Option<u64>,
     pub(crate) role: Role,
     pub(crate) properties: Properties,

@@ -340,7 +340,7 @@ impl<'p, 's> Scheduler<'p, 's> {
                 state.each.remove(&position);
             }
             announce(&self.tasks, position)?;
-        } else if task.counterexample_to_induction().is_some() && self.diagnosed.insert(position) {
+        } else if task.is_diagnosed() && self.diagnosed.insert(position) {
             announce(&self.tasks, position)?;
         }
         Ok(())

@@ -1,10 +1,14 @@
 //! A lowered model with its properties, and the meaning that the settings give them.
 
+use std::collections::BTreeMap;
+
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Fairness as Level, Property};
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_rewriting_protocol::model::Initial;
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
@@ -12,6 +16,7 @@ use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::property::Component;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_smt as smt;
 use paramcheck_rewriting_translation::product::TrivialProduct;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
@@ -29,6 +34,8 @@ pub struct Subject<'a> {
     pub properties: &'a [Property],
     /// The meaning of each property.
     pub goals: &'a [Goal],
+    /// The error conditions of the safety properties before their numbers were encoded, by name.
+    pub ideal_errors: &'a BTreeMap<String, Expr>,
     /// The fairness level that the user has chosen, if any.
     pub fairness: Option<Level>,
 }
@@ -51,6 +58,33 @@ impl<'a> Subject<'a> {
     /// Returns a safety property as an error condition of the trivial product, if there is one that can express it.
     pub fn net_error(self, property: &Property, violation: &Violation) -> Option<NamedError> {
         self.trivial?.error(&property.name, violation.goal())
+    }
+
+    /// Returns the safety properties and the built-in lemmas for the export to SMT-LIB, none of them as proved.
+    pub fn smt_properties(self) -> Vec<smt::Property<'a>> {
+        let mut properties = Vec::new();
+        for (Property { name, .. }, goal) in self.properties.iter().zip(self.goals) {
+            let Goal::Safety(violation) = goal else { continue };
+            let ideal = match violation {
+                Violation::Fault => None,
+                Violation::Condition(error) if !self.protocol.has_passive_types() => Some(error),
+                Violation::Condition(_) if let Some(ideal) = self.ideal_errors.get(name) => Some(ideal),
+                Violation::Condition(_) => continue,
+            };
+            properties.push(smt::Property { name, goal: violation.goal(), ideal, is_proved: false });
+        }
+
+        // These only compare stored numbers, so they need no ideal form.
+        for lemma in &self.protocol.passive.lemmas {
+            let goal = SafetyGoal::Condition(lemma);
+            properties.push(smt::Property {
+                name: BUILT_IN_LEMMA,
+                goal,
+                ideal: Some(lemma),
+                is_proved: false,
+            });
+        }
+        properties
     }
 
     /// Returns the trivial product if its marked nets have exactly the states of the instances.

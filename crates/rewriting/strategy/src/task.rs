@@ -22,6 +22,7 @@ use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_smt as smt;
 use paramcheck_rewriting_translation::counters::NoReduction;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product};
@@ -106,6 +107,8 @@ pub enum Proof {
         /// The proof for the reduced model.
         proof: Box<Proof>,
     },
+    /// Z3 has found the property to be inductive, together with the invariants that have these names.
+    Smt(Vec<String>),
     /// A liveness proof by the limits of fair runs.
     Limits(LimitProof),
     /// A liveness proof by rankings.
@@ -127,15 +130,15 @@ impl Proof {
         match self {
             Proof::Limits(LimitProof { strength, .. }) | Proof::Ranking { strength, .. } => Some(*strength),
             Proof::Counters { proof, .. } => proof.strength(),
-            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) => None,
+            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt(_) => None,
         }
     }
 
-    /// Returns the certificate. An exhaustive search and a proof by MONA have none.
+    /// Returns the certificate. An exhaustive search and a proof by MONA or Z3 have none.
     pub fn certificate(&self) -> Option<AnyProof> {
         match self {
             Proof::Types => Some(AnyProof::Types),
-            Proof::Exhaustive(_) => None,
+            Proof::Exhaustive(_) | Proof::Smt(_) => None,
             Proof::Counters { equations, obligations, proof } => Some(AnyProof::Counters {
                 equations: equations.clone(),
                 obligations: obligations.clone(),
@@ -221,12 +224,27 @@ pub enum Obstacle {
     Limits(Option<Box<Limit>>, Option<Arc<LiveProduct>>),
     /// Replacing the counters by counts has not led to a proof.
     Counters(CounterGap),
+    /// Z3 has not proved the property.
+    Smt(SmtGap),
     /// No ranking can be stated, for this reason.
     NoMonitor(String),
     /// The liveness lemma of this name has no proof.
     OpenLemma(String),
     /// A part of the argument for this monitor is missing.
     Ranking(Box<Monitor>, Box<Gap>),
+}
+
+/// The reason why there is no proof by Z3.
+#[derive(Clone)]
+pub enum SmtGap {
+    /// The program is not installed.
+    NotInstalled,
+    /// The model or the property cannot be exported.
+    NoExport(smt::NoExport),
+    /// The program has misbehaved. The text is a predicate.
+    Failed(String),
+    /// The property with this name has an open obligation.
+    Open(String, Box<smt::Gap>),
 }
 
 /// The missing part of a proof about [`Problem::reduced`](crate::problem::Problem::reduced).
@@ -315,6 +333,18 @@ impl<'a> Task<'a> {
             }
         }
         None
+    }
+
+    /// Returns the reason why Z3 has not proved the property, if it has had its turn and the property is still open.
+    pub fn smt_gap(&self) -> Option<&SmtGap> {
+        let mut obstacles = self.obstacles.iter().filter(|_| self.decision.is_none());
+        obstacles.find_map(|obstacle| if let Obstacle::Smt(gap) = obstacle { Some(gap) } else { None })
+    }
+
+    /// Whether the property is open, and some method has found a counterexample to induction.
+    pub fn is_diagnosed(&self) -> bool {
+        self.counterexample_to_induction().is_some()
+            || matches!(self.smt_gap(), Some(SmtGap::Open(_, gap)) if gap.counterexample.is_some())
     }
 
     /// Records an obstacle, in place of an earlier one of its kind.

@@ -1,6 +1,7 @@
 //! The parameters of the engines for all sizes, derived from the user's [`Options`].
 
 use paramcheck_base::limits::Budget;
+use paramcheck_interface::host::Host;
 use paramcheck_interface::{Choice, Failure, Options};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
@@ -23,6 +24,8 @@ pub(crate) mod rounds {
     pub(crate) const USUAL_SIZE: usize = 200;
     /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs.
     pub(crate) const ORDERS_ROUND: usize = 2;
+    /// The round after which Z3 gets a model with arithmetic. Until then, a prover may find a proof with a certificate.
+    pub(crate) const SMT_ROUND: usize = 1;
 }
 
 /// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws`.
@@ -112,6 +115,8 @@ pub struct Tuning {
     pub memory: Option<u64>,
     /// The maximum number of threads. Verdicts do not depend on it.
     pub threads: usize,
+    /// The means to run Z3, if there are any.
+    pub host: Option<&'static dyn Host>,
     /// The time limit, interruption and progress.
     pub budget: Budget,
 }
@@ -140,6 +145,7 @@ impl Tuning {
             memory: options.memory,
             max_states: options.max_states.unwrap_or(MAX_STATES),
             threads: options.threads,
+            host: options.host,
             ..Tuning::default()
         })
     }
@@ -173,6 +179,7 @@ impl Default for Tuning {
     fn default() -> Self {
         Tuning {
             engine: EngineChoice::default(),
+            host: None,
             invariants: InvariantChoice::default(),
             has_chosen_invariants: true,
             uses_all_time: false,

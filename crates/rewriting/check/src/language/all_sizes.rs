@@ -20,7 +20,7 @@ use serde_json::json;
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support, Timing};
 use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{counterexample, induction, proofs, unknown, warnings, words};
+use super::{counterexample, induction, proofs, smt, unknown, warnings, words};
 
 /// The time allowed for rechecking a counterexample on a net after the budget is exhausted.
 const EVIDENCE_TIME: Duration = Duration::from_millis(500);
@@ -134,10 +134,12 @@ impl AllSizes<'_> {
             result.details.extend(induction::detail(
                 self.model,
                 view.translation.protocol,
-                claim,
+                claim.into(),
                 found,
                 budget,
             ));
+        } else if let Some(gap) = task.smt_gap() {
+            smt::add_gap(self.model, gap, &mut result, budget);
         }
         result
     }
@@ -181,7 +183,9 @@ fn is_ranking(proof: &Proof) -> bool {
     match proof {
         Proof::Ranking { .. } => true,
         Proof::Counters { proof, .. } => is_ranking(proof),
-        Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Limits(_) => false,
+        Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt(_) | Proof::Limits(_) => {
+            false
+        }
     }
 }
 

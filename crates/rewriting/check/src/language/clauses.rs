@@ -5,6 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Detail, Failure, Needs, Output, PropertyId};
+use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes, Refusal};
 use paramcheck_rewriting_logic::cube::Cube;
@@ -14,7 +15,7 @@ use paramcheck_rewriting_strategy::Tuning;
 use paramcheck_rewriting_strategy::problem::{Problem, Storage, TheoryView};
 use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_translation::theory::NoTheory;
+use paramcheck_rewriting_translation::theory::{Approximations, NoTheory};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
@@ -31,13 +32,17 @@ pub(super) const SMT: Output = Output {
 
 /// Returns the remark that the clause engine was not tried.
 pub(super) fn no_theory(model: &RewritingModel, reason: &NoTheory) -> String {
-    let reason = match reason {
+    format!("clauses were not tried, because {}", reason_text(model, reason))
+}
+
+/// Returns the reason as a clause, which quotes the model if possible.
+fn reason_text(model: &RewritingModel, reason: &NoTheory) -> String {
+    match reason {
         NoTheory::Count { span: Some(span), problem } => {
             format!("`{}` {problem}", excerpt(Rewriting, &model.core.source.text, *span))
         }
         other => other.to_string(),
-    };
-    format!("clauses were not tried, because {reason}")
+    }
 }
 
 /// Adds to `result` what has stopped the proof of the claim at `position`, and what the user can do.
@@ -66,6 +71,8 @@ pub(super) fn add_obstacle(
     remarks.extend(approximations(model, &translation.approximated));
 
     match diagnosis {
+        // The prover may be stuck on a fact as plain as `0 + 0 == 0`, and then no lemma helps.
+        Some(Diagnosis::GaveUp(_)) if !translation.approximated.is_empty() => {}
         Some(diagnosis) => {
             let explained = induction::explain(model, translation, claims, position, diagnosis, budget);
             remarks.extend(explained.remarks);
@@ -77,18 +84,29 @@ pub(super) fn add_obstacle(
 }
 
 /// Returns the remark that names the computations whose results the theory does not know, if there are any.
-fn approximations(model: &RewritingModel, spans: &[Span]) -> Option<String> {
+pub(super) fn approximations(model: &RewritingModel, found: &Approximations) -> Option<String> {
     /// The maximum number of expressions that are quoted.
     const MAX_QUOTED: usize = 3;
 
+    if found.is_empty() {
+        return None;
+    }
+
     let quote = |span: &Span| format!("`{}`", excerpt(Rewriting, &model.core.source.text, *span));
-    let mut quoted = spans.iter().map(quote).unique().collect_vec();
+    let mut quoted = found.spans.iter().map(quote).unique().collect_vec();
     if quoted.len() > MAX_QUOTED {
         let others = plural(quoted.split_off(MAX_QUOTED).len(), "other expression");
         quoted.push(others);
     }
-    (!quoted.is_empty())
-        .then(|| format!("for all sizes, the prover does not compute {}", words::listed(&quoted)))
+    if found.has_undeclared {
+        quoted.push("the arithmetic of a property that is not in the file".to_owned());
+    }
+
+    let mut remark = format!("for all sizes, the built-in provers do not compute {}", words::listed(&quoted));
+    if let Some(reason) = &found.count {
+        remark += &format!("; {}", reason_text(model, reason));
+    }
+    Some(remark)
 }
 
 /// Returns a remark on each violated invariant whose own verdict is not reported.
@@ -142,11 +160,13 @@ pub(super) fn emit(model: &RewritingModel, id: PropertyId, budget: &Budget) -> R
     let storage = Storage::default();
     let reason = match Problem::new(model.subject(), &tuning, &storage).obligations(id, budget)? {
         Ok(script) => return Ok(script),
-        Err(reason) => reason.map_or("it has no first-order form".to_owned(), |reason| reason.to_string()),
+        Err(reason) => reason,
     };
 
     budget.check()?;
-    let message =
-        format!("`{}` has no proof obligations, because {reason}", model.properties[id.index()].name);
+    let message = format!(
+        "`{}` has no proof by clauses, and its obligations cannot be exported, because {reason}",
+        model.properties[id.index()].name
+    );
     Err(Failure::input(&NOT_WRITABLE, message, "check the property to see why"))
 }

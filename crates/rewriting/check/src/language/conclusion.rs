@@ -144,7 +144,12 @@ pub(super) fn conclude(
         };
         assert_eq!(fault.scope.extent, result.scope.extent, "both proofs cover the same instances");
 
-        if matches!(premise.checked_by, CheckedBy::None | CheckedBy::OtherVerifier) {
+        if premise.checked_by == CheckedBy::OtherVerifier && proof.checked_by != CheckedBy::OtherVerifier {
+            proof.method += &format!("; `{FAULT}` by {}", premise.method.trim_start_matches("by "));
+        }
+        if proof.checked_by != CheckedBy::OtherVerifier
+            && matches!(premise.checked_by, CheckedBy::None | CheckedBy::OtherVerifier)
+        {
             proof.checked_by = premise.checked_by;
         }
         fault_certificate = Evidence::of(fault).and_then(Evidence::certificate);
@@ -186,6 +191,7 @@ fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult)
         ];
         result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));
     }
+    result.advice.extend(fault.advice.iter().filter(|advice| advice.text == super::smt::INSTALL).cloned());
     let mut command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
     command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
     result.advice.push(Advice { text: hint.to_owned(), command });

@@ -27,6 +27,7 @@ use self::firing::Unfired;
 use super::engines::MONA;
 use super::instance::Selected;
 use super::model::RewritingModel;
+use super::smt;
 use super::temporal::Refuted;
 use super::validation::{validate, validate_lowering};
 use super::{counterexample, sizes};
@@ -302,7 +303,13 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
             }
         }
     }
+
+    let has_export = match smt::validate(model, results, budget) {
+        Ok(is_validated) => is_validated,
+        Err(text) => return Some(Validation { agrees: Some(false), text }),
+    };
     validate(&model.core.system, budget, |validator| {
+        validator.coverage.translations.extend(has_export.then(|| "the export for Z3".to_owned()));
         if let Some(product) = &model.trivial {
             validator.trivial(&model.protocol, product, &on_trivial)?;
         }

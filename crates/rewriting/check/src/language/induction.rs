@@ -29,6 +29,19 @@ const MAX_LISTED: usize = 16;
 /// The number of steps that are named for one reason.
 const MAX_NAMED: usize = 3;
 
+/// A safety property.
+#[derive(Clone, Copy)]
+pub(super) struct NamedGoal<'a> {
+    pub(super) name: &'a str,
+    pub(super) goal: SafetyGoal<'a>,
+}
+
+impl<'a> From<&Claim<'a>> for NamedGoal<'a> {
+    fn from(claim: &Claim<'a>) -> Self {
+        NamedGoal { name: claim.name, goal: claim.property.source }
+    }
+}
+
 /// The variables of one component, or the shared ones.
 struct Row {
     /// The component; `None` for the shared variables.
@@ -129,7 +142,7 @@ impl Reporter<'_> {
     }
 
     /// Describes a step that violates `claim`.
-    fn step(&self, step: &Step, claim: &Claim<'_>, rows: &[Row]) -> Result<Vec<Fact>, Stop> {
+    fn step(&self, step: &Step, claim: NamedGoal<'_>, rows: &[Row]) -> Result<Vec<Fact>, Stop> {
         let instance = self.interpreter.instance;
         let mut facts = vec![Fact { label: "step", text: instance.step_name(self.state, step) }];
         // The state does not show the values of counts, so the reader needs their comparison.
@@ -139,7 +152,7 @@ impl Reporter<'_> {
             let span = action.arrow.as_ref().and_then(|arrow| arrow.guard).unwrap_or(action.body.guard.span);
             facts.push(Fact { label: "guard", text: self.quoted(span) });
         }
-        match (&step.target, claim.property.source) {
+        match (&step.target, claim.goal) {
             (Err(fault), _) => {
                 facts.push(Fact {
                     label: "fault",
@@ -211,7 +224,7 @@ impl Reporter<'_> {
 pub(super) fn detail(
     model: &RewritingModel,
     protocol: &Protocol,
-    claim: &Claim<'_>,
+    claim: NamedGoal<'_>,
     Counterexample { tree, state, step, .. }: &Counterexample,
     budget: &Budget,
 ) -> Option<Detail> {
@@ -282,9 +295,8 @@ fn shown(
     Detail::new(key, lines.join("\n")).with_value(value)
 }
 
-/// Describes an obligation of `claim` on which the prover has given up.
-fn impasse_detail(claim: &Claim<'_>, Impasse { moment, arguments, state, .. }: &Impasse) -> Detail {
-    let name = claim.name;
+/// Describes an obligation of the property `name` on which the prover has given up.
+pub(super) fn impasse_detail(name: &str, Impasse { moment, arguments, state, .. }: &Impasse) -> Detail {
     let summary = match moment {
         Moment::Start => format!("it was not proved that `{name}` holds initially"),
         Moment::Step(step) => format!("it was not proved that `{step}` preserves `{name}`"),
@@ -368,17 +380,17 @@ pub(super) fn explain(
     let mut details = Vec::new();
     match diagnosis {
         Diagnosis::NotInductive(found) => {
-            details.extend(detail(model, translation.protocol, claim, found, &budget.for_evidence()))
+            details.extend(detail(model, translation.protocol, claim.into(), found, &budget.for_evidence()))
         }
         Diagnosis::GaveUp(impasse) => {
             remarks.extend(abstractions(translation));
-            details.push(impasse_detail(claim, impasse));
+            details.push(impasse_detail(claim.name, impasse));
         }
     }
     Explained { remarks, details, advice: Advice { text: advice(diagnosis).to_owned(), command: Vec::new() } }
 }
 
-fn advice(diagnosis: &Diagnosis) -> &'static str {
+pub(super) fn advice(diagnosis: &Diagnosis) -> &'static str {
     match diagnosis {
         Diagnosis::NotInductive(Counterexample { step: Some(_), .. }) => {
             "add an invariant that is false in this state, and so says why no run reaches it"

@@ -3,6 +3,7 @@
 //! Every model is a [`Protocol`], which defines its meaning. If its steps are only arrows, it also has a
 //! [`TrivialProduct`], whose invariants and Petri nets are in the user's names.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use paramcheck_base::limits::Budget;
@@ -13,7 +14,7 @@ use paramcheck_interface::{
 use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::lower;
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::lower::Constants;
@@ -60,6 +61,8 @@ pub(super) struct RewritingModel {
     pub(super) has_default_bound: bool,
     /// The names of the properties whose violation may need a quantified value beyond the bounds.
     pub(super) with_free_witness: Vec<String>,
+    /// See [`Subject::ideal_errors`].
+    pub(super) ideal_errors: BTreeMap<String, Expr>,
     /// The scope of the results. Describing a range of sizes is expensive.
     pub(super) scope: OnceLock<Scope>,
     /// Whether every instance is known to have an initial state.
@@ -113,6 +116,7 @@ impl RewritingModel {
             selected: None,
             has_default_bound: false,
             with_free_witness: Vec::new(),
+            ideal_errors: BTreeMap::new(),
             scope: OnceLock::new(),
             every_instance_starts: OnceLock::new(),
             results: Arc::default(),
@@ -124,6 +128,7 @@ impl RewritingModel {
     /// Returns the model as the crate `strategy` sees it.
     pub(super) fn subject(&self) -> Subject<'_> {
         Subject {
+            ideal_errors: &self.ideal_errors,
             protocol: &self.protocol,
             trivial: self.trivial.as_deref(),
             properties: &self.properties,

@@ -24,7 +24,7 @@ use serde_json::json;
 
 use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{counters, fairness, words};
+use super::{counters, fairness, smt, words};
 
 /// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;
@@ -58,6 +58,10 @@ pub(super) fn result(
             result
         }
 
+        task::Proof::Smt(lemmas) => {
+            evidence.explanation.push(smt::explanation(lemmas));
+            new(smt::proof())
+        }
         task::Proof::Exhaustive(proof) => {
             let reason = "the model has finitely many instances and all their reachable states were visited";
             evidence.explanation.push(reason.to_owned());

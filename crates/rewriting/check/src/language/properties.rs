@@ -39,6 +39,7 @@ impl RewritingModel {
 
         for definition in self.definitions().declared(syntax) {
             self.with_free_witness.extend(definition.has_free_witness.then(|| definition.name.clone()));
+            self.ideal_errors.extend(definition.ideal.clone().map(|error| (definition.name.clone(), error)));
             let (mut property, goal) = split(definition);
             if matches!(goal, Goal::Safety(Violation::Fault)) {
                 property.inclusion = fault;
@@ -59,6 +60,7 @@ impl RewritingModel {
             Ok(lowered) => lowered,
             Err(diagnostics) => return Defined { property: None, diagnostics },
         };
+        let ideal = definition.ideal.clone();
         let has_free_witness = definition.has_free_witness;
         let (property, goal) = split(definition);
 
@@ -84,6 +86,7 @@ impl RewritingModel {
         }
         redefinition(&self.properties, &property, text).unwrap_or_else(|| {
             self.with_free_witness.extend(has_free_witness.then(|| property.name.clone()));
+            self.ideal_errors.extend(ideal.map(|error| (property.name.clone(), error)));
             self.defined.push((keyword(property.kind), text.text.clone()));
             Defined { property: Some(self.add(property, goal)), diagnostics }
         })

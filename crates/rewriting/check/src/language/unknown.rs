@@ -13,7 +13,7 @@ use paramcheck_rewriting_strategy::instances::sizes::{Counts, balanced_counts, c
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use paramcheck_rewriting_strategy::problem::Problem;
-use paramcheck_rewriting_strategy::task::{Obstacle, Task};
+use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
 use paramcheck_rewriting_strategy::{PotentialCounterexample, Unresolved};
 use paramcheck_rewriting_successors::nets::system::Reach;
 use paramcheck_rewriting_translation::product::Product;
@@ -27,7 +27,7 @@ use super::induction::liveness::add_gap;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::proofs::kind_names;
-use super::{clauses, counters, fairness, sizes, warnings, words};
+use super::{clauses, counters, fairness, sizes, smt, warnings, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
 const MAX_RECURRING: usize = 12;
@@ -152,11 +152,11 @@ pub(super) fn result(
         result.remarks.extend(idle_actions(model, &problem.seen.borrow(), task.explored.up_to_size, largest));
     }
 
-    // If the model has been reduced, or must be, the other methods have failed because of its counters.
-    let is_by_counters = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Counters(_));
-    let needs_counters = task.obstacles.iter().any(is_by_counters)
-        && (problem.reduced().is_some() || needs_reduction(&model.protocol));
-    for obstacle in task.obstacles.iter().filter(|obstacle| !needs_counters || is_by_counters(obstacle)) {
+    let obstacles = telling_obstacles(model, problem, task);
+    if let ([Obstacle::Smt(_)], Some(view)) = (&obstacles[..], problem.translated()) {
+        result.remarks.extend(clauses::approximations(model, &view.translation.approximated));
+    }
+    for obstacle in obstacles {
         add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
     }
     if fairness::matters(task.goal) {
@@ -169,6 +169,34 @@ pub(super) fn result(
         evidence.next_sizes = next_sizes(model, problem, task, &mut result, budget);
     }
     result
+}
+
+/// Returns the obstacles of a task that can help the user.
+fn telling_obstacles<'t>(
+    model: &RewritingModel,
+    problem: &Problem<'_>,
+    task: &'t Task<'_>,
+) -> Vec<&'t Obstacle> {
+    let (of_z3, mut others): (Vec<_>, Vec<_>) =
+        task.obstacles.iter().partition(|obstacle| matches!(obstacle, Obstacle::Smt(_)));
+
+    // If the model has been reduced, or must be, the other methods have failed because of its counters.
+    let is_by_counters = |obstacle: &&Obstacle| matches!(obstacle, Obstacle::Counters(_));
+    if others.iter().any(is_by_counters) && (problem.reduced().is_some() || needs_reduction(&model.protocol))
+    {
+        others.retain(is_by_counters);
+    }
+
+    // One diagnosis suffices. A counterexample is the best, and the impasse of a prover that cannot compute the worst.
+    let is_approximated = problem.translated().is_some_and(|view| !view.translation.approximated.is_empty());
+    match task.smt_gap() {
+        _ if task.counterexample_to_induction().is_some() => others,
+        None | Some(SmtGap::NoExport(_)) if !is_approximated => others,
+        None | Some(SmtGap::NoExport(_)) => [others, of_z3].concat(),
+        Some(_) if is_approximated || task.is_diagnosed() || others.is_empty() => of_z3,
+        Some(SmtGap::Open(..)) => others,
+        Some(SmtGap::NotInstalled | SmtGap::Failed(_)) => [others, of_z3].concat(),
+    }
 }
 
 /// Returns the advice to check the next instances. If the types are independent, it also adds their sizes to `result`.
@@ -235,6 +263,7 @@ fn add_obstacle(
             }
         }
 
+        Obstacle::Smt(gap) => smt::add_gap(model, gap, result, budget),
         Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
         Obstacle::Clauses(outcomes, position) => {
             let Some(view) = problem.translated() else { unreachable!("the clause engine has run") };

@@ -147,6 +147,7 @@ fn passes(
     report: &mut Vec<Diagnostic>,
 ) -> Result<Protocol, Reported> {
     // The architecture, with the components that represent numbers.
+    let shape = items!(model, Shape).next().cloned();
     let mut written = or_report(expand_shape(model), report)?;
     temporal::resolve_bare_conditions(&mut written);
     let extension = or_report(passive::Extension::new(&written), report)?;
@@ -160,6 +161,7 @@ fn passes(
 
     // The declarations.
     let mut protocol = declarations::declare(&model, system, &extension, constants, report);
+    protocol.names.shape = shape;
     if !declarations::are_usable(&protocol, report) {
         return Err(Reported);
     }

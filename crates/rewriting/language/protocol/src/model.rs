@@ -27,6 +27,7 @@ use paramcheck_rewriting_rules::live::Fairness;
 pub use paramcheck_rewriting_rules::rule::LinkId;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_syntax::ast::data::Topology;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_text::source::Span;
 pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, UNBOUNDED, subset_members};
@@ -246,6 +247,8 @@ pub struct Safety {
     pub text: String,
     /// The error condition: for an invariant, its negation. A state in which it has a fault violates the property.
     pub error: Expr,
+    /// That condition before its numbers were encoded, if the protocol has passive types.
+    pub ideal: Option<Expr>,
     /// Whether a violation may need a quantified value beyond the bounds, even in a state within them.
     pub has_free_witness: bool,
     /// The position of the declaration, unless the property is a group of `forbid` patterns.
@@ -295,6 +298,16 @@ impl Protocol {
     /// Whether `name` is a constant, a shared variable, a value or a definition, which no quantifier may hide.
     pub fn declares(&self, name: &str) -> bool {
         self.names.globals.contains_key(name)
+    }
+
+    /// Returns the topology along whose edges the shape of the model applies a link, if there is one.
+    pub fn topology_of(&self, link: LinkId) -> Option<Topology> {
+        let shape = self.names.shape.as_ref()?;
+        shape
+            .links
+            .iter()
+            .any(|name| name.text == self.architecture.links[link].name)
+            .then_some(shape.topology)
     }
 
     /// Whether `variable` is the `state` of a component type.

@@ -38,6 +38,8 @@ pub struct Definition {
     pub goal: Goal,
     /// Whether a violation may need a quantified value beyond the bounds, even in a state within them.
     pub has_free_witness: bool,
+    /// See [`Safety::ideal`].
+    pub ideal: Option<Expr>,
 }
 
 /// The keyword of a property.
@@ -270,6 +272,7 @@ impl Definition {
             formula: name.to_owned(),
             span: None,
             goal,
+            ideal: None,
             has_free_witness: false,
         }
     }
@@ -281,13 +284,14 @@ impl Definition {
             formula: temporal.text().to_owned(),
             span,
             goal: Goal::Temporal(temporal),
+            ideal: None,
             has_free_witness: false,
         }
     }
 }
 
 impl From<Safety> for Definition {
-    fn from(Safety { name, kind, text, error, has_free_witness, span }: Safety) -> Self {
+    fn from(Safety { name, kind, text, error, ideal, has_free_witness, span }: Safety) -> Self {
         let kind = if kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
         Definition {
             name,
@@ -296,6 +300,7 @@ impl From<Safety> for Definition {
             span,
             goal: Goal::Safety(Violation::Condition(error)),
             has_free_witness,
+            ideal,
         }
     }
 }

@@ -150,8 +150,6 @@ pub struct Outcomes {
     pub theory: Theory,
     /// The result for each property.
     pub outcomes: Vec<Outcome>,
-    /// The clauses that have been proved on the way, such as facts about the topology.
-    pub known: Proof,
     /// The actions that were enabled in some sample.
     pub enabled: Vec<ActionId>,
     /// The size of the largest instance that was sampled.

@@ -12,7 +12,6 @@ use std::ops::RangeFrom;
 
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
-pub(crate) use numbers::Arithmetic;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};

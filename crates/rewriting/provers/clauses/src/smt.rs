@@ -1,12 +1,9 @@
 //! Writes the obligations of a proof by clauses in SMT-LIB, so that a solver can confirm them.
 //!
 //! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the direct engine proves
-//! that. Values of finite types are integers, and all components have one sort. For a property without a proof, `written`
-//! has the obligations of the model's own invariants.
+//! that. Values of finite types are integers, and all components have one sort.
 
 mod induction;
-mod integers;
-mod written;
 
 use std::fmt::Write;
 
@@ -16,7 +13,6 @@ use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{ErrorStates, FieldId, Range, SortId, Step, Theory};
-pub use written::open_obligations;
 
 use crate::cube::bits;
 

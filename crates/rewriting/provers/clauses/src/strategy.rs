@@ -317,13 +317,10 @@ impl<'a> Prover<'a> {
         }
 
         let theory = self.search.theory.clone();
-        let proved: Vec<_> = self.search.proved_clauses().map(|(id, _)| id).collect();
-        let known = self.search.proof_of(&proved);
         let refusals = self.search.samples.refusals.borrow().clone();
         Outcomes {
             theory,
             outcomes,
-            known,
             enabled,
             size,
             samples: count,

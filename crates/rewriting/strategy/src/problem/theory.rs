@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, PropertyId};
-use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{self as clauses, Options, Outcome, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_smt::{Export, NoExport};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
 use crate::problem::{Guide, Problem};
 use crate::protocol::clauses::{Claim, ClauseProver, SEARCH_WORK};
 use crate::protocol::ranking::lemmas;
 use crate::subject::Subject;
-use crate::task::{Ending, Obstacle};
+use crate::task::Ending;
 use crate::work::{THEORY, translating};
 
 /// Safety properties of a theory.
@@ -135,40 +135,39 @@ impl<'s> Problem<'s> {
     }
 
     /// Searches for a clause invariant that implies a safety property, and returns its proof obligations in SMT-LIB.
-    /// If none is found, they are those of the invariants as written. The inner error means that there is no theory.
+    /// If none is found, they are those of the invariants as written. The inner error means that these cannot be exported.
     ///
     /// # Errors
     /// The checker rejects the proof.
-    pub fn obligations(
-        &self,
-        id: PropertyId,
-        budget: &Budget,
-    ) -> Result<Result<String, Option<NoTheory>>, Bug> {
-        let (view, position) =
-            match self.theory(&[id], budget).and_then(|view| Ok((view, view.position(id)?))) {
-                Ok(found) => found,
-                Err(Ending::Declined(Some(Obstacle::NoTheory(reason)))) => return Ok(Err(Some(reason))),
-                Err(_) => return Ok(Err(None)),
-            };
+    pub fn obligations(&self, id: PropertyId, budget: &Budget) -> Result<Result<String, NoExport>, Bug> {
+        let name = &self.subject.properties[id.index()].name;
+        let mut properties = self.subject.smt_properties();
 
-        let mut prover =
-            ClauseProver::new(&view.translation, &view.skeleton, &view.claims, Options::default());
-        let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
-        let found = searched.outcomes;
-        let Claim { name, property } = &view.claims[position];
-        if let Outcome::Proved(proof) = &found.outcomes[position]
-            && matches!(searched.certificates[position], Some(Ok(_)))
+        if let Ok(view) = self.theory(&[id], budget)
+            && let Ok(position) = view.position(id)
         {
-            return Ok(Ok(smt::obligations(&found.theory, &property.goal, proof)));
-        }
+            let mut prover =
+                ClauseProver::new(&view.translation, &view.skeleton, &view.claims, Options::default());
+            let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
+            let found = searched.outcomes;
+            if let Outcome::Proved(proof) = &found.outcomes[position]
+                && matches!(searched.certificates[position], Some(Ok(_)))
+            {
+                return Ok(Ok(smt::obligations(&found.theory, &view.claims[position].property.goal, proof)));
+            }
 
-        let mut lemmas = Vec::new();
-        for (other, claim) in view.claims.iter().enumerate() {
-            if other != position && !matches!(found.outcomes[other], Outcome::Violated { .. }) {
-                lemmas.push((claim.name, &claim.property));
+            // A violated invariant is no lemma.
+            for (claim, outcome) in view.claims.iter().zip(&found.outcomes) {
+                if claim.name != name && matches!(outcome, Outcome::Violated { .. }) {
+                    properties.retain(|property| property.name != claim.name);
+                }
             }
         }
-        let printer = Printer { translation: &view.translation, theory: &found.theory };
-        Ok(Ok(smt::open_obligations(printer, (name, property), &lemmas, &prover.known_clauses(budget)?)))
+
+        let Some(position) = properties.iter().position(|property| property.name == name) else {
+            return Ok(Err(NoExport::Unsupported("the property is neither an invariant nor `fault`")));
+        };
+        Ok(Export::new(self.subject.protocol, &properties, budget)
+            .and_then(|mut export| export.script(position)))
     }
 }

@@ -202,14 +202,6 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    /// Checks and returns the clauses that have been proved on the way. There are none if a limit stops the checker.
-    pub(crate) fn known_clauses(&self, budget: &Budget) -> Result<Proof, Bug> {
-        let Outcomes { theory, known, .. } = self.prover.outcomes();
-        let certificate = write(&theory, &known, &self.starts.borrow().certificates);
-        let checked = Invariant::check(&self.translation.theory, &certificate, &budget.for_evidence());
-        Ok(if accepted("the known clauses", checked.map(drop))?.is_ok() { known } else { Proof::default() })
-    }
-
     fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {
         let outcomes = self.prover.outcomes();
         let mut unchecked = Vec::new();

@@ -58,6 +58,7 @@ pub fn decide_all(system: &NetModel, errors: &[NamedError], tuning: &Tuning) -> 
         goals.push(Goal::Safety(Violation::Condition(expression(&error.formula))));
     }
     let subject = Subject {
+        ideal_errors: &Default::default(),
         protocol: &system.protocol,
         trivial: Some(&system.product),
         properties: &properties,

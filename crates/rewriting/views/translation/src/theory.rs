@@ -26,6 +26,7 @@ mod tuples;
 
 use std::sync::Arc;
 
+pub use arithmetic::Approximations;
 use expression::Cases;
 pub use hints::HintedFormula;
 use intervals::{Interval, approximated};
@@ -149,8 +150,8 @@ pub struct Translation<'a> {
     pub is_strict: FxHashMap<FieldId, bool>,
     /// The [hinted sets](Protocol::hinted_sets) that have a translation.
     pub hinted: Vec<HintedFormula>,
-    /// The positions of the computations whose results are unknown to the theory, including those in the properties so far.
-    pub approximated: Vec<Span>,
+    /// The computations whose results are unknown to the theory, including those in the properties so far.
+    pub approximated: Approximations,
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
     /// The relations of the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
@@ -248,7 +249,7 @@ impl<'a> Translation<'a> {
             actions: IndexVec::new(),
             is_strict: FxHashMap::default(),
             hinted: Vec::new(),
-            approximated: Vec::new(),
+            approximated: Approximations::default(),
             variables: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),
@@ -268,7 +269,8 @@ impl<'a> Translation<'a> {
                 theory::ErrorStates { condition: Formula::any(self.faults.clone()), is_deadlock: false }
             }
             SafetyGoal::Condition(error) => {
-                let mut goal = self.error(error)?;
+                let mut goal =
+                    if self.is_declared(error) { self.error(error)? } else { self.undeclared_error(error)? };
                 if numbers::needs_counts(self.protocol, error) {
                     goal.condition = Formula::all([goal.condition, self.counted_numerals()?]);
                 }

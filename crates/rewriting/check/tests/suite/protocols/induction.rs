@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
+use paramcheck_driver::{Request, check_one, check_with_defaults, select};
 use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
@@ -25,10 +25,10 @@ pub(super) fn read(name: &str) -> String {
     corpus::read(&format!("tests/cases/rewriting/{name}.rws")).text
 }
 
-/// Returns the result without orders from history, which would prove some of the examples of a failure.
+/// Returns the result without Z3 and orders from history, which would prove some of the examples of a failure.
 fn decide(text: &str, property: &str) -> CheckResult {
     let model = load(&source(text));
-    let options = Options { max_states: Some(1), skip: Some("clauses/orders"), ..Options::default() };
+    let options = Options { max_states: Some(1), skip: Some("clauses/orders,smt"), ..Options::default() };
     check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
@@ -462,6 +462,22 @@ fn a_reference_has_a_target_after_any() {
 }
 
 #[test]
+fn only_the_arithmetic_of_the_file_is_quoted() {
+    let steps = "var x, y: nat = 0; action up() { x += 1; y += 1; }";
+    let property = "invariant it = x * x == y * y";
+    for (text, request, expected) in [
+        (format!("{steps} {property};"), "it", "do not compute `x * x == y * y`"),
+        (steps.to_owned(), property, "do not compute the arithmetic of a property that is not in the file"),
+    ] {
+        let mut model = load(&source(&text));
+        let id = select(&mut *model, &[Request { text: request.to_owned(), kind: None }]).properties[0];
+        let options = Options { skip: Some("search,bounds,probe,smt"), ..Options::default() };
+        let result = check_one(&*model, id, &options, &Budget::unlimited()).unwrap();
+        assert!(result.remarks.concat().contains(expected), "{:?}", result.remarks);
+    }
+}
+
+#[test]
 fn an_unsupported_count_is_quoted() {
     let text = read("quorums/majority-vote").replace(
         "2 * count(j in Node: j.vote == v) > #Node",
@@ -537,7 +553,9 @@ fn z3_finds_the_obligations_that_fail_as_written() {
         action win(c: Node) when elected(c) & !c.leads { c.leads := true; }
         invariant backed = forall c in Node: c.leads => elected(c);
         invariant unique = forall a, b in Node: a.leads & b.leads => a == b;";
-    assert_eq!(open_for_z3(text, "deadlock"), ["the error"]);
+    let model = load(&source(text));
+    let about = About { properties: &named(&*model, "deadlock"), ..About::default() };
+    assert!(model.emit("smt", &about, &Budget::unlimited()).is_err(), "an open `deadlock` is declined");
 
     let modest = format!("{text} invariant modest = forall n in Node: n.vote != n;");
     assert_eq!(open_for_z3(&modest, "modest"), ["cast preserves modest"]);

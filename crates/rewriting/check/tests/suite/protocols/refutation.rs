@@ -6,6 +6,7 @@ mod harness;
 mod models;
 mod oracles;
 mod provers;
+mod z3;
 
 use itertools::Itertools;
 use paramcheck_interface::Verdict;
@@ -210,6 +211,22 @@ fn the_engines_agree_with_the_interpreter_on_arithmetic() {
         oracles: &[("false within the bound", |case, _| interpreter(case, 1, DEFAULT_BOUND))],
         confirm: oracles::is_interpreted,
         minimums: &[("proofs", OneIn(2)), ("counterexamples", OneIn(2))],
+    };
+    row.run();
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn no_proof_by_z3_is_refuted() {
+    let row = Row {
+        cases: valid(generate(seeds(40, 1_100), random::arithmetic::text)),
+        prover: z3::prove,
+        oracles: &[
+            ("false with a larger bound", |case, _| interpreter(case, 1, 7)),
+            ("false with two components", |case, _| interpreter(case, 2, DEFAULT_BOUND)),
+        ],
+        confirm: oracles::is_interpreted,
+        minimums: &[("models with a proved invariant", OneIn(10))],
     };
     row.run();
 }

@@ -8,6 +8,9 @@ use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, ExprKind, Type, UNB
 
 use super::terms::{Grounder, Term};
 
+/// The rejection of an instance in which a number may not fit the machine's.
+const OVERFLOW: NotBuilt = NotBuilt::TooLarge("digits in a computed number, which may exceed 2^61");
+
 impl Grounder<'_> {
     /// Grounds `expression`, which applies `operator` to `both`.
     pub(super) fn arithmetic(
@@ -39,18 +42,24 @@ impl Grounder<'_> {
             Arithmetic::Divide if is_nonnegative => Expression::binary(Operator::Divide, left, right),
             Arithmetic::Modulo if is_nonnegative => Expression::binary(Operator::Remainder, left, right),
             Arithmetic::Divide => {
-                let remainder = self.modulo(&left, &right)?;
-                let multiple = Expression::binary(Operator::Subtract, left, remainder);
-                Expression::binary(Operator::Divide, multiple, right)
+                // Adding a multiple of the divisor makes the dividend nonnegative.
+                let [factor, divisor] = both.each_ref().map(|operand| self.magnitude(operand));
+                if factor.saturating_mul(divisor) >= UNBOUNDED {
+                    return Err(OVERFLOW);
+                }
+                let multiple = Expression::binary(Operator::Multiply, number(factor), self.copy(&right)?);
+                let dividend = Expression::binary(Operator::Add, left, multiple);
+                let quotient = Expression::binary(Operator::Divide, dividend, right);
+                Expression::binary(Operator::Subtract, quotient, number(factor))
             }
-            Arithmetic::Modulo => self.modulo(&left, &right)?,
+            Arithmetic::Modulo => self.modulo(left, &right)?,
         };
         Ok(Term { value, fault: any(faults) })
     }
 
     /// Returns the remainder that is not negative.
-    fn modulo(&mut self, dividend: &Expression, divisor: &Expression) -> Result<Expression, NotBuilt> {
-        let remainder = Expression::binary(Operator::Remainder, self.copy(dividend)?, self.copy(divisor)?);
+    fn modulo(&mut self, dividend: Expression, divisor: &Expression) -> Result<Expression, NotBuilt> {
+        let remainder = Expression::binary(Operator::Remainder, dividend, self.copy(divisor)?);
         let positive = Expression::binary(Operator::Add, remainder, self.copy(divisor)?);
         Ok(Expression::binary(Operator::Remainder, positive, self.copy(divisor)?))
     }
@@ -58,7 +67,7 @@ impl Grounder<'_> {
     /// Rejects the instance if the result of a computation or a sum may overflow in it.
     pub(super) fn check_magnitude(&self, number: &Expr) -> Result<(), NotBuilt> {
         if number.ty.is_unbounded_range() && self.magnitude(number) >= UNBOUNDED {
-            return Err(NotBuilt::TooLarge("digits in a computed number, which may exceed 2^61"));
+            return Err(OVERFLOW);
         }
         Ok(())
     }

@@ -50,6 +50,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     steps::encode(protocol, &[])?;
     protocol.passive.lemmas = empty_cells(protocol);
 
+    protocol.passive.ideal_initial = protocol.initial.clone();
     let context = protocol.clone();
     for constraint in
         protocol.initial.iter_mut().skip(context.parameters.conditions).chain(&mut protocol.termination)
@@ -81,6 +82,7 @@ pub(super) fn safety(protocol: &Protocol, property: &mut Safety) -> Lowering<()>
     confinement::check_deadlock(error, Some(true))?;
 
     property.has_free_witness = confinement::check(protocol, error, None).is_err();
+    property.ideal = Some(error.clone());
     property.error = Encoder::new(protocol, &[], error).expression(error)?;
     Ok(())
 }

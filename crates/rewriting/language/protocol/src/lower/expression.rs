@@ -22,7 +22,7 @@ use crate::codes;
 use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
 use crate::model::{
-    CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, VariableId,
+    CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, UNBOUNDED, VariableId,
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
@@ -291,6 +291,9 @@ impl<'a> Scope<'a> {
     fn scalar_form(&mut self, expression: &Expression) -> Lowering<Expr> {
         let span = expression.span;
         match &expression.kind {
+            Kind::Number(UNBOUNDED..) => {
+                Err(too_large("this number is 2^61 or more", span).help("use a smaller number"))
+            }
             Kind::Number(number) => Ok(Expr::constant(*number, Type::range(*number, *number), span)),
             Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
             Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),

@@ -3,6 +3,7 @@
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast;
+use paramcheck_rewriting_syntax::ast::data::Shape;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -13,6 +14,8 @@ use super::{LinkId, SymbolId, VariableId};
 /// The symbol tables of a protocol.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
+    /// The shape from which the rules were generated, if there is one.
+    pub(crate) shape: Option<Shape>,
     pub(crate) constants: Constants,
     /// The names that expressions can use anywhere, each with its first declaration.
     pub(crate) globals: FxHashMap<String, (Global, Span)>,

@@ -52,6 +52,8 @@ pub struct Passive {
     /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded. A translation that changes what
     /// they read removes them.
     pub ideal: Option<Arc<[Body]>>,
+    /// The [initial conditions](Protocol::initial) before their encoding. They are valid as long as `ideal` is present.
+    pub ideal_initial: Vec<Expr>,
     /// A shared reference to each large constant of the model. It is `none` beyond the bound, and no step assigns it.
     pub numerals: BTreeMap<Numeral, VariableId>,
 }
@@ -164,7 +166,7 @@ impl Protocol {
 
 impl Initial {
     /// Returns the only value, if it is a constant or a number.
-    pub(crate) fn constant(&self) -> Option<i64> {
+    pub fn constant(&self) -> Option<i64> {
         match self {
             Initial::OneOf(values) if values.len() == 1 => Some(values[0]),
             Initial::Number(number) => Some(*number),

@@ -57,7 +57,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
                 Span::default(),
                 "",
             )
-            .help("add a rule for the system, such as `System() <- new x . (Node(x));`"),
+            .help("add a rule such as `System() <- new x . (Node(x));`, or for shared variables alone, `component Main { } system Main;`"),
         );
         return;
     }

@@ -6,7 +6,8 @@ use std::cmp::Ordering;
 
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::formula::Formula;
-use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, Local, NONE, Type};
+use paramcheck_rewriting_logic::theory::ErrorStates;
+use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, Local, NONE, Type, is_same};
 use paramcheck_text::source::Span;
 
 use super::expression::{Cases, Term, fault, formula, only, quantify, when};
@@ -52,13 +53,67 @@ impl Term {
     }
 }
 
+/// The computations whose results are unknown to a theory.
+#[derive(Clone, Debug, Default)]
+pub struct Approximations {
+    /// Their positions in the model.
+    pub spans: Vec<Span>,
+    /// The first unsupported use of a count among them.
+    pub count: Option<NoTheory>,
+    /// Whether one is in a property that the model does not declare.
+    pub has_undeclared: bool,
+}
+
+impl Approximations {
+    /// Whether the theory computes all results.
+    pub fn is_empty(&self) -> bool {
+        self.spans.is_empty() && !self.has_undeclared
+    }
+}
+
 impl Translation<'_> {
+    /// Whether an error condition comes from the text of the model.
+    pub(super) fn is_declared(&self, error: &Expr) -> bool {
+        let is_it = |declared: &Expr| declared.span == error.span && is_same(declared, error, &[]);
+        self.protocol.properties.iter().any(|property| is_it(&property.error))
+            || is_it(&self.protocol.deadlock())
+    }
+
+    /// Translates an error condition without reporting its positions, which may refer to another text.
+    pub(super) fn undeclared_error(&mut self, error: &Expr) -> Translated<ErrorStates> {
+        let earlier = std::mem::take(&mut self.approximated);
+        let mut goal = self.error(error);
+        let own = std::mem::replace(&mut self.approximated, earlier);
+
+        self.approximated.has_undeclared |= !own.is_empty();
+        if let Err(NoTheory::Count { span, .. }) = &mut goal {
+            *span = None;
+        }
+        goal
+    }
+
+    /// Records that the result of a computation with a count is unknown for this reason.
+    fn note_count(&mut self, reason: NoTheory) {
+        if let NoTheory::Count { span: Some(span), .. } = reason
+            && span != Span::default()
+        {
+            self.note_approximation(span);
+            self.approximated.count.get_or_insert(reason);
+        }
+    }
+
     /// Records that the result at `span` is unknown. Of nested positions, only the outermost is kept.
     pub(super) fn note_approximation(&mut self, span: Span) {
         let includes = |outer: Span, inner: Span| outer.start <= inner.start && inner.end <= outer.end;
-        if span != Span::default() && !self.approximated.iter().any(|known| includes(*known, span)) {
-            self.approximated.retain(|known| !includes(span, *known));
-            self.approximated.push(span);
+
+        // The conditions that lowering derives from a step have the position of that step, and repeat its expressions.
+        if self.protocol.actions.iter().any(|action| action.span == span) {
+            return;
+        }
+        let spans = &mut self.approximated.spans;
+        if span != Span::default() && !spans.iter().any(|known| includes(*known, span)) {
+            spans.retain(|known| !includes(span, *known));
+            spans.push(span);
         }
     }
 
@@ -144,7 +199,10 @@ impl Translation<'_> {
         right: &Term,
     ) -> Translated<Term> {
         match self.exact_result(operator, left, right) {
-            Err(NoTheory::Count { .. }) => Ok(Term::unknown_result(operator, right)),
+            Err(reason @ NoTheory::Count { .. }) => {
+                self.note_count(reason);
+                Ok(Term::unknown_result(operator, right))
+            }
             result => result,
         }
     }
@@ -181,8 +239,8 @@ impl Translation<'_> {
         is_wanted: impl Fn(Ordering) -> bool,
     ) -> Translated<Formula> {
         match self.compare_exactly(left, right, is_wanted) {
-            Err(NoTheory::Count { span, .. }) => {
-                span.into_iter().for_each(|span| self.note_approximation(span));
+            Err(reason @ NoTheory::Count { .. }) => {
+                self.note_count(reason);
                 Ok(inexact())
             }
             result => result,

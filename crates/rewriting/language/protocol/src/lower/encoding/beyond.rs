@@ -52,9 +52,11 @@ fn offset(ideal: &Expr) -> Option<(&Expr, i64)> {
     }
 }
 
-/// Whether an ideal value may be outside `ty`.
-pub(super) fn may_be_outside(protocol: &Protocol, value: &Expr, ty: &Type) -> bool {
-    !ty.includes(&value.ty) || protocol.natural(ty).is_some() && !is_nonnegative(protocol, value, &[])
+impl Protocol {
+    /// Whether an ideal value, in which each `let` has been expanded, may be outside `ty`.
+    pub fn may_be_outside(&self, value: &Expr, ty: &Type) -> bool {
+        !ty.includes(&value.ty) || self.natural(ty).is_some() && !is_nonnegative(self, value, &[])
+    }
 }
 
 /// Returns the operands of an ideal place that may be outside their types.
@@ -63,7 +65,7 @@ pub(super) fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<
     let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
     let mut operands = Vec::new();
     for (operand, ty) in place.operands().zip_eq(owner.iter().chain(&variable.indices)) {
-        if may_be_outside(protocol, operand, ty) {
+        if protocol.may_be_outside(operand, ty) {
             operands.push(operand);
         }
     }

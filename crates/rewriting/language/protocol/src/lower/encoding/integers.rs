@@ -45,15 +45,18 @@ impl Encoder<'_> {
         }
     }
 
-    /// Returns a divisor that is the `encoded` one if that is positive, and 0 otherwise. The test is a comparison of
-    /// `ideal`, so that a prover can exclude the fault without computing.
+    /// Returns a divisor with the same effect as the `encoded` one. If a prover can test whether `ideal` is positive,
+    /// it can then exclude the fault without computing.
     fn divisor(&mut self, ideal: &Expr, encoded: Expr) -> Lowering<Expr> {
+        let is_positive = self.expression(&at_least(ideal.clone(), 1))?;
+        if is_positive.contains(&|part| matches!(part.kind, ExprKind::Value(_))) {
+            return Ok(encoded);
+        }
+
         self.charge(&encoded)?;
         let Some([_, high]) = encoded.ty.ends() else { unreachable!("the type of an integer is a range") };
         let is_large = build::compare(encoded.clone(), Comparison::Greater, build::integer(1));
         let positive = build::choice(is_large, encoded, build::integer(1), &Type::range(1, high));
-
-        let is_positive = self.expression(&at_least(ideal.clone(), 1))?;
         Ok(build::choice(is_positive, positive, build::integer(0), &Type::range(0, high)))
     }
 

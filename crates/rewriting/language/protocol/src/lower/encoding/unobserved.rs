@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use super::beyond::{may_be_outside, may_fault, unsafe_operands};
+use super::beyond::{may_fault, unsafe_operands};
 use super::steps;
 use crate::model::{Evaluation, Expr, OwnFault, Place, Protocol, Statement, VariableId};
 
@@ -161,7 +161,7 @@ impl Cone<'_> {
         }
 
         // The variable is unobserved so far, so only the faults of the assignment matter.
-        let mut can_fault = may_be_outside(self.protocol, value, ty);
+        let mut can_fault = self.protocol.may_be_outside(value, ty);
         if can_fault {
             self.observe(value);
         }

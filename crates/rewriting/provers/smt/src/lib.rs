@@ -1,0 +1,25 @@
+//! Checks that the invariants of a protocol are inductive as they are written, by an SMT solver.
+//!
+//! `export` translates the *ideal* protocol, whose numbers have no bound, to the formulas of `term`. It adds the
+//! `export::laws` for sums, and `script` prints the queries. `prove` passes them to a [`Solver`]. These parts are trusted,
+//! like the solver, because a proof has no certificate.
+//!
+//! `unroll` expands the same formulas in one instance. `counterexample` uses that to find a counterexample to induction,
+//! and `validation` to compare them with the reference semantics. `conjectures` proposes simple lemmas.
+//! `docs/internals/smt.md` has the argument.
+
+mod conjectures;
+mod counterexample;
+mod export;
+mod prove;
+mod script;
+mod solver;
+mod term;
+mod unroll;
+mod validation;
+
+pub use counterexample::Counterexample;
+pub use export::{Export, Moment, NoExport, Property};
+pub use prove::{Gap, Outcome};
+pub use solver::{Solver, SolverFailure};
+pub use validation::NotValidated;

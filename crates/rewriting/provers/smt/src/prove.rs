@@ -1,0 +1,227 @@
+//! Finds the properties that are inductive together: it drops those with an open obligation until none is left, as in
+//! Houdini (Flanagan and Leino, FME 2001).
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+
+use crate::counterexample::Counterexample;
+use crate::export::laws::Laws;
+use crate::export::{Export, Moment, NoExport, Obligation};
+use crate::script::harmless;
+use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for};
+use crate::term::Term;
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// It holds up to the first runtime error. The proof assumes the other properties at these positions, which hold too.
+    Proved(Vec<usize>),
+    /// It has an open obligation, or a property that it may rely on has one.
+    Open(Gap),
+    /// It has no translation.
+    Declined(NoExport),
+}
+
+impl Outcome {
+    /// Returns the counterexample to induction, if there is one.
+    pub fn counterexample(&self) -> Option<&Counterexample> {
+        if let Outcome::Open(gap) = self { gap.counterexample.as_ref() } else { None }
+    }
+}
+
+/// An obligation that the solver has not proved.
+#[derive(Clone, Debug)]
+pub struct Gap {
+    /// The position of its property.
+    pub property: usize,
+    /// The states that it is about.
+    pub moment: Moment,
+    /// A counterexample to it, if a small instance has one.
+    pub counterexample: Option<Counterexample>,
+}
+
+/// One run of the solver on all open obligations.
+#[derive(Clone, Copy)]
+struct Attempt {
+    /// Whether all invariants are assumed. Otherwise only that of the obligation is.
+    assumes_all: bool,
+    laws: Laws,
+    /// The limit on the solver's work for each query, in its own deterministic unit.
+    limit: u64,
+}
+
+/// The attempts, from the cheapest.
+#[rustfmt::skip]
+const ATTEMPTS: [Attempt; 5] = [
+    Attempt { assumes_all: false, laws: Laws { sums: 2, has_named_elements: true },  limit: 50_000 },
+    Attempt { assumes_all: true,  laws: Laws { sums: 2, has_named_elements: true },  limit: 500_000 },
+    Attempt { assumes_all: true,  laws: Laws { sums: 2, has_named_elements: false }, limit: 500_000 },
+    Attempt { assumes_all: true,  laws: Laws { sums: 3, has_named_elements: false }, limit: 1_000_000 },
+    Attempt { assumes_all: true,  laws: Laws { sums: 3, has_named_elements: true },  limit: 3_000_000 },
+];
+
+/// The number of attempts after which counterexamples are sought, so that the others are not wasted.
+const CHEAP_ATTEMPTS: usize = 2;
+
+const HEADER: &str = "\
+; The proof obligations of the invariants as they are written. No proof was found by clauses.
+; If each query is unsatisfiable, the property holds up to the first runtime error. The facts about sums and about the
+; topology are incomplete, so a model of a query may belong to no instance.
+";
+
+impl Export<'_> {
+    /// Tries to prove the properties at the `wanted` positions, with the others as lemmas. Returns an outcome for each.
+    ///
+    /// # Errors
+    /// The solver fails, or the budget is exhausted.
+    pub fn prove(&mut self, wanted: &[usize], solver: &dyn Solver) -> Result<Vec<Outcome>, SolverFailure> {
+        let mut candidates = self.candidates(wanted);
+
+        // An obligation that needs no other invariant stays proved when one is dropped.
+        let mut dependent = self.obligations_of(&candidates);
+        dependent = self.attempt(0, &dependent, &candidates, solver)?;
+        let needs_lemmas: BTreeSet<_> = dependent.iter().map(|id| self.obligations[*id].property).collect();
+
+        // Only the gaps of the first round are reported, since they assume all invariants.
+        let mut first_gaps = None;
+        while wanted.iter().any(|position| candidates.contains(position) && needs_lemmas.contains(position)) {
+            let gaps = self.round(dependent.clone(), &candidates, solver)?;
+            candidates.retain(|position| !gaps.contains_key(position));
+            dependent.retain(|id| candidates.contains(&self.obligations[*id].property));
+
+            let has_lost_premise = gaps.keys().any(|position| self.invariants.contains_key(position));
+            first_gaps.get_or_insert(gaps);
+            if !has_lost_premise {
+                break;
+            }
+        }
+
+        let gaps = first_gaps.unwrap_or_default();
+        let lemmas = gaps.values().filter(|gap| self.invariants.contains_key(&gap.property));
+        let of_lemma = lemmas.min_by_key(|gap| gap.counterexample.is_none());
+        let mut outcomes = Vec::new();
+        for position in wanted {
+            outcomes.push(if let Some(reason) = self.declined(*position) {
+                Outcome::Declined(reason.clone())
+            } else if candidates.contains(position) {
+                let is_lemma = |other: &usize| {
+                    needs_lemmas.contains(position)
+                        && other != position
+                        && self.invariants.contains_key(other)
+                };
+                Outcome::Proved(candidates.iter().copied().filter(is_lemma).collect())
+            } else {
+                let gap = gaps.get(position).or(of_lemma);
+                Outcome::Open(
+                    gap.cloned().unwrap_or_else(|| unreachable!("the property or a lemma was dropped first")),
+                )
+            });
+        }
+        Ok(outcomes)
+    }
+
+    /// Returns a script whose queries are all unsatisfiable only if the property at `position` holds.
+    ///
+    /// # Errors
+    /// The property has no translation, or the budget is exhausted.
+    pub fn script(&mut self, position: usize) -> Result<String, NoExport> {
+        if let Some(reason) = self.declined(position) {
+            return Err(reason.clone());
+        }
+
+        let candidates = self.candidates(&[position]);
+        let mut script = HEADER.to_owned();
+        for id in self.obligations_of(&candidates) {
+            self.budget.check()?;
+            let Obligation { property, moment, .. } = self.obligations[id];
+            let name = harmless(self.properties[property].name);
+            let title = match moment {
+                Moment::Start => format!("{name} holds initially"),
+                Moment::Step(action) => {
+                    format!("{} preserves {name}", harmless(&self.protocol.actions[action].name))
+                }
+            };
+            let formulas = self.query(id, &candidates, ATTEMPTS[ATTEMPTS.len() - 1].laws);
+            script +=
+                &format!("\n(echo \"{title}\")\n(set-logic ALL)\n{}(reset)\n", self.commands(&formulas, &[]));
+        }
+        Ok(script)
+    }
+
+    /// Returns the positions of the `wanted` properties and of all invariants.
+    fn candidates(&self, wanted: &[usize]) -> BTreeSet<usize> {
+        self.invariants.keys().chain(wanted).copied().collect()
+    }
+
+    fn obligations_of(&self, properties: &BTreeSet<usize>) -> Vec<usize> {
+        self.obligations.iter().positions(|obligation| properties.contains(&obligation.property)).collect()
+    }
+
+    /// Tries the `open` obligations with all `candidates` as premises. Returns one gap for each property that has any.
+    fn round(
+        &mut self,
+        mut open: Vec<usize>,
+        candidates: &BTreeSet<usize>,
+        solver: &dyn Solver,
+    ) -> Result<BTreeMap<usize, Gap>, SolverFailure> {
+        let mut gaps = BTreeMap::new();
+        for number in 1..ATTEMPTS.len() {
+            if number == CHEAP_ATTEMPTS {
+                gaps = self.counterexamples(&open, candidates, solver)?;
+                open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
+            }
+            open = self.attempt(number, &open, candidates, solver)?;
+        }
+
+        for id in open {
+            let Obligation { property, moment, .. } = self.obligations[id];
+            gaps.entry(property).or_insert(Gap { property, moment, counterexample: None });
+        }
+        Ok(gaps)
+    }
+
+    /// Makes the attempt with this `number` on some obligations, and returns those that remain open.
+    fn attempt(
+        &mut self,
+        number: usize,
+        open: &[usize],
+        candidates: &BTreeSet<usize>,
+        solver: &dyn Solver,
+    ) -> Result<Vec<usize>, SolverFailure> {
+        let Attempt { assumes_all, laws, limit } = ATTEMPTS[number];
+        let mut queries = Vec::new();
+        for &id in open {
+            self.budget.check()?;
+            let itself = BTreeSet::from([self.obligations[id].property]);
+            let formulas = self.query(id, if assumes_all { candidates } else { &itself }, laws);
+            let query = self.commands(&formulas, &[]);
+            if !charge_for(solver, &query) {
+                return Ok(open.to_vec());
+            }
+            queries.push(query);
+        }
+
+        let answered = open.iter().zip_eq(ask(solver, &queries, limit, number)?);
+        Ok(answered.filter(|(_, answer)| *answer != Answer::Unsatisfiable).map(|(id, _)| *id).collect())
+    }
+
+    /// Returns the formula of an obligation, and the invariants among `premises` that it may assume.
+    pub(crate) fn with_premises(&self, id: usize, premises: &BTreeSet<usize>) -> Vec<Term> {
+        let Obligation { moment, formula, .. } = &self.obligations[id];
+        let mut formulas = vec![formula.clone()];
+        if *moment != Moment::Start {
+            formulas.extend(premises.iter().filter_map(|position| self.invariants.get(position)).cloned());
+        }
+        formulas
+    }
+
+    /// Like [`Export::with_premises`], with the laws and the axioms.
+    fn query(&mut self, id: usize, premises: &BTreeSet<usize>, laws: Laws) -> Vec<Term> {
+        let step = self.steps[&self.obligations[id].moment].clone();
+        let mut formulas = self.with_premises(id, premises);
+        formulas.extend(self.laws(&formulas, &step, laws));
+        formulas.extend(self.axioms(&formulas));
+        formulas
+    }
+}
