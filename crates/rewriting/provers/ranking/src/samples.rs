@@ -201,9 +201,9 @@ impl<'a> Samples<'a> {
 fn sampled_bounds(system: &System) -> Vec<usize> {
     let mut bounds = Vec::new();
     for &bounded in &system.bounded {
-        let initial = *system.possible_bounds(bounded).start();
+        let (initial, greatest) = system.possible_bounds(bounded).into_inner();
         let compared = bounded.greatest_constant.min(MAX_CONSTANT);
-        bounds.push((initial + BOUND).max(compared + 2));
+        bounds.push((initial + BOUND).max(compared + 2).min(greatest));
     }
     bounds
 }
