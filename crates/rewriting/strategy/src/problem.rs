@@ -68,6 +68,7 @@ pub struct Storage {
     reduced: Lazy<Box<reduced::Reduced>>,
     orders: Lazy<Vec<Order>>,
     safety_with_sets: OnceCell<Vec<Guide>>,
+    safety_with_free_starts: OnceCell<Vec<Guide>>,
     safety_with_orders: OnceCell<Vec<Guide>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
 }
@@ -103,6 +104,7 @@ pub struct Problem<'s> {
     decider: Option<Rc<Decider<'s>>>,
     theory: Lazy<TheoryView<'s>>,
     theories_with_sets: Lazy<Vec<TheoryView<'s>>>,
+    theories_with_free_starts: Lazy<Vec<TheoryView<'s>>>,
     theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
@@ -126,6 +128,7 @@ impl<'s> Problem<'s> {
             decider: subject.trivial.map(|product| Rc::new(Decider::new(&product.system))),
             theory: Lazy::default(),
             theories_with_sets: Lazy::default(),
+            theories_with_free_starts: Lazy::default(),
             theories_with_orders: Lazy::default(),
             reduced: OnceCell::new(),
             sizes: OnceCell::new(),

@@ -213,7 +213,11 @@ impl Subject<'_> {
                 if !extension.lemmas.is_empty() || extension.induction.is_some() {
                     return Err(wrong_kind(name));
                 }
-                let extended = with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
+                let mut extended =
+                    with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
+                if extension.forgets_large_starts {
+                    extended.forget_large_starts();
+                }
                 Subject { protocol: &extended, ..*self }.check_safety(name, violation, proof, budget)
             }
 
@@ -318,7 +322,9 @@ impl Subject<'_> {
                 return ranking::check(protocol, goal, &self.granted(), rankings, budget);
             }
             AnyProof::Extended { extension, proof } => {
-                let AnyProof::Ranking(rankings) = &**proof else { return Err(wrong_kind(name)) };
+                let (AnyProof::Ranking(rankings), false) = (&**proof, extension.forgets_large_starts) else {
+                    return Err(wrong_kind(name));
+                };
                 for lemma in &extension.lemmas {
                     self.check_liveness(
                         &lemma.property,

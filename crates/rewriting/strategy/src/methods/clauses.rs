@@ -65,11 +65,16 @@ impl<'p, 's> Searches<'p, 's> {
     fn new(problem: &'p Problem<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
         let plain = Search::new(problem, problem.theory(wanted, budget)?, wanted);
         let hinted = problem.theories_with_sets(wanted, budget)?;
+        let with_free_starts = problem.theories_with_free_starts(wanted, budget)?;
         Ok(Searches {
             problem,
             wanted: wanted.iter().copied().collect(),
             plain: Some(plain),
-            guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
+            guided: with_free_starts
+                .iter()
+                .chain(hinted)
+                .map(|view| Search::new(problem, view, wanted))
+                .collect(),
             lacks_orders: !problem.tuning.skips("clauses/orders") && !problem.tuning.has_conjectures,
         })
     }
@@ -224,6 +229,7 @@ impl<'p, 's> Search<'p, 's> {
             let input = match self.view.guide {
                 None => "",
                 Some(guide) if guide.order.is_some() => "orders/",
+                Some(guide) if guide.extension.forgets_large_starts => "free-starts/",
                 Some(_) => "hints/",
             };
             let method = format!("clauses/{input}{}", attempt.name);

@@ -6,6 +6,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
+use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_protocol::lower::hints::hinted_set;
 use paramcheck_rewriting_protocol::lower::history::{unrecorded, with_definitions};
 use paramcheck_rewriting_protocol::lower::lower_safety;
@@ -16,10 +17,14 @@ use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 
 use super::{Problem, TheoryView};
 use crate::task::{Decision, Ending, Obstacle, Task};
 use crate::work::{SAMPLES, metered};
+
+/// The greatest size of the smallest instance with which one that has three more components can be sampled.
+const MAX_SMALLEST: u64 = MAX_ELEMENTS as u64 - 3;
 
 /// The model with the additions for one attempt at a liveness property, or at some safety properties.
 pub(crate) struct Guide {
@@ -155,6 +160,29 @@ impl<'s> Problem<'s> {
         Ok(self.theories_with_sets.get(|| TheoryView::of_guides(self.subject, guides, &hinted, budget))?)
     }
 
+    /// Returns the theory of the model without its large initial values, if these leave too few instances to sample.
+    pub(crate) fn theories_with_free_starts(
+        &self,
+        wanted: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<&[TheoryView<'s>], Ending> {
+        let protocol = self.subject.protocol;
+        if protocol.passive.small_architecture.is_none()
+            || smallest_size(&protocol.architecture) <= MAX_SMALLEST
+        {
+            return Ok(&[]);
+        }
+
+        let extension = Extension { forgets_large_starts: true, ..Extension::default() };
+        let guides = self
+            .storage
+            .safety_with_free_starts
+            .get_or_init(|| Vec::from_iter(self.extend(wanted, extension, None)));
+        Ok(self
+            .theories_with_free_starts
+            .get(|| TheoryView::of_guides(self.subject, guides, wanted, budget))?)
+    }
+
     /// Like [`Problem::theories_with_sets`], but with one theory for each order from history that the samples suggest.
     pub(crate) fn theories_with_orders(
         &self,
@@ -191,6 +219,9 @@ impl<'s> Problem<'s> {
         extension.definitions.extend(order.map(|order| order.definition.clone()));
 
         let mut protocol = with_definitions(original, &extension.definitions).map_err(declined)?;
+        if extension.forgets_large_starts {
+            protocol.forget_large_starts();
+        }
         protocol.hinted_sets = sets.into_iter().filter_map(|name| hinted_set(&protocol, name)).collect();
         if let Some(Order { name, lemmas, .. }) = order {
             for (lemma, number) in lemmas.iter().zip(1..) {

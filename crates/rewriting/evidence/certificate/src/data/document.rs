@@ -80,7 +80,7 @@ pub enum AnyProof {
     },
 }
 
-/// Additions to a model that change none of its fair runs.
+/// Additions to a model that keep all its fair runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Extension {
@@ -93,6 +93,9 @@ pub struct Extension {
     /// The side of the first subject on which the property itself is assumed, as the last lemma.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub induction: Option<Side>,
+    /// Whether the variables that start with a large number may start with any. This is only for safety properties.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub forgets_large_starts: bool,
 }
 
 impl Extension {

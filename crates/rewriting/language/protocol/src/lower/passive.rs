@@ -204,7 +204,20 @@ impl<'a> Extension<'a> {
     pub(super) fn admit_initial_values(mut self, protocol: &mut Protocol) -> Lowering<()> {
         let declared = protocol.variables.enumerate().map(|(id, variable)| (id, variable.initial.clone()));
         let overridden = protocol.overrides.iter().flat_map(|brackets| brackets.values.iter().cloned());
-        for (id, initial) in declared.chain(overridden).collect_vec() {
+        let (large, small): (Vec<_>, Vec<_>) =
+            declared.chain(overridden).partition(|(id, initial)| protocol.is_large_start(*id, initial));
+
+        self.admit(protocol, small)?;
+        if !large.is_empty() {
+            protocol.passive.small_architecture = Some(Arc::clone(&protocol.architecture));
+            self.admit(protocol, large)?;
+        }
+        Ok(())
+    }
+
+    /// Like [`Extension::admit_initial_values`], for some more of these `values`.
+    fn admit(&mut self, protocol: &mut Protocol, values: Vec<(VariableId, Initial)>) -> Lowering<()> {
+        for (id, initial) in values {
             check_finite_start(protocol, id, &initial)?;
 
             let ty = protocol.variables[id].ty.component();

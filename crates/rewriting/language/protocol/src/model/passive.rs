@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use paramcheck_rewriting_rules::bounds::ValueKind;
 use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::system::System;
 
 use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
@@ -23,6 +24,9 @@ pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";
 
 /// The greatest stored offset that is encoded as a chain of successors.
 pub const MAX_TESTED: i64 = 12;
+
+/// The greatest initial value that leaves room for a few components in a small instance.
+const MAX_SMALL_START: u64 = 2;
 
 /// The runtime error of a position outside a sequence.
 pub(crate) const NO_ELEMENT: &str = "the sequence has no such element";
@@ -54,6 +58,9 @@ pub struct Passive {
     pub ideal: Option<Arc<[Body]>>,
     /// The [initial conditions](Protocol::initial) before their encoding. They are valid as long as `ideal` is present.
     pub ideal_initial: Vec<Expr>,
+    /// The architecture that also has the instances without the [large](Protocol::is_large_start) initial values, if
+    /// there are any.
+    pub small_architecture: Option<Arc<System>>,
     /// A shared reference to each large constant of the model. It is `none` beyond the bound, and no step assigns it.
     pub numerals: BTreeMap<Numeral, VariableId>,
 }
@@ -144,6 +151,35 @@ impl Protocol {
         let natural = self.natural(&self.variables[variable].ty);
         natural.is_some_and(|Natural { zero, up, down }| [zero, up, down].contains(&variable))
             || self.numeral_value(variable).is_some()
+    }
+
+    /// Whether `initial` is a large number, and `variable` could start with `any` instead.
+    pub(crate) fn is_large_start(&self, variable: VariableId, initial: &Initial) -> bool {
+        matches!(initial, Initial::Number(number) if number.unsigned_abs() > MAX_SMALL_START)
+            && !self.is_arithmetic(variable)
+            && !self.variables[variable].indices.iter().any(|index| self.is_passive(index))
+    }
+
+    /// Lets the variables that start with a large number start with any. That only adds instances and initial states, so
+    /// a proof of safety carries over. The new instances are small enough for a prover to sample.
+    pub fn forget_large_starts(&mut self) {
+        let Some(architecture) = self.passive.small_architecture.take() else { return };
+        let original = self.clone();
+        self.architecture = architecture;
+        self.passive.has_free_start = true;
+
+        let declared =
+            original.variables.indices().zip(self.variables.iter_mut().map(|variable| &mut variable.initial));
+        let given = self
+            .overrides
+            .iter_mut()
+            .flat_map(|brackets| &mut brackets.values)
+            .map(|(id, initial)| (*id, initial));
+        for (variable, initial) in declared.chain(given) {
+            if original.is_large_start(variable, initial) {
+                *initial = Initial::Any;
+            }
+        }
     }
 
     /// Whether `condition` is the negation of [`Passive::cut`], up to the ids of its local names.
