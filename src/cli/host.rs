@@ -18,7 +18,7 @@ use super::supervisor::leftovers::{self, Leftover, Registration};
 pub struct Machine;
 
 impl Host for Machine {
-    /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`.
+    /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`, then beside this program.
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
         let mut lists: Vec<_> =
             ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();

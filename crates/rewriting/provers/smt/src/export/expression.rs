@@ -15,8 +15,8 @@ use paramcheck_rewriting_syntax::ast::data::Topology;
 use super::steps::Write;
 use super::{Export, Exported, MAX_SIZE, Meaning, NoExport, Sum, TOO_LARGE, operand_types};
 use crate::term::{
-    Name, Names, Term, all, any, arithmetic, at_most, choice, constant, equal, integer, junction, less, not,
-    total, truth,
+    Head, Name, Names, Operator, Term, all, any, arithmetic, at_most, choice, constant, equal, integer,
+    junction, less, not, total, truth,
 };
 
 /// The greatest number of values of a range or an enumeration for which a binder is unrolled.
@@ -265,7 +265,18 @@ impl Export<'_> {
         let Evaluated { value, fault } = self.evaluate(body, writes)?;
         self.locals = outer;
 
-        let summand = if sum.is_count() { indicator(value) } else { value };
+        // The law for sums needs almost all summands to be 0. Confinement ensures that only for those without a fault.
+        // It relies on the types of the free names. A loop's name may get an ill-typed index, but steps have no such sums.
+        let mut summand = if sum.is_count() { indicator(value) } else { value };
+        let unbounded = names.iter().filter(|name| self.protocol.is_passive(&name.ty)).collect_vec();
+        let is_finite = match unbounded[..] {
+            [] => true,
+            [name] => self.protocol.natural(&name.ty).is_some() && has_end(&summand, name),
+            _ => false,
+        };
+        if !is_finite {
+            summand = choice(fault.clone(), integer(0), summand);
+        }
         Ok(Evaluated { value: self.sum(&names, summand, sum.is_count()), fault: self.exists(&names, fault) })
     }
 
@@ -332,4 +343,16 @@ impl Export<'_> {
         };
         all([exist, holds])
     }
+}
+
+/// Whether `summand` is evidently 0 unless `name` is below some other term, as in a sum over a sequence.
+fn has_end(summand: &Term, name: &Name) -> bool {
+    let (Head::Operator(Operator::If), [test, _, otherwise]) = (&summand.head, &summand.operands[..]) else {
+        return false;
+    };
+    let first = if test.head == Head::Operator(Operator::And) { &test.operands[0] } else { test };
+    let (Head::Operator(Operator::Less), [position, end]) = (&first.head, &first.operands[..]) else {
+        return false;
+    };
+    *otherwise == integer(0) && *position == name.term() && !end.free_names().contains(name)
 }

@@ -6,9 +6,6 @@
 //! It holds because only finitely many summands are not 0. It yields the change of a sum in a step, monotonicity, the bound
 //! on one summand, and the intersection of quorums. The choice of the sums, the factors and the named elements affects only
 //! what can be proved.
-//!
-//! A sum that has a runtime error may have infinitely many summands that are not 0. Its value does not matter, so it can be
-//! read as ending at one large number. The law then holds for it too, but it must not be shifted.
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::model::{Arithmetic, Type};
@@ -239,22 +236,6 @@ impl Export<'_> {
         })
     }
 
-    /// Whether `summand` is evidently 0 unless `name` is below some term without sums, as in a sum over a sequence.
-    fn has_end(&self, summand: &Term, name: &Name) -> bool {
-        let (Head::Operator(Operator::If), [test, _, otherwise]) = (&summand.head, &summand.operands[..])
-        else {
-            return false;
-        };
-        let first = if test.head == Head::Operator(Operator::And) { &test.operands[0] } else { test };
-        let (Head::Operator(Operator::Less), [position, end]) = (&first.head, &first.operands[..]) else {
-            return false;
-        };
-
-        let mut has_sum = false;
-        end.visit(&mut |part| has_sum |= matches!(self.meaning(part), Some(Meaning::Sum(_))));
-        *otherwise == integer(0) && *position == name.term() && is_closed(end) && !has_sum
-    }
-
     /// If `step` may shift a sequence, as for `tail`, adds each sum over the natural numbers again without its first summand.
     fn add_shifted(&mut self, family: &mut Family, step: &Step) {
         let protocol = self.protocol;
@@ -267,9 +248,6 @@ impl Export<'_> {
         }
 
         for Total { value, summand, is_count, signs } in family.totals.clone() {
-            if !self.has_end(&summand, name) {
-                continue;
-            }
             let first = self.at(&summand, &family.names, &[integer(0)]);
             let summand = self.at(&summand, &family.names, &[total([name.term(), integer(1)])]);
             family.totals.push(Total { value: total([value, times(-1, first)]), summand, is_count, signs });
