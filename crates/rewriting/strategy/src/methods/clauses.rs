@@ -194,7 +194,9 @@ impl<'p, 's> Search<'p, 's> {
         if needs_diagnosis && (turn.is_last() || self.prover.is_exhausted()) {
             searched = self.prover.diagnose(turn.budget)?;
         }
-        self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
+        if !self.view.guide.is_some_and(|guide| guide.extension.forgets_large_starts) {
+            self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
+        }
 
         let Searched { outcomes, mut certificates } = searched;
         let outcomes = Rc::new(outcomes);
