@@ -30,8 +30,8 @@ fn huge_arrays_and_numbers_are_rejected() {
     assert_ends("var m[0..999999]: bool = false;", 2, "the variable `m` is too large");
     assert_ends("var m[0..999, 0..999]: bool = false;", 2, "the variable `m` is too large");
     assert_ends("var m, n, o[0..65535], q[0..65535]: bool = false; action s();", 3, "too many variables");
-    assert_ends("var n: 0..2000000000 = 0; action s() when n * n * n == 0;", 2, "can exceed 2^61");
-    assert_ends("var n: 0..1 = 0; action s() when n + 9223372036854775807 == 0;", 2, "can exceed 2^61");
+    assert_ends("var n: 0..2000000000 = 0; action s() when n * n * n == 0;", 3, "may exceed 2^61");
+    assert_ends("var n: 0..1 = 0; action s() when n + 9223372036854775807 == 0;", 2, "is 2^61 or more");
     assert_ends("var n: 0..99999999999 = 0;", 2, "is too large");
 }
 

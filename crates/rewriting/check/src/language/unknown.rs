@@ -171,6 +171,11 @@ pub(super) fn result(
     result
 }
 
+/// Whether the built-in provers have not computed some arithmetic.
+fn is_approximated(problem: &Problem<'_>) -> bool {
+    problem.translated().is_some_and(|view| !view.translation.approximated.is_empty())
+}
+
 /// Returns the obstacles of a task that can help the user.
 fn telling_obstacles<'t>(
     model: &RewritingModel,
@@ -188,7 +193,7 @@ fn telling_obstacles<'t>(
     }
 
     // One diagnosis suffices. A counterexample is the best, and the impasse of a prover that cannot compute the worst.
-    let is_approximated = problem.translated().is_some_and(|view| !view.translation.approximated.is_empty());
+    let is_approximated = is_approximated(problem);
     match task.smt_gap() {
         _ if task.counterexample_to_induction().is_some() => others,
         None | Some(SmtGap::NoExport(_)) if !is_approximated => others,
@@ -214,7 +219,9 @@ fn next_sizes(
 
     let (components, options) = if system.bounded.is_empty() && sizes::per_type(system, size + 1).is_some() {
         // The clause engine has said what to do, and one more component hardly ever helps then.
-        if task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Clauses(..))) {
+        if !is_approximated(problem)
+            && task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Clauses(..)))
+        {
             return None;
         }
         (sizes::up_to(system, size), vec!["--size".to_owned(), format!("1..{size}")])
