@@ -16,7 +16,7 @@ use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
 use crate::problem::Problem;
 use crate::subject::Invalid;
 use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
-use crate::tuning::rounds::{FIRST_BUDGET, ROUNDS, USUAL_SIZE};
+use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, ROUNDS, USUAL_SIZE};
 
 /// A number of rounds that no run completes.
 const MAX_ROUNDS: usize = 46;
@@ -272,12 +272,17 @@ impl<'p, 's> Scheduler<'p, 's> {
     /// Returns the positions of the tasks that are due in `slot`, in groups that take their turn together.
     fn groups(&self, slot: Slot) -> Vec<Vec<usize>> {
         let row = &TABLE[slot.row];
+        // No proof counts until a runtime error is fixed, so long searches would only delay its report.
+        let is_faulty = self.problem.seen.borrow().faulty.is_some();
+        let skips_liveness = slot.round >= FAULTY_ROUNDS && is_faulty && !self.problem.is_exhaustible();
+
         let mut together = Vec::new();
         let mut alone = Vec::new();
         for (position, task) in self.tasks.iter().enumerate() {
             let is_open = task.decision.is_none() && !self.states[slot.row].ended.contains(&position);
             if !is_open
                 || !row.applies_to(task.goal)
+                || skips_liveness && matches!(task.goal, Goal::Temporal(_))
                 || slot.is_early && !self.problem.is_architectural(task.goal)
             {
                 continue;

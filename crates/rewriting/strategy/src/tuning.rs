@@ -24,6 +24,8 @@ pub(crate) mod rounds {
     pub(crate) const USUAL_SIZE: usize = 200;
     /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs.
     pub(crate) const ORDERS_ROUND: usize = 2;
+    /// The number of rounds for a liveness property of a model in which a runtime error is known to be reachable.
+    pub(crate) const FAULTY_ROUNDS: usize = 3;
     /// The round after which Z3 gets a model with arithmetic. Until then, a prover may find a proof with a certificate.
     pub(crate) const SMT_ROUND: usize = 1;
 }
