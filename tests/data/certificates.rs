@@ -96,7 +96,7 @@ fn both_checkers_state_the_assumptions() {
 
 fn a_certificate_cannot_define_a_built_in_property() {
     let forged = json!({
-        "format": "paramcheck-certificate", "version": 6, "property": "deadlock", "fault": {"kind": "types"},
+        "format": "paramcheck-certificate", "version": 7, "property": "deadlock", "fault": {"kind": "types"},
         "proof": {"kind": "clauses", "error": "deadlock", "witnesses": [], "clauses": [], "start": []},
     });
     let path = file(&folder("built-in"), "forged.json", forged.to_string());

@@ -11,6 +11,7 @@ use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes, Refusal};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::StepId;
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Tuning;
 use paramcheck_rewriting_strategy::problem::{Problem, Storage, TheoryView};
 use paramcheck_rewriting_strategy::protocol::clauses::Claim;
@@ -25,7 +26,7 @@ use super::{induction, sizes, words};
 
 pub(super) const SMT: Output = Output {
     name: "smt",
-    help: "The proof obligations of a safety property, in SMT-LIB",
+    help: "The proof obligations of a property, in SMT-LIB",
     extensions: &["smt"],
     needs: Needs::Nothing,
 };
@@ -158,14 +159,19 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
 pub(super) fn emit(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Result<String, Failure> {
     let tuning = Tuning::default();
     let storage = Storage::default();
-    let reason = match Problem::new(model.subject(), &tuning, &storage).obligations(id, budget)? {
+    let problem = Problem::new(model.subject(), &tuning, &storage);
+    let (method, exported) = match model.get(id)?.1 {
+        Goal::Safety(_) => ("clauses", problem.obligations(id, budget)?.map_err(|reason| reason.to_string())),
+        Goal::Temporal(_) => ("rankings alone", problem.ranking_obligations(id, budget)?),
+    };
+    let reason = match exported {
         Ok(script) => return Ok(script),
         Err(reason) => reason,
     };
 
     budget.check()?;
     let message = format!(
-        "`{}` has no proof by clauses, and its obligations cannot be exported, because {reason}",
+        "`{}` has no proof by {method}, and its obligations cannot be exported, because {reason}",
         model.properties[id.index()].name
     );
     Err(Failure::input(&NOT_WRITABLE, message, "check the property to see why"))

@@ -106,10 +106,6 @@ fn verification_condition(
 ) -> Result<String, Failure> {
     let id = about.properties.first().copied().unwrap_or(PropertyId::new(0));
     let (property, goal) = model.get(id)?;
-    let Goal::Safety(violation) = goal else {
-        let message = format!("`{}` is not a safety property, so it has no such formula", property.name);
-        return Err(Failure::unsupported(message, "`--certificate` saves the proof of a liveness property"));
-    };
     if about.properties.len() > 1 {
         return Err(Failure::unsupported(
             "a formula needs exactly one error condition",
@@ -119,7 +115,13 @@ fn verification_condition(
 
     if format == clauses::SMT.name {
         return clauses::emit(model, id, budget);
-    } else if let Some(error) = model.subject().net_error(property, violation) {
+    }
+
+    let Goal::Safety(violation) = goal else {
+        let message = format!("`{}` is not a safety property, so it has no such formula", property.name);
+        return Err(Failure::unsupported(message, "`--certificate` saves the proof of a liveness property"));
+    };
+    if let Some(error) = model.subject().net_error(property, violation) {
         return formula::emit(&model.core, model.shown_system(), property, &error, format, about);
     }
 

@@ -61,6 +61,8 @@ pub struct StepKind {
     /// A condition on the parameters that is necessary for a step without a fault. For an action, it is
     /// also sufficient.
     pub fires: Condition,
+    /// Like `fires`, for the unbounded model: it also holds if the bound cuts the step.
+    uncut: Condition,
     /// The variables that the action's block assigns.
     pub assigned: BTreeSet<VariableId>,
     /// The variables that transitions on ports assign. Their new values count as unknown.
@@ -86,14 +88,18 @@ impl StepKind {
     /// Its guard or its block is too large.
     pub fn of_action(protocol: &Protocol, id: ActionId) -> Result<StepKind, Inexpressible> {
         let action = &protocol.actions[id];
-        let mut rewriter = Rewriter::new(protocol);
-        let names = rewriter.names(&action.parameters);
-        let bindings = &mut bindings(&action.parameters, &values(&names));
-        let guard = rewriter.copy(&action.body.guard, bindings, Time::Now)?;
-        let body = all([rewriter.holds(&guard)?, rewriter.completes(&action.body.block, bindings)?]);
+        let completes = |Body { guard, block }: &Body| {
+            let mut rewriter = Rewriter::new(protocol);
+            let names = rewriter.names(&action.parameters);
+            let bindings = &mut bindings(&action.parameters, &values(&names));
+            let guard = rewriter.copy(guard, bindings, Time::Now)?;
+            let body = all([rewriter.holds(&guard)?, rewriter.completes(block, bindings)?]);
+            Ok(Condition { names, body })
+        };
         Ok(StepKind {
             action: Some(id),
-            fires: Condition { names, body },
+            fires: completes(&action.body)?,
+            uncut: completes(protocol.passive.uncut.get(&id).unwrap_or(&action.body))?,
             assigned: assigned([&action.body]),
             assigned_by_ports: BTreeSet::new(),
         })
@@ -105,6 +111,7 @@ impl StepKind {
         has_steps.then(|| StepKind {
             action: None,
             fires: Condition { names: Vec::new(), body: truth(true) },
+            uncut: Condition { names: Vec::new(), body: truth(true) },
             assigned: BTreeSet::new(),
             assigned_by_ports: assigned(protocol.port_transitions.iter().map(|transition| &transition.body)),
         })
@@ -122,7 +129,8 @@ impl StepKind {
         self.fires.names.iter().filter(|name| protocol.is_actor(&name.ty))
     }
 
-    /// Returns a sufficient condition for `fires`, if the first component parameters are `components`. Opaque and
+    /// Returns a sufficient condition for a step of the unbounded model whose first component parameters are
+    /// `components`. Opaque and
     /// ordered parameters get fresh values, so a guard that asks only for a new or a greater value holds. A parameter of
     /// a passive type may have any value within the bound.
     ///
@@ -132,7 +140,7 @@ impl StepKind {
         let mut bindings = Bindings::default();
         let mut components = components.iter();
         let mut chosen = Vec::new();
-        for name in &self.fires.names {
+        for name in &self.uncut.names {
             if name.ty.sort().is_some() {
                 bindings.insert(name.id, Binding::Fresh(name.id.index()));
             } else if rewriter.protocol.is_actor(&name.ty)
@@ -143,10 +151,10 @@ impl StepKind {
                 chosen.push(rewriter.rename(name, &mut bindings));
             }
         }
-        let body = match rewriter.copy(&self.fires.body, &mut bindings, Time::Now) {
+        let body = match rewriter.copy(&self.uncut.body, &mut bindings, Time::Now) {
             Ok(exact) => exact,
             Err(Inexpressible) => {
-                let may_fail = rewriter.weakened(false, &self.fires.body, &mut bindings, Time::Now);
+                let may_fail = rewriter.weakened(false, &self.uncut.body, &mut bindings, Time::Now);
                 rewriter.holds(&not(may_fail))?
             }
         };

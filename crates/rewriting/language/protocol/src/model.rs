@@ -27,7 +27,7 @@ use paramcheck_rewriting_rules::live::Fairness;
 pub use paramcheck_rewriting_rules::rule::LinkId;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_syntax::ast::data::Topology;
+pub use paramcheck_rewriting_syntax::ast::data::Topology;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_text::source::Span;
 pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, UNBOUNDED, subset_members};

@@ -341,3 +341,15 @@ pub fn obligations(theory: &Theory, goal: &ErrorStates, proof: &Proof) -> String
     script.extend(proof.induction.as_ref().and_then(induction::omissions));
     script
 }
+
+/// Returns a script that asks whether a state of `goal` satisfies the `assumed` invariants.
+pub fn consequence(theory: &Theory, goal: &ErrorStates, assumed: &[Formula]) -> String {
+    let now = Writer { theory, after: None };
+    let mut claims = vec![theory.axiom(), goal.condition.clone()];
+    claims.extend(theory.laws());
+    claims.extend_from_slice(assumed);
+
+    let query = now.error(goal, claims.iter().map(|claim| now.formula(claim)).collect());
+    let caveat = "not checked here: the declared and conjectured invariants that the next query assumes";
+    format!("{}(echo \"{caveat}\")\n{}", now.vocabulary(), query.commands())
+}

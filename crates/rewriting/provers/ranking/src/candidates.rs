@@ -1,5 +1,6 @@
 //! Proposes the sets of an argument. Any set is sound, so these are only heuristics.
 
+mod links;
 mod numbers;
 
 use std::slice;
@@ -17,6 +18,7 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
+pub(crate) use self::links::direction;
 use self::numbers::Limit;
 use crate::print::{Level, Printer, name};
 use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
@@ -394,6 +396,7 @@ impl<'a> Candidates<'a> {
         let pairs = local.iter().cartesian_product(&shared).take(MAX_SETS);
         let mut sets =
             [self.intervals(Limit::Fixed), self.countdowns(), self.intervals(Limit::Changing)].concat();
+        sets.extend(self.prefixes());
         sets.extend(self.ranks_of(&self.compounds));
         sets.extend(pairs.map(|(first, second)| self.set(&[], format!("{first} & {second}"))));
         // A single comparison can decrease only once, which may suffice in small instances by coincidence.
@@ -441,6 +444,7 @@ impl<'a> Candidates<'a> {
             .chain([ALL.to_owned()])
             .chain(self.hinted_choices(tuple))
             .chain(self.limit_tests(tuple))
+            .chain(self.neighbors(action))
             .map(|condition| self.set(tuple, condition))
             .collect()
     }

@@ -1,17 +1,17 @@
 //! Puts an argument, or the reason why there is none, into words.
 
 use itertools::Itertools;
-use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Set};
-use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Measure, Rank, Set};
+use paramcheck_rewriting_protocol::model::{ActionId, Topology};
 use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
 
 use crate::Gap;
-use crate::candidates::ALL;
+use crate::candidates::{ALL, direction};
 use crate::examples::{Examples, Role};
 use crate::print::name;
 
-/// The maximum number of lemmas that are listed for an incomplete argument.
-const MAX_LISTED: usize = 6;
+/// The maximum number of ranks that are listed for an incomplete argument.
+const MAX_LISTED: usize = 5;
 
 /// An argument that may have any value.
 const ANY: &str = "_";
@@ -100,17 +100,44 @@ fn restricted(monitor: &Monitor, action: usize, set: &Set) -> String {
     }
 }
 
+/// Says that no step raises a rank.
+fn monotone(monitor: &Monitor, Rank { set, measure }: &Rank) -> String {
+    let name = set_name(monitor, set);
+    match measure {
+        _ if tuple(monitor, set).is_empty() => {
+            format!("{name} can only become {}", *measure == Measure::Complement)
+        }
+        Measure::Members => format!("{name} can only shrink"),
+        Measure::Complement => format!("{name} can only grow"),
+        Measure::Size => format!("the size of {name} can only fall"),
+    }
+}
+
+/// Names the value of a rank for one owner. A set settles when its complement does.
+fn owned_rank(monitor: &Monitor, Rank { set, measure }: &Rank) -> String {
+    let first = monitor.waiters().len() + 1;
+    let members = &set.names[first..];
+    let number = set.condition.strip_prefix(&format!("{} < ", name(&monitor.protocol, first)));
+    match number.filter(|number| members.len() == 1 && !number.contains(' ')) {
+        Some(number) => format!("`{number}`"),
+        None if members.is_empty() => format!("`{}`", set.condition),
+        None if *measure == Measure::Size => format!("`count({}: {})`", members.join(", "), set.condition),
+        None => format!("the set `{}: {}`", members.join(", "), set.condition),
+    }
+}
+
 fn statement(monitor: &Monitor, claim: &Claim) -> String {
     match claim {
         Claim::Stops(step) => format!("{} stops firing", monitor.step_name(*step)),
-        Claim::Constant { set, grows } => match tuple(monitor, set) {
-            tuple if tuple.is_empty() => format!("`{}` can only become {grows}", set.condition),
-            tuple => format!(
-                "the set `{tuple}: {}` can only {}",
-                set.condition,
-                if *grows { "grow" } else { "shrink" }
-            ),
-        },
+        Claim::Settles { ranks, order: None } => {
+            ranks.iter().map(|rank| monotone(monitor, rank)).join(", then ")
+        }
+        Claim::Settles { ranks, order: Some(order) } => {
+            let names = ranks.iter().map(|rank| owned_rank(monitor, rank)).join(", then ");
+            let verb = if ranks.len() == 1 { " settles" } else { ", settle" };
+            let owner = &order.names[monitor.waiters().len()];
+            format!("{names}{verb} for each `{owner}`, {}", direction(monitor, order))
+        }
         Claim::Disabled { action, set, .. } if monitor.actions[*action].lemma.is_some() => {
             format!("{} cannot begin", restricted(monitor, *action, set))
         }
@@ -142,8 +169,11 @@ pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
     }
     for (position, lemma) in argument.lemmas.iter().enumerate() {
         let consequence = match lemma.claim {
-            Claim::Stops(_) => "",
-            Claim::Constant { .. } => ", so it stops changing",
+            Claim::Stops(_) | Claim::Settles { order: Some(_), .. } => "",
+            Claim::Settles { ref ranks, .. } if ranks.iter().any(|rank| rank.measure == Measure::Size) => {
+                ", so that size stops changing"
+            }
+            Claim::Settles { .. } => ", so it stops changing",
             Claim::Disabled { action, .. } if let Some(lemma) = &monitor.actions[action].lemma => {
                 if lemma.is_left.is_some() {
                     ", since it would never end, contrary to the induction hypothesis"
@@ -214,36 +244,49 @@ pub fn subject(monitor: &Monitor, position: usize) -> String {
     }
 }
 
-/// Returns the lines that say how far the search for an argument came.
-pub fn progress(monitor: &Monitor, examples: &Examples) -> Vec<String> {
+/// Returns a few lines on the argument that has a gap, and on the hints that were of no use.
+pub fn outline(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Vec<String> {
     let mut lines = Vec::new();
-    let mut stopped = Vec::new();
-    for claim in &examples.lemmas {
-        match claim {
-            Claim::Stops(step) => stopped.push(monitor.step_name(*step)),
-            _ => lines.push(format!("  {}", statement(monitor, claim))),
+    if let Gap::Lemma(argument, _) | Gap::Enabledness(argument) = gap {
+        for (position, lemma) in argument.lemmas.iter().enumerate() {
+            if matches!(gap, Gap::Lemma(_, open) if *open == position) {
+                lines.push(format!("  {}  (open)", statement(monitor, &lemma.claim)));
+            } else if matches!(lemma.claim, Claim::Settles { .. }) && lines.len() < MAX_LISTED {
+                lines.push(format!("  {}", statement(monitor, &lemma.claim)));
+            }
+        }
+
+        if !lines.is_empty() {
+            lines.insert(0, "the argument, in short, is that late in a wait:".to_owned());
+            let mark = if matches!(gap, Gap::Enabledness(_)) { "  (open)" } else { "" };
+            let helpful = Some(helpful(monitor, argument)).filter(|actions| !actions.is_empty());
+            lines.extend(helpful.map(|actions| format!("  {actions} is always enabled{mark}")));
         }
     }
-    if lines.len() > MAX_LISTED {
-        let omitted = lines.split_off(MAX_LISTED - 1).len();
-        lines.push(format!("  {omitted} more such lemmas hold"));
-    }
 
-    if !stopped.is_empty() {
-        let verb = if stopped.len() == 1 { "stops" } else { "stop" };
-        lines.push(format!("  {} {verb} firing", listed(stopped.into_iter(), "and")));
-    }
     for set in &examples.unchanged {
-        lines.push(format!("  no remaining step changes {}", set_name(monitor, set)));
-    }
-    if !lines.is_empty() {
-        lines.insert(0, "small instances suggest that late in a wait:".to_owned());
+        lines.push(format!("no remaining step changes {}", set_name(monitor, set)));
     }
     for set in &examples.infinite {
         lines.push(format!(
             "{} was ignored, since it may be infinite; limit each number by a stored one, as in `k < #log`",
             set_name(monitor, set)
         ));
+    }
+    lines
+}
+
+/// Returns the whole argument that has a gap, or else the lemmas that the search has found.
+pub fn progress(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Vec<String> {
+    let (heading, mut lines) = match gap {
+        Gap::Lemma(attempt, _) | Gap::Enabledness(attempt) => ("not proved:", argument(monitor, attempt)),
+        _ => {
+            let lemmas = examples.lemmas.iter().map(|claim| statement(monitor, claim));
+            ("small instances suggest that late in a wait:", lemmas.collect())
+        }
+    };
+    if !lines.is_empty() {
+        lines.insert(0, heading.to_owned());
     }
     lines
 }
@@ -264,6 +307,9 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
 
 /// Returns the next step toward a proof, if there is one.
 pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'static str> {
+    let protocol = &monitor.protocol;
+    let is_ring =
+        protocol.architecture.links.indices().any(|link| protocol.topology_of(link) == Some(Topology::Ring));
     Some(match (gap, examples.states.first()) {
         (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
             "add an invariant that is false in this state; if a run reaches it, but not during a wait, the property \
@@ -275,7 +321,11 @@ pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'sta
         (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
             "change the set after `by`, so that no step of a wait adds a member"
         }
-        (Gap::Cycle(..), _) if monitor.protocol.has_passive_types() => {
+        (Gap::Cycle(..), _) if is_ring && monitor.waiters().is_empty() => {
+            "if this step moves a token around the ring, name the component at which it stops, as in \
+             `forall x in Node: … ~> …`; or define a set that the step shrinks, and name it after `by`"
+        }
+        (Gap::Cycle(..), _) if protocol.has_passive_types() => {
             "define a finite set of components or numbers that such a step shrinks, with a Boolean `def`, and name it \
              after `by`; or check the fairness of the action that should end the wait"
         }
@@ -285,7 +335,8 @@ pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'sta
         }
         (Gap::Blocked(_), _) => "check the guard and the fairness of the action that should end the wait",
         (Gap::Lemma(..), _) => {
-            "add an invariant that excludes the states from which a step violates this lemma"
+            "add an invariant that excludes the states from which a step violates this lemma; or search larger \
+             instances, in which it may be false"
         }
         (Gap::Enabledness(_), _) => "add an invariant that says why one of these actions is enabled",
         (Gap::Unsupported(_) | Gap::Stopped(_), _) => return None,

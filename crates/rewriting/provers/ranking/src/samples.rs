@@ -6,8 +6,10 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{LinkId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::validation::initial_state;
@@ -18,6 +20,7 @@ use paramcheck_rewriting_unfolding::unfold::try_unfold;
 use rustc_hash::FxBuildHasher;
 use std::ops::Range;
 
+use crate::invariants;
 use crate::tuning::numbers::{BOUND, MAX_CONSTANT};
 use crate::tuning::samples::{
     INITIAL_STATES, INSTANCES, MAX_SIZES, MAX_STEPS, MAX_TREES, MAX_WORK, SIZES, WALK,
@@ -46,6 +49,8 @@ pub struct Graph {
     pub(crate) steps: Vec<Step>,
     /// For each state, the start from which it was first reached.
     origins: Vec<usize>,
+    /// Whether a step has a runtime error.
+    has_fault: bool,
 }
 
 impl Graph {
@@ -67,6 +72,7 @@ impl Graph {
             let known = self.states.len();
             let state = &self.states[source];
             for (number, step) in (0..MAX_STEPS).zip(interpreter.steps(state, &interpreter.known(state))?) {
+                self.has_fault |= step.target.is_err();
                 let Ok(target) = &step.target else { continue };
                 self.steps.push(Step {
                     kind: step.origin.action().map_or(instance.protocol.actions.len(), Idx::index),
@@ -94,11 +100,21 @@ impl Graph {
     }
 }
 
+/// A link that joins two components of one type in some sample.
+pub(crate) struct Link {
+    pub(crate) id: LinkId,
+    pub(crate) ty: TypeId,
+    /// Whether it leads both to the left and to the right, as on a ring.
+    pub(crate) goes_both_ways: bool,
+}
+
 /// The samples of some instances.
 pub struct Samples<'a> {
     pub(crate) protocol: &'a Protocol,
     pub(crate) signature: Signature,
     pub(crate) instances: Vec<(Net, Graph)>,
+    /// The links, once the samples are [complete](Samples::complete).
+    pub(crate) links: Vec<Link>,
     /// The next size, and the end of the sizes that remain to be tried.
     sizes: Range<usize>,
     /// The number of sizes that have been sampled.
@@ -108,7 +124,14 @@ pub struct Samples<'a> {
 impl<'a> Samples<'a> {
     /// Creates an empty collection, whose instances have the relations of `signature`.
     pub fn new(protocol: &'a Protocol, signature: Signature) -> Self {
-        Samples { protocol, signature, instances: Vec::new(), sizes: 0..usize::MAX, sampled: 0 }
+        Samples {
+            protocol,
+            signature,
+            instances: Vec::new(),
+            links: Vec::new(),
+            sizes: 0..usize::MAX,
+            sampled: 0,
+        }
     }
 
     /// Samples the smallest instances that the assumptions allow, unless that has been done.
@@ -129,7 +152,16 @@ impl<'a> Samples<'a> {
             self.sizes.start = size + 1;
         }
         self.sizes.end = self.sizes.start;
+
+        if self.links.is_empty() && self.signature.relations.contains(&Relation::Left) {
+            self.links = invariants::links(self, budget)?;
+        }
         Ok(())
+    }
+
+    /// Returns the first instance in which a walk has met a runtime error.
+    pub fn faulty(&self) -> Option<&RewritingTree> {
+        self.instances.iter().find(|(_, graph)| graph.has_fault).map(|(net, _)| net.tree())
     }
 
     /// Returns the instances with their samples.

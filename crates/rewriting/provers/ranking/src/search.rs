@@ -4,6 +4,7 @@
 //! end, the search goes backward from the contradiction, and keeps only the lemmas and premises that some sample needs.
 
 pub mod examples;
+mod ranks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -13,7 +14,9 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check::ranking::read_set;
-use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Lemma, Premise, Set};
+use paramcheck_rewriting_certificate::data::ranking::{
+    Argument, Assumed, Claim, Lemma, Measure, Premise, Set,
+};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
@@ -68,7 +71,18 @@ pub fn conjecture(
     budget: &Budget,
 ) -> Result<Argument, Gap> {
     with_search(monitor, samples, granted, hints, budget, |search| {
-        search.saturate().map(|()| search.argument())
+        // If the user's sets complete an argument, it is the first one.
+        let candidates = search.candidates;
+        let hinted = candidates.hinted_ranks();
+        let is_first = hints.unproved.is_empty() && !hints.needs_all_actions;
+        if !(is_first && !hinted.is_empty() && search.saturate(hinted, Vec::new())?) {
+            search.restart();
+            if !search.saturate(candidates.simple_ranks(), candidates.compound_ranks())? {
+                return Err(search.gap()?);
+            }
+        }
+        search.prune()?;
+        Ok(search.argument())
     })
 }
 
@@ -96,6 +110,7 @@ fn with_search<T, E: From<Stop>>(
         candidates: &Candidates::new(monitor),
         enabled: monitor.actions.iter().map(|action| waits.table(action.enabled.clone(), 0)).collect(),
         sets: FxHashMap::default(),
+        orders: None,
         lemmas: Vec::new(),
         deferred: Vec::new(),
         points: waits.points.clone(),
@@ -131,6 +146,12 @@ fn cover<T, R: Copy>(items: Vec<T>, reasons: &[R], explains: impl Fn(R, &T) -> b
     chosen
 }
 
+/// The lemmas that a contradiction depends on, by their positions.
+struct Needed {
+    premises: BTreeMap<usize, Vec<Premise>>,
+    helpful: BTreeSet<usize>,
+}
+
 struct Search<'a> {
     waits: &'a Waits<'a>,
     granted: &'a Fairness,
@@ -141,6 +162,8 @@ struct Search<'a> {
     enabled: Vec<Table>,
     /// The sets that have been read; `None` for an invalid one.
     sets: FxHashMap<Set, Option<Rc<Sampled>>>,
+    /// The strict orders among the candidates, once they are needed.
+    orders: Option<Vec<Rc<Sampled>>>,
     lemmas: Vec<Guess>,
     /// The kinds of steps that must not be claimed to stop yet.
     deferred: Vec<usize>,
@@ -151,12 +174,21 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Adds lemmas until they are contradictory. Simple ones come first, since their obligations are easier.
-    fn saturate(&mut self) -> Result<(), Gap> {
+    /// Forgets all lemmas.
+    fn restart(&mut self) {
+        self.lemmas.clear();
+        self.points.clone_from(&self.waits.points);
+        self.moves = self.waits.moves.iter().collect();
+    }
+
+    fn is_contradictory(&self) -> bool {
+        if self.waits.monitor.is_termination { self.all_steps_stop() } else { self.points.is_empty() }
+    }
+
+    /// Adds lemmas until they are contradictory, and returns whether they are. The `simple` sets come first, since their
+    /// obligations are easier.
+    fn saturate(&mut self, mut simple: Vec<Set>, mut compound: Vec<Set>) -> Result<bool, Stop> {
         let candidates = self.candidates;
-        let is_termination = self.waits.monitor.is_termination;
-        let mut simple = candidates.simple_ranks();
-        let mut compound = candidates.compound_ranks();
 
         // If all steps stop, all fair actions are helpful. A step that no sampled wait has may still need a rank.
         if self.hints.needs_all_actions {
@@ -167,7 +199,7 @@ impl Search<'_> {
         }
         self.add_stops();
 
-        while if is_termination { !self.all_steps_stop() } else { !self.points.is_empty() } {
+        while !self.is_contradictory() {
             let helpful = self.helpful(|action| candidates.simple_choices(action))?;
             let suffices = self
                 .points
@@ -175,15 +207,57 @@ impl Search<'_> {
                 .all(|point| helpful.iter().any(|guess| self.excludes_point(guess, *point)));
             let has_progress = !suffices && self.add_ranks(&mut simple, usize::MAX)?
                 || self.add_all(helpful)
-                || self.add_ranks(&mut compound, 1)?;
+                || self.add_size()?
+                || self.add_ordered(&simple)?
+                || self.add_ranks(&mut compound, 1)?
+                || self.add_ordered(&[&simple[..], &compound].concat())?;
             if !has_progress {
                 let helpful = self.helpful(|action| candidates.compound_choices(action))?;
                 if !self.add_all(helpful) {
-                    return Err(self.gap()?);
+                    return Ok(false);
                 }
             }
         }
+        Ok(true)
+    }
+
+    /// Drops the ranks that a rank with an order has made unnecessary, the last one first. They may hold only in small
+    /// instances.
+    fn prune(&mut self) -> Result<(), Stop> {
+        if !self.lemmas.iter().any(is_ordered) {
+            return Ok(());
+        }
+
+        let mut kept =
+            self.needed().premises.keys().map(|position| self.lemmas[*position].clone()).collect_vec();
+        kept.retain(|lemma| !matches!(lemma, Claim::Stops(_)));
+        let all = self.lemmas.clone();
+        let mut shortest = None;
+        for position in (0..kept.iter().rposition(is_ordered).unwrap_or(0)).rev() {
+            self.budget.check()?;
+            let dropped = kept.remove(position);
+            if matches!(dropped, Claim::Settles { .. }) && self.replay(&kept) {
+                shortest = Some(self.lemmas.clone());
+            } else {
+                kept.insert(position, dropped);
+            }
+        }
+        self.lemmas = shortest.unwrap_or(all);
         Ok(())
+    }
+
+    /// Starts again with these lemmas, and returns whether they are all plausible, and contradictory.
+    fn replay(&mut self, lemmas: &[Guess]) -> bool {
+        self.restart();
+        self.add_stops();
+        for lemma in lemmas {
+            let needs_end = matches!(lemma, Claim::Disabled { by: Assumed::Progress, .. });
+            if !self.is_plausible(lemma) || needs_end && !self.all_steps_stop() {
+                return false;
+            }
+            self.add_all(vec![lemma.clone()]);
+        }
+        self.is_contradictory()
     }
 
     fn sampled(&mut self, set: &Set) -> Result<Option<Rc<Sampled>>, Stop> {
@@ -240,7 +314,7 @@ impl Search<'_> {
         let waits = self.waits;
         match guess {
             Claim::Stops(kind) => step.kind == *kind,
-            Claim::Constant { set, grows } => waits.changes(&set.table, *grows, step),
+            Claim::Settles { ranks, order } => self.unsettles(ranks, order.as_deref(), step),
             Claim::Disabled { action, set, by } => {
                 let is_member =
                     waits.monitor.actions[*action].members.iter().any(|id| id.index() == step.kind);
@@ -272,7 +346,7 @@ impl Search<'_> {
     fn excludes(&self, lemma: &Guess, is_after: bool, step: &Move<'_>) -> bool {
         match lemma {
             Claim::Stops(_) => false,
-            Claim::Constant { set, grows } => is_after && self.waits.changes(&set.table, !grows, step),
+            Claim::Settles { ranks, order } => is_after && self.lowers(ranks, order.as_deref(), step),
             Claim::Disabled { .. } => {
                 self.excludes_point(lemma, if is_after { step.target } else { step.source })
             }
@@ -322,7 +396,7 @@ impl Search<'_> {
                 continue;
             };
             let is_allowed = from || set.table.may_grow;
-            let guess = Claim::Constant { set, grows: !from };
+            let guess = Claim::monotone(set, if from { Measure::Members } else { Measure::Complement });
             if is_allowed && self.is_plausible(&guess) {
                 self.add_all(vec![guess]);
                 added += 1;
@@ -411,8 +485,10 @@ impl Search<'_> {
         if let Claim::Stops(step) = *lemma
             && !self.is_sampled(step)
         {
-            let is_changed =
-                |guess: &Guess| matches!(guess, Claim::Constant { set, .. } if set.table.is_affected[step]);
+            let is_changed = |guess: &Guess| match guess {
+                Claim::Settles { ranks, .. } => ranks.iter().any(|rank| rank.set.table.is_affected[step]),
+                Claim::Stops(_) | Claim::Disabled { .. } => false,
+            };
             let ranks = self.lemmas[..position].iter().positions(is_changed);
             premises.extend(ranks.map(|lemma| Premise { step, lemma, is_after: true }));
         }
@@ -441,7 +517,7 @@ impl Search<'_> {
     }
 
     /// Returns the lemmas that the contradiction depends on.
-    fn argument(&self) -> Argument {
+    fn needed(&self) -> Needed {
         let monitor = self.waits.monitor;
 
         let mut helpful = BTreeSet::new();
@@ -456,6 +532,31 @@ impl Search<'_> {
         while let Some(position) = needed.pop_last() {
             kept.insert(position, self.premises(position, &mut needed));
         }
+        Needed { premises: kept, helpful }
+    }
+
+    /// Returns the kinds of steps that respect the lemma at `position` outside of waits too, given its premises.
+    fn unconditional(&self, position: usize, premises: &[Premise]) -> Vec<usize> {
+        let lemma = &self.lemmas[position];
+        let mut kinds = (0..self.waits.monitor.steps.len()).collect_vec();
+        kinds.retain(|kind| self.is_sampled(*kind));
+        for step in self.waits.outside.iter().rev() {
+            if kinds.contains(&step.kind) && self.refutes(step, lemma) && self.respects(premises, step) {
+                kinds.retain(|kind| *kind != step.kind);
+            }
+        }
+        kinds
+    }
+
+    fn respects(&self, premises: &[Premise], step: &Move<'_>) -> bool {
+        let mut premises = premises.iter().filter(|premise| premise.step == step.kind);
+        !premises.any(|premise| self.excludes(&self.lemmas[premise.lemma], premise.is_after, step))
+    }
+
+    fn argument(&self) -> Argument {
+        let Needed { premises: kept, helpful } = self.needed();
+        // Smaller obligations are worth another pass over the samples only if an order has made them large.
+        let omits_waits = kept.keys().any(|position| is_ordered(&self.lemmas[*position]));
         let renumbered = |position: usize| kept.range(..position).count();
         let lemmas = kept.iter().map(|(position, premises)| Lemma {
             claim: written(&self.lemmas[*position]),
@@ -463,6 +564,7 @@ impl Search<'_> {
                 .iter()
                 .map(|premise| Premise { lemma: renumbered(premise.lemma), ..*premise })
                 .collect(),
+            unconditional: if omits_waits { self.unconditional(*position, premises) } else { Vec::new() },
         });
         Argument { lemmas: lemmas.collect(), helpful: helpful.into_iter().map(renumbered).collect() }
     }
@@ -471,4 +573,9 @@ impl Search<'_> {
 /// Whether a lemma says that an action is disabled, regardless of the subjects.
 fn is_general(lemma: &Guess) -> bool {
     matches!(lemma, Claim::Disabled { set, .. } if !set.table.depends_on_subjects)
+}
+
+/// Whether a lemma has an order.
+pub(crate) fn is_ordered<S>(lemma: &Claim<S>) -> bool {
+    matches!(lemma, Claim::Settles { order: Some(_), .. })
 }

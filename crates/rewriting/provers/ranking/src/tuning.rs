@@ -50,6 +50,14 @@ pub(crate) mod numbers {
     pub(crate) const MAX_CONSTANT: usize = 12;
 }
 
+/// Lists of ranks along an order.
+///
+/// With single ranks only, `examples/variables/collect.rws` and `k-state.rws` are not proved.
+pub(crate) mod lists {
+    /// The number of steps to which a list is fitted before it is tested on all.
+    pub(crate) const FIRST_WITNESSES: usize = 32;
+}
+
 /// Sets by the target of a reference.
 ///
 /// Without them, `progress/retry.rws` is not proved.

@@ -6,10 +6,11 @@ use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_certificate::check::ranking::may_grow;
-use paramcheck_rewriting_protocol::instance::State;
-use paramcheck_rewriting_protocol::model::{Initial, Local};
+use paramcheck_rewriting_certificate::data::ranking::Measure;
+use paramcheck_rewriting_protocol::instance::{SlotId, State};
+use paramcheck_rewriting_protocol::model::{Initial, Local, Type};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
+use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor};
 use rustc_hash::FxHashMap;
 
 use crate::samples::Samples;
@@ -19,7 +20,7 @@ use crate::tuning::samples::MAX_SUBJECTS;
 const OPERATIONS_PER_CHECK: u32 = 1_024;
 
 /// Some tuples of components, as bits. The tuples beyond the last bit are ignored.
-pub(crate) type Members = u64;
+pub(crate) type Members = u128;
 
 /// A state in which some subjects wait.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -53,15 +54,54 @@ pub(crate) struct Table {
     pub(crate) is_affected: Vec<bool>,
     /// The possible members in each instance.
     tuples: Vec<Vec<Vec<i64>>>,
+    /// The slots that it reads in each instance.
+    slots: Vec<Vec<SlotId>>,
     members: RefCell<FxHashMap<Point, Members>>,
+    /// The members by what they depend on. Most sets read few variables, on which many states agree.
+    by_view: RefCell<FxHashMap<View, Members>>,
+}
+
+/// The part of a [`Point`] that one set depends on.
+#[derive(PartialEq, Eq, Hash)]
+struct View {
+    instance: usize,
+    subjects: usize,
+    values: Vec<i64>,
+}
+
+/// The owners whose rank a step raises or lowers, as bits. Without an order, there is only one.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Effect {
+    pub(crate) raised: Members,
+    pub(crate) lowered: Members,
 }
 
 impl Table {
+    /// Returns the types of the components of a member.
+    pub(crate) fn types(&self) -> Vec<&Type> {
+        self.condition.names[self.waiters..].iter().map(|name| &name.ty).collect()
+    }
+
+    /// Whether no tuple of an instance is ignored.
+    pub(crate) fn is_complete(&self, instance: usize) -> bool {
+        self.tuples[instance].len() < Members::BITS as usize
+    }
+
+    /// Returns the number of components that a [complete](Table::is_complete) order relates.
+    pub(crate) fn owners(&self, instance: usize) -> usize {
+        self.tuples[instance].len().isqrt()
+    }
+
     /// Returns the tuple that the components of a step begin with.
     pub(crate) fn tuple_of(&self, step: &Move<'_>) -> Members {
         let mut tuples = self.tuples[step.source.instance].iter();
         tuples.position(|tuple| step.components.starts_with(tuple)).map_or(0, |position| 1 << position)
     }
+}
+
+/// Returns the part of `members` that belongs to an owner, if each has `width` tuples.
+pub(crate) fn row(members: Members, owner: usize, width: usize) -> Members {
+    members >> (owner * width) & Members::MAX.unbounded_shr(Members::BITS - width as u32)
 }
 
 fn tuples(interpreter: &Interpreter<'_>, names: &[Local]) -> Vec<Vec<i64>> {
@@ -79,6 +119,8 @@ pub(crate) struct Waits<'a> {
     pub(crate) points: Vec<Point>,
     /// The steps, in a random order so that a wrong guess fails early.
     pub(crate) moves: Vec<Move<'a>>,
+    /// The other sampled steps, for each choice of subjects.
+    pub(crate) outside: Vec<Move<'a>>,
     /// The limit that has stopped an evaluation. All later ones are meaningless.
     stop: Cell<Option<Stop>>,
     budget: &'a Budget,
@@ -102,18 +144,29 @@ impl<'a> Waits<'a> {
             subjects,
             points: Vec::new(),
             moves: Vec::new(),
+            outside: Vec::new(),
             stop: Cell::new(None),
             budget,
             operations: Cell::new(0),
         };
         for (instance, (_, graph)) in samples.instances.iter().enumerate() {
+            // An action that is enabled only for an ignored tuple would seem to block.
+            let is_too_wide = |action: &FairAction| {
+                tuples(&waits.interpreters[instance], &action.enabled.names).len() == Members::BITS as usize
+            };
+            if !waits.moves.is_empty() && monitor.actions.iter().any(is_too_wide) {
+                continue;
+            }
+
             let count = waits.subjects[instance].len();
             for subjects in (0..count).step_by(count.div_ceil(MAX_SUBJECTS).max(1)) {
                 let point = |state| Point { instance, state, subjects };
                 let is_on = (0..graph.states.len()).map(|state| waits.is_on(point(state))).collect_vec();
                 waits.points.extend(is_on.iter().positions(|is_on| *is_on).map(point));
-                for step in graph.steps.iter().filter(|step| is_on[step.source] && is_on[step.target]) {
-                    waits.moves.push(Move {
+                for step in &graph.steps {
+                    let is_inside = is_on[step.source] && is_on[step.target];
+                    let moves = if is_inside { &mut waits.moves } else { &mut waits.outside };
+                    moves.push(Move {
                         kind: step.kind,
                         number: step.number,
                         components: &step.components,
@@ -161,7 +214,20 @@ impl<'a> Waits<'a> {
 
     /// Returns an empty table for a set whose first `waiters` names are subjects.
     pub(crate) fn table(&self, condition: Condition, waiters: usize) -> Table {
+        let variables = self.monitor.protocol.variables.indices();
+        let reads_all = condition.is_only_for_properties();
+        let read =
+            variables.filter(|id| reads_all || condition.body.mentions(|other| other == *id)).collect_vec();
+        let mut slots = Vec::new();
+        for Interpreter { instance, .. } in &self.interpreters {
+            slots.push(
+                instance.slots.indices().filter(|id| read.contains(&instance.slots[*id].variable)).collect(),
+            );
+        }
+
         Table {
+            slots,
+            by_view: RefCell::default(),
             waiters,
             depends_on_subjects: condition.mentions_first(waiters),
             may_grow: may_grow(self.monitor, &condition),
@@ -180,14 +246,22 @@ impl<'a> Waits<'a> {
         self.tick();
         let key = if table.depends_on_subjects { point } else { Point { subjects: 0, ..point } };
         *table.members.borrow_mut().entry(key).or_insert_with(|| {
-            let mut arguments = self.subjects[point.instance][point.subjects].clone();
-            let members = table.tuples[point.instance].iter().positions(|tuple| {
-                arguments.truncate(table.waiters);
-                arguments.extend(tuple);
-                self.holds(&table.condition, &arguments, point)
-            });
-            members.fold(0, |members, position| members | 1 << position)
+            let state = &self.samples.instances[point.instance].1.states[point.state];
+            let values = table.slots[point.instance].iter().map(|slot| state[*slot]).collect();
+            let view = View { instance: point.instance, subjects: key.subjects, values };
+            *table.by_view.borrow_mut().entry(view).or_insert_with(|| self.evaluate(table, point))
         })
+    }
+
+    fn evaluate(&self, table: &Table, point: Point) -> Members {
+        let mut arguments = self.subjects[point.instance][point.subjects].clone();
+        let mut members = 0;
+        for (position, tuple) in table.tuples[point.instance].iter().enumerate() {
+            arguments.truncate(table.waiters);
+            arguments.extend(tuple);
+            members |= Members::from(self.holds(&table.condition, &arguments, point)) << position;
+        }
+        members
     }
 
     /// Whether the wait would begin at `point` if it had not begun before.
@@ -220,6 +294,30 @@ impl<'a> Waits<'a> {
         let interpreter = &self.interpreters[step.source.instance];
         let state = &self.samples.instances[step.source.instance].1.states[step.source.state];
         Ok(interpreter.steps(state, &interpreter.known(state))?.swap_remove(step.number))
+    }
+
+    /// Returns the effect of a step on a rank whose tuples are divided evenly among this many owners.
+    pub(crate) fn effect(&self, table: &Table, measure: Measure, owners: usize, step: &Move<'_>) -> Effect {
+        let mut effect = Effect::default();
+        if !table.is_affected[step.kind] {
+            return effect;
+        }
+
+        let before = self.members(table, step.source);
+        let after = self.members(table, step.target);
+        for owner in (0..owners).filter(|_| before != after) {
+            let width = table.tuples[step.source.instance].len() / owners;
+            let added = row(after & !before, owner, width).count_ones();
+            let removed = row(before & !after, owner, width).count_ones();
+            let (raises, lowers) = match measure {
+                Measure::Members => (added > 0, removed > 0),
+                Measure::Complement => (removed > 0, added > 0),
+                Measure::Size => (added > removed.min(1), removed > 0 && added == 0),
+            };
+            effect.raised |= Members::from(raises) << owner;
+            effect.lowered |= Members::from(lowers) << owner;
+        }
+        effect
     }
 
     /// Whether a step changes the membership of some tuple from the value `from`.

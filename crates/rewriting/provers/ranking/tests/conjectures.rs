@@ -72,6 +72,6 @@ fn a_set_has_plain_names_and_no_comparison_of_constants() {
         action swap(p: P) when p.l != (if BUG == 0 then p.r else x) { p.l := p.r; }
         live it = terminates;";
     let found = argument(text, &Hints::default()).unwrap();
-    let Claim::Constant { set, .. } = &found.lemmas[0].claim else { panic!("{found:?}") };
-    assert_eq!(set.condition, "y.l != y.r");
+    let Claim::Settles { ranks, .. } = &found.lemmas[0].claim else { panic!("{found:?}") };
+    assert_eq!(ranks[0].set.condition, "y.l != y.r");
 }

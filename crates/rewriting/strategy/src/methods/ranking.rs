@@ -51,10 +51,11 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
         };
 
         while let Some(guide) = guides.get(failed) {
-            match search
-                .get_or_insert_with(|| Search::new(problem.subject, guide, task))
-                .resume(task, turn.budget)
-            {
+            match search.get_or_insert_with(|| Search::new(problem.subject, guide, task)).resume(
+                problem,
+                task,
+                turn.budget,
+            ) {
                 Err(Ending::Exhausted) => failed += 1,
                 attempt => return attempt,
             }
@@ -84,17 +85,21 @@ impl<'s> Search<'s> {
         Search { guide, levels: levels.into(), rankings: Vec::new(), prover: None }
     }
 
-    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+    fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
         while self.levels.len() > 1 && task.refuted_levels.contains_key(&strongest(&self.levels[0])) {
             self.levels.pop_front();
         }
 
-        // An obstacle must not be about an order that the user has not written.
-        let is_explained = self.guide.order.is_none();
+        let is_explained = self.guide.is_written;
         budget.progress.enter(Phase::Proving);
         while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
             let prover = self.prover.get_or_insert_with(|| RankingProver::new(monitor));
-            match prover.prove(&self.levels[0], Depth::Broad, budget) {
+            let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
+            if let Some(tree) = prover.samples.faulty() {
+                problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());
+            }
+
+            match proved {
                 Ok(ranking) => {
                     self.rankings.push(ranking);
                     self.prover = None;

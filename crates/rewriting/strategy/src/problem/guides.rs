@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::PropertyId;
+use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
@@ -14,13 +14,16 @@ use paramcheck_rewriting_protocol::model::hints::Hints;
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
+use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 
 use super::{Problem, TheoryView};
-use crate::task::{Decision, Ending, Obstacle, Task};
+use crate::live::granted;
+use crate::protocol::ranking::{NoRanking, RankingProver};
+use crate::task::{Decision, Ending, Obstacle, Task, require};
 use crate::work::{SAMPLES, metered};
 
 /// The greatest size of the smallest instance with which one that has three more components can be sampled.
@@ -38,6 +41,8 @@ pub(crate) struct Guide {
     pub(crate) strength: Strength,
     /// The order that the search has added, if any.
     pub(crate) order: Option<Order>,
+    /// Whether the user has written all additions, so that an unknown result can refer to them.
+    pub(crate) is_written: bool,
 }
 
 /// The proof of a lemma, with the fairness that it needs.
@@ -107,8 +112,9 @@ impl<'s> Problem<'s> {
 
     /// Like [`Problem::with_sets`], but also with its liveness lemmas. An induction has one view for each direction.
     pub(crate) fn with_lemmas(&self, task: &mut Task<'_>) -> Result<&'s [Guide], Ending> {
-        let hints =
-            self.hints(task.id).filter(|hints| !hints.lemmas.is_empty()).ok_or(Ending::Declined(None))?;
+        let Some(hints) = self.hints(task.id).filter(|hints| !hints.lemmas.is_empty()) else {
+            return self.with_induction(task);
+        };
 
         let established = self.established.borrow();
         let mut extension = Extension::default();
@@ -134,6 +140,55 @@ impl<'s> Problem<'s> {
             Ok(guides)
         });
         Ok(guides?)
+    }
+
+    /// Makes a property of linked components its own lemma, once the samples have suggested no argument without that.
+    fn with_induction(&self, task: &Task<'_>) -> Result<&'s [Guide], Ending> {
+        let protocol = self.subject.protocol;
+        require(!protocol.architecture.links.is_empty() && !protocol.actions.is_empty())?;
+        let has_cycle = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Ranking(_, gap) if matches!(**gap, Gap::Cycle(..)));
+        if !task.obstacles.iter().any(has_cycle) {
+            return Err(Ending::Postponed);
+        }
+
+        let guides = self.translations(task.id).with_lemmas.get(|| {
+            let mut guides = Vec::new();
+            for side in [Side::Right, Side::Left] {
+                let guide =
+                    self.guide(task, Extension { induction: Some(side), ..Extension::default() }, None);
+                guides.extend(guide.map(|guide| Guide { is_written: false, ..guide }));
+            }
+            Ok(guides)
+        });
+        Ok(guides?)
+    }
+
+    /// Searches for a proof of a liveness property by rankings, and returns the obligations of the best argument in
+    /// SMT-LIB. Liveness lemmas are not used. The inner error is a clause that says why there is no argument.
+    ///
+    /// # Errors
+    /// The checker rejects a proof.
+    pub fn ranking_obligations(
+        &self,
+        id: PropertyId,
+        budget: &Budget,
+    ) -> Result<Result<String, String>, Bug> {
+        let task = Task::new(self.subject, id);
+        let is_pattern = matches!(task.goal, Goal::Temporal(temporal) if temporal.goal().is_some());
+        let Some(Ok(guide)) = is_pattern.then(|| self.with_sets(&task)) else {
+            return Ok(Err("rankings do not apply to it".to_owned()));
+        };
+
+        let fairness = granted(self.subject.fairness, &self.subject.protocol.fairness);
+        let mut scripts = Vec::new();
+        for monitor in &guide.monitors {
+            match RankingProver::new(monitor).script(&fairness, budget) {
+                Ok(script) => scripts.push(script),
+                Err(NoRanking::Gap(gap)) => return Ok(Err(explain::gap(monitor, &gap))),
+                Err(NoRanking::Bug(bug)) => return Err(bug),
+            }
+        }
+        Ok(Ok(scripts.join("\n")))
     }
 
     /// Like [`Problem::with_sets`], but with one view for each order from history that the samples suggest.
@@ -236,6 +291,7 @@ impl<'s> Problem<'s> {
             monitors: Vec::new(),
             strength: Strength::Progress,
             order: order.cloned(),
+            is_written: order.is_none(),
         })
     }
 

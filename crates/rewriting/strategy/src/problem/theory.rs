@@ -111,7 +111,7 @@ impl<'s> TheoryView<'s> {
                 claims.push(Claim { property, name: &subject.properties[id.index()].name });
             }
         }
-        claims.extend(lemmas(&guide.protocol, None, &mut translation));
+        claims.extend(lemmas(&guide.protocol, &[], &mut translation));
 
         let skeleton = Skeleton::new(&translation.theory);
         Ok(TheoryView { translation, skeleton, claims, positions, guide: Some(guide) })

@@ -14,20 +14,22 @@ use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
-use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_ranking::tuning::arguments::{MAX_ARGUMENTS, MAX_BLOCKED};
-use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
+use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture, explain, invariants};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
-use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
+use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
 use self::discharge::Discharge;
 use self::restarts::Restarts;
-use super::clauses::{Claim, Searched};
+use super::clauses::{Claim, SEARCH_WORK, Searched};
 use crate::work::{SAMPLES, metered};
+
+/// The name of each invariant that the samples suggest.
+const GENERATED: &str = "a conjectured invariant";
 
 /// The reason why there is no proof.
 #[derive(Debug)]
@@ -44,10 +46,19 @@ impl From<Stop> for NoRanking {
     }
 }
 
+impl From<NoTheory> for NoRanking {
+    fn from(reason: NoTheory) -> Self {
+        match reason {
+            NoTheory::Stopped(stop) => stop.into(),
+            other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
+        }
+    }
+}
+
 /// The search for the proof of one monitor. What it learns carries over to later calls, under any fairness.
 pub struct RankingProver<'a> {
     monitor: &'a Monitor,
-    samples: Samples<'a>,
+    pub(crate) samples: Samples<'a>,
     hints: Hints,
     restarts: Restarts,
     /// The arguments that have failed, each with the reason.
@@ -172,8 +183,31 @@ impl<'a> RankingProver<'a> {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Ranking, NoRanking> {
+        metered(budget, SAMPLES, |budget| self.samples.complete(budget))?;
         let mut discharge = self.begin(argument, granted, depth, budget)?;
         self.resume(argument, &mut discharge, budget)
+    }
+
+    /// Returns the obligations of the best argument in SMT-LIB, whether or not they are proved.
+    pub(crate) fn script(&mut self, granted: &Fairness, budget: &Budget) -> Result<String, NoRanking> {
+        let argument = match budget.bounded(SEARCH_WORK, |budget| self.prove(granted, Depth::Broad, budget)) {
+            Ok(ranking) => ranking.argument,
+            Err(NoRanking::Gap(gap)) => match self.closest() {
+                Some(Gap::Lemma(argument, _) | Gap::Enabledness(argument)) => argument.clone(),
+                _ => return Err(NoRanking::Gap(gap)),
+            },
+            Err(bug) => return Err(bug),
+        };
+
+        let mut discharge = self.begin(&argument, granted, Depth::Broad, budget)?;
+        let searched = discharge.resume(&mut Restarts::default(), budget).map_err(NoRanking::Bug)?;
+        budget.check()?;
+        let lines = explain::argument(self.monitor, &argument);
+        let queries = discharge.script(&searched, budget)?;
+        Ok(format!(
+            "; This argument is valid if all its obligations hold.\n; {}\n{queries}",
+            lines.join("\n; ")
+        ))
     }
 
     /// Like [`RankingProver::discharge`], for a search that has begun.
@@ -241,26 +275,10 @@ impl<'a> RankingProver<'a> {
             Err(Rejection::Stopped(stop)) => return Err(stop.into()),
             Err(other) => return Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
         };
-        match Discharge::new(obligations, &self.monitor.protocol, self.without_premise(), depth, budget) {
-            Ok(discharge) => Ok(discharge),
-            Err(NoTheory::Stopped(stop)) => Err(stop.into()),
-            Err(other) => Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
-        }
-    }
-
-    /// Returns the condition that a wait has begun, although a part of its premise that no step changes is false.
-    fn without_premise(&self) -> Option<Expr> {
-        let Monitor { has_begun, history, steps, .. } = self.monitor;
-        let (ExprKind::Or(cases), Some(_)) = (&has_begun.body.kind, history) else { return None };
-        let (has_waited, begins) = cases.split_last()?;
-
-        let begins = any(begins.iter().cloned());
-        let mut rigid = if let ExprKind::And(parts) = begins.kind { parts } else { vec![begins] };
-        rigid.retain(|part| {
-            let condition = Condition { names: has_begun.names.clone(), body: part.clone() };
-            part.mentions(|_| true) && steps.iter().all(|step| !step.affects(&condition))
-        });
-        (!rigid.is_empty()).then(|| exists(&has_begun.names, all([has_waited.clone(), not(all(rigid))])))
+        let generated = metered(budget, SAMPLES, |budget| {
+            invariants::conjecture(self.monitor, &self.samples, argument, budget)
+        })?;
+        Ok(Discharge::new(obligations, &self.monitor.protocol, generated, depth, budget)?)
     }
 
     /// Adds the last state of each counterexample to the samples. Returns whether there was one.
@@ -278,10 +296,10 @@ impl<'a> RankingProver<'a> {
     }
 }
 
-/// Returns the invariants that the obligations may rely on, and a `generated` one.
+/// Returns the invariants that the obligations may rely on, and the `generated` ones.
 pub(crate) fn lemmas<'a>(
     protocol: &'a Protocol,
-    generated: Option<&'a Expr>,
+    generated: &'a [Expr],
     translation: &mut Translation<'_>,
 ) -> Vec<Claim<'a>> {
     let mut claims = Vec::new();
@@ -291,7 +309,7 @@ pub(crate) fn lemmas<'a>(
         .iter()
         .map(|invariant| (invariant.name.as_str(), &invariant.error))
         .chain(built_in.map(|error| (BUILT_IN_LEMMA, error)));
-    for (name, error) in declared.chain(generated.map(|error| ("the premise of a wait", error))) {
+    for (name, error) in declared.chain(generated.iter().map(|error| (GENERATED, error))) {
         let source = SafetyGoal::Condition(error);
         if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
             let property = Property { source, goal, is_wanted: false, is_obligation: false };

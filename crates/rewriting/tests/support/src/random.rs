@@ -26,6 +26,7 @@ pub mod quantified_interaction;
 pub mod queues;
 pub mod ranges;
 pub mod structure;
+pub mod tokens;
 pub mod unbounded;
 
 /// A component type.

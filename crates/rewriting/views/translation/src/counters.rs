@@ -354,11 +354,13 @@ fn reduced(
 
     passive.ideal = None;
     for action in actions.iter_mut() {
-        counts.action(original, action)?;
+        counts.body(original, &action.parameters, &mut action.body)?;
+    }
+    for (id, body) in &mut passive.uncut {
+        counts.body(original, &original.actions[*id].parameters, body)?;
     }
     let errors = properties.iter_mut().map(|property| &mut property.error).chain(&mut passive.lemmas);
-    let at_bounds =
-        [&mut passive.cut, &mut passive.tight, &mut passive.enabled, &mut passive.open].into_iter().flatten();
+    let at_bounds = [&mut passive.cut, &mut passive.enabled, &mut passive.open].into_iter().flatten();
     for condition in errors.chain(termination).chain(at_bounds) {
         counts.condition(original, &[], condition)?;
     }
@@ -377,6 +379,7 @@ fn reduced(
 /// Returns `protocol` with all actions disabled. Interactions remain, but they affect no equation.
 fn frozen(protocol: &Protocol) -> Protocol {
     let mut frozen = protocol.clone();
+    frozen.passive.uncut.clear();
     for action in frozen.actions.iter_mut() {
         action.body = Body { guard: truth(false), block: Vec::new() };
     }

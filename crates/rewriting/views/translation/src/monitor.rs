@@ -32,7 +32,8 @@ const MAX_SUBJECTS: usize = 3;
 pub struct FairAction {
     /// The actions.
     pub members: Vec<ActionId>,
-    /// A sufficient condition for a step without a fault. Its names are the first component parameters of each member.
+    /// A sufficient condition for a step without a fault, which the bound may cut. Its
+    /// names are the first component parameters of each member.
     pub enabled: Condition,
     /// The liveness property that this entry stands for. Then it has no members, and is enabled where a wait begins.
     pub lemma: Option<LivenessLemma>,
@@ -113,19 +114,6 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
         .collect()
 }
 
-/// Returns the condition that a wait for `goal` ends. It also ends where the bound cuts a step that may be helpful.
-/// A larger instance has the same wait, and continues it.
-fn ends(protocol: &Protocol, subjects: &[Local], goal: &Expr) -> Result<Condition, Inexpressible> {
-    let is_reached = Condition::new(protocol, subjects, goal)?;
-    let Some(tight) = &protocol.passive.tight else { return Ok(is_reached) };
-    let is_tight = Condition::new(protocol, &[], tight)?;
-
-    let mut rewriter = Rewriter::new(protocol);
-    let names = rewriter.names(subjects);
-    let body = any([rewriter.apply(&is_reached, &values(&names))?, rewriter.apply(&is_tight, &[])?]);
-    Ok(Condition { names, body })
-}
-
 /// A protocol that records which subjects wait.
 #[derive(Clone, Debug)]
 pub struct Monitor {
@@ -173,7 +161,7 @@ impl Monitor {
             protocol: protocol.clone(),
             history: None,
             has_begun: Condition::new(protocol, subjects, &truth(true))?,
-            goes_on: ends(protocol, subjects, to)?.negated(),
+            goes_on: Condition::new(protocol, subjects, to)?.negated(),
             actions: fair_actions(protocol, &steps)?,
             steps,
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),

@@ -15,9 +15,6 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use super::{Fact, Reachability, Reporter, Row, rows, shown};
 use crate::language::model::RewritingModel;
 
-/// The number of states that are printed without `--verbose`.
-const MAX_SHOWN: usize = 3;
-
 /// Adds the description of `gap` to an unknown result.
 pub(in crate::language) fn add_gap(
     model: &RewritingModel,
@@ -29,7 +26,7 @@ pub(in crate::language) fn add_gap(
     let fairness = granted(model.subject().fairness, &monitor.protocol.fairness);
     let examples = &examples(monitor, &fairness, gap, budget);
     let mut lines = vec![explain::gap(monitor, gap)];
-    lines.extend(explain::progress(monitor, examples));
+    lines.extend(explain::outline(monitor, gap, examples));
     if examples.states.is_empty()
         && matches!(gap, Gap::Lemma(..) | Gap::Enabledness(_))
         && budget.check().is_ok()
@@ -37,11 +34,13 @@ pub(in crate::language) fn add_gap(
         result.remarks.push("no counterexample to induction was found in small instances".to_owned());
     }
     result.details.push(Detail::new("ranking", lines.join("\n")));
+    let progress = explain::progress(monitor, gap, examples);
+    result.details.extend((!progress.is_empty()).then(|| Detail::verbose("argument", progress.join("\n"))));
 
     let budget = &budget.for_evidence();
     for (position, example) in examples.states.iter().enumerate() {
         let detail = detail(model, monitor, &result.property.name, example, budget);
-        result.details.extend(detail.map(|detail| Detail { is_verbose: position >= MAX_SHOWN, ..detail }));
+        result.details.extend(detail.map(|detail| Detail { is_verbose: position > 0, ..detail }));
     }
 
     let advice = explain::advice(monitor, gap, examples);

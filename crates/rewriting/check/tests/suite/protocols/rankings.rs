@@ -1,11 +1,12 @@
 //! Liveness proofs by rankings: true properties are proved, and wrong arguments and forged certificates are rejected.
 
+use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_rewriting_certificate::check::{Rejection, ranking};
 use paramcheck_rewriting_certificate::data::ranking::{
-    Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
+    Argument, Assumed, Claim, Lemma, Measure, Premise, Rank, Ranking, RankingCertificate, Set,
 };
 use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
@@ -15,6 +16,8 @@ use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
+
+use paramcheck_rewriting_certificate::data::ranking::Measure::{Complement, Members, Size};
 
 use super::{load, sized, source};
 
@@ -216,7 +219,7 @@ fn forged_certificates_are_rejected() {
         condition: condition.to_owned(),
     };
     let disabled = |action, names, by| Claim::Disabled { action, set: set(names, "true"), by };
-    let constant = |names, condition| Claim::Constant { set: set(names, condition), grows: true };
+    let constant = |names, condition| Claim::monotone(set(names, condition), Complement);
     let claims = [
         ("for `blink`", Claim::Stops(0)),
         ("for `blink`", constant(&["x in P"], "light")),
@@ -232,35 +235,125 @@ fn forged_certificates_are_rejected() {
     ];
     for (reason, claim) in claims {
         rejects(reason, &|it| {
-            it.argument.lemmas.push(Lemma { claim: claim.clone(), premises: Vec::new() });
+            it.argument.lemmas.push(lemma(claim.clone()));
             it.proofs.insert(it.proofs.len() - 1, it.proofs[0].clone());
         });
     }
     assert!(subject.check(&RankingCertificate { rankings: Vec::new() }).is_err());
 }
 
+fn set(names: &str, condition: &str) -> Set {
+    Set { names: names.split_terminator(", ").map(str::to_owned).collect(), condition: condition.to_owned() }
+}
+
+fn lemma(claim: Claim) -> Lemma {
+    Lemma { claim, premises: Vec::new(), unconditional: Vec::new() }
+}
+
+/// Returns the argument that this many actions stop. Each lemma assumes all earlier `claims`.
+fn all_stop(claims: Vec<Claim>, actions: usize) -> Argument {
+    let count = claims.len();
+    let mut lemmas = Vec::new();
+    for claim in claims.into_iter().chain((0..actions).map(Claim::Stops)) {
+        let earlier = (0..actions).cartesian_product(0..lemmas.len().min(count));
+        let premises = earlier.map(|(step, lemma)| Premise { step, lemma, is_after: true }).collect();
+        lemmas.push(Lemma { premises, ..lemma(claim) });
+    }
+    Argument { lemmas, helpful: Vec::new() }
+}
+
+/// Returns the claim that some conditions on a node `x` settle along an order on `x` and `y`.
+fn settles(conditions: &[&str], order: &str) -> Claim {
+    let ranks =
+        conditions.iter().map(|condition| Rank { set: set("x in Node", condition), measure: Members });
+    Claim::Settles { ranks: ranks.collect(), order: Some(set("x in Node, y in Node", order)) }
+}
+
+/// Whether `claims` prove that a model of `tokens` terminates, after one replacement in its text.
+fn terminates(model: &str, [old, new]: [&str; 2], claims: Vec<Claim>) -> bool {
+    let text = corpus::read_case(&format!("rewriting/tokens/{model}.rws")).text;
+    assert!(text.contains(old));
+    let subject = Subject::new(&text.replace(old, new), "goal");
+    subject.prove(Some(&all_stop(claims, subject.protocol.actions.len())), 2_000).is_some()
+}
+
+const UNCHANGED: [&str; 2] = ["", ""];
+
+#[test]
+fn an_order_must_be_strict_and_become_constant() {
+    let token = |order| vec![settles(&["x.token"], order)];
+    assert!(terminates("cyclic-order", ["system ring", "system line"], token("x left of y")));
+    assert!(!terminates("cyclic-order", UNCHANGED, token("succeeds(x, y)")));
+    assert!(!terminates("moving-order", UNCHANGED, token("sooner(x, y)")));
+    assert!(!terminates("same-component", UNCHANGED, vec![settles(&["x.ping", "x.pong"], "upto(x, y)")]));
+}
+
+#[test]
+fn only_an_earlier_rank_that_surely_falls_excuses_a_step() {
+    let phases = || vec![settles(&["x.ping", "x.pong"], "x left of y")];
+    assert!(terminates("same-component", ["x.ping := true;", ""], phases()));
+    assert!(!terminates("same-component", UNCHANGED, phases()));
+
+    let token = |order| vec![settles(&["x.token"], order)];
+    assert!(terminates("may-remove", [":= any", ":= false"], token("x left of y")));
+    for model in ["may-remove", "both-ways", "large-ring", "late-link"] {
+        assert!(!terminates(model, UNCHANGED, token("x left of y")), "{model}");
+    }
+    assert!(!terminates("both-ways", UNCHANGED, token("x right of y")));
+}
+
+#[test]
+fn numbers_are_neither_owners_nor_ranks_that_grow() {
+    let rank = |names, condition, measure: Measure| Rank { set: set(names, condition), measure };
+    let moving = Claim::Settles {
+        ranks: vec![rank("k in nat", "here(k)", Members)],
+        order: Some(set("j in nat, k in nat", "j <= at & less(j, k)")),
+    };
+    let growing = Claim::Settles {
+        ranks: vec![
+            rank("x in Node", "x.full", Members),
+            rank("x in Node, k in nat", "used(x, k)", Complement),
+        ],
+        order: Some(set("x in Node, y in Node", "x left of y")),
+    };
+    let ownerless = Claim::Settles {
+        ranks: vec![rank("", "true", Members)],
+        order: Some(set("x in Node, y in Node", "x left of y")),
+    };
+
+    for (model, claim, reason) in [
+        ("along-numbers", moving, "two components"),
+        ("growing-queue", growing, "may grow forever"),
+        ("growing-queue", ownerless, "does not belong"),
+    ] {
+        let subject = Subject::new(&corpus::read_case(&format!("rewriting/tokens/{model}.rws")).text, "goal");
+        let rankings = vec![Ranking { argument: all_stop(vec![claim], 1), proofs: Vec::new() }];
+        let rejection = subject.check(&RankingCertificate { rankings }).unwrap_err().to_string();
+        assert!(rejection.contains(reason), "{rejection}");
+    }
+}
+
+#[test]
+fn a_size_falls_only_if_no_member_is_added_and_rises_with_two() {
+    let size = || Claim::monotone(set("x in Node", "holds(x)"), Size);
+    assert!(terminates("constant-size", ["y.token := true;", ""], vec![size()]));
+    assert!(!terminates("constant-size", UNCHANGED, vec![size()]));
+    assert!(!terminates("split-merge", UNCHANGED, vec![size(), Claim::monotone(set("", "single"), Members)]));
+}
+
 /// The search proposes none of these arguments. The obligations of each hold within every bound, or would if a wait
 /// ended wherever a step is cut.
 #[test]
 fn an_argument_that_relies_on_a_bound_proves_nothing() {
-    let set = |names: &str, condition: &str| Set {
-        names: names.split(", ").map(str::to_owned).collect(),
-        condition: condition.to_owned(),
-    };
-    let lemma = |claim| Lemma { claim, premises: Vec::new() };
-    let ranked = |set, grows| {
-        let stops =
-            Lemma { claim: Claim::Stops(0), premises: vec![Premise { step: 0, lemma: 0, is_after: true }] };
-        Argument { lemmas: vec![lemma(Claim::Constant { set, grows }), stops], helpful: Vec::new() }
-    };
+    let ranked = |set, measure| all_stop(vec![Claim::monotone(set, measure)], 1);
     let per_value = Claim::Disabled { action: 1, set: set("j in nat", "j == n"), by: Assumed::Strong };
 
     for (model, name, argument) in [
         ("always-cut", "finishes", Argument { lemmas: Vec::new(), helpful: Vec::new() }),
-        ("growing-set", "ends", ranked(set("k in nat", "below(k)"), true)),
-        ("fresh-ids", "ends", ranked(set("i in Id", "i in used"), true)),
-        ("infinite-set", "ends", ranked(set("k in nat", "beyond(k)"), false)),
-        ("infinite-pairs", "ends", ranked(set("i in nat, j in nat", "diagonal(i, j)"), false)),
+        ("growing-set", "ends", ranked(set("k in nat", "below(k)"), Complement)),
+        ("fresh-ids", "ends", ranked(set("i in Id", "i in used"), Complement)),
+        ("infinite-set", "ends", ranked(set("k in nat", "beyond(k)"), Members)),
+        ("infinite-pairs", "ends", ranked(set("i in nat, j in nat", "diagonal(i, j)"), Members)),
         ("per-value", "served", Argument { lemmas: vec![lemma(per_value)], helpful: vec![0] }),
     ] {
         let subject = Subject::new(&corpus::read_case(&format!("rewriting/queues/{model}.rws")).text, name);
@@ -269,7 +362,7 @@ fn an_argument_that_relies_on_a_bound_proves_nothing() {
 
     let countdown =
         Subject::new("var x: nat = any; action go() when x > 0 { x -= 1; } live it = terminates;", "it");
-    assert!(countdown.prove(Some(&ranked(set("k in nat", "k < x"), false)), 2_000).is_some());
+    assert!(countdown.prove(Some(&ranked(set("k in nat", "k < x"), Members)), 2_000).is_some());
 }
 
 #[test]

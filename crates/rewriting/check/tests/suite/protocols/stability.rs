@@ -126,6 +126,22 @@ fn invariants_that_imply_each_other_are_all_derived() {
     }
 }
 
+#[test]
+#[ignore = "it repeats five proofs of a second for each edit"]
+fn slow_proofs_along_links_survive_a_harmless_edit() {
+    let mut lost = Vec::new();
+    for (name, property) in [
+        ("chang-roberts-live", "elected"),
+        ("k-state", "turn"),
+        ("four-state", "stabilizes"),
+        ("tree-wave", "returns"),
+        ("collect", "drains"),
+    ] {
+        lost.extend(lost_verdicts(&format!("examples/variables/{name}.rws"), &[property]));
+    }
+    assert_eq!(lost, [""; 0]);
+}
+
 /// The first samples of these models miss many states, so the proofs need cautious guesses and walks from outliers.
 #[test]
 #[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]

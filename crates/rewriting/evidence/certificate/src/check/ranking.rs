@@ -1,6 +1,8 @@
 //! Checks a liveness proof by rankings. It derives the obligations of each lemma, which are safety properties of the
 //! monitor, and checks their proofs by clauses. `docs/internals/rankings.md` has the soundness argument.
 
+mod ranks;
+
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
@@ -15,16 +17,14 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_syntax::parser::parse_safety;
-use paramcheck_rewriting_translation::monitor::{
-    Condition, Inexpressible, Monitor, Rewriter, StepKind, Time,
-};
+use paramcheck_rewriting_translation::monitor::{Condition, Inexpressible, Monitor, Rewriter, Time};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::source::Span;
 
 use super::clauses::Invariant;
 use super::{Rejection, compare};
 use crate::data::clauses::ClauseCertificate;
-use crate::data::ranking::{Argument, Assumed, Claim, Premise, Ranking, RankingCertificate, Set};
+use crate::data::ranking::{Argument, Assumed, Claim, Lemma, Ranking, RankingCertificate, Set};
 
 fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
     Err(Rejection::Ranking(problem.into()))
@@ -162,11 +162,15 @@ impl Obligations {
 
             for step in known.remaining_steps() {
                 budget.check()?;
-                let error = known.counterexample(&claim, step, &lemma.premises)?;
-                if !is(&error, false) {
+                for error in known.counterexamples(&claim, step, lemma)? {
                     let name = format!("lemma {position} for {}", monitor.step_name(step));
                     obligations.push(Obligation { lemma: Some(position), name, error });
                 }
+            }
+            if let Claim::Settles { order: Some(order), .. } = &claim {
+                let name = format!("the order of lemma {position} is strict");
+                let error = Wait::new(monitor).is_not_strict(order)?;
+                obligations.push(Obligation { lemma: Some(position), name, error });
             }
             known.claims.push(claim);
         }
@@ -252,10 +256,8 @@ impl Known<'_> {
 
     fn check_side_conditions(&self, claim: &Claim<Condition>, granted: &Fairness) -> Result<(), Rejection> {
         let monitor = self.monitor;
-        if let Claim::Constant { set, grows: true } = claim
-            && !may_grow(monitor, set)
-        {
-            return reject("a set of unbounded values may grow forever");
+        if let Claim::Settles { ranks, order } = claim {
+            return ranks::check_types(monitor, ranks, order.as_ref());
         }
 
         let Claim::Disabled { action, set, by } = claim else { return Ok(()) };
@@ -284,13 +286,14 @@ impl Known<'_> {
         Ok(Condition { names, body })
     }
 
-    /// Returns the condition that a step of one kind, in the middle of a wait, satisfies its premises and refutes `claim`.
-    fn counterexample(
+    /// Returns conditions of which one holds if a step of one kind, in the middle of a wait, satisfies the premises of
+    /// `lemma` and refutes its `claim`.
+    fn counterexamples(
         &self,
         claim: &Claim<Condition>,
         step: usize,
-        premises: &[Premise],
-    ) -> Result<Expr, Rejection> {
+        lemma: &Lemma,
+    ) -> Result<Vec<Expr>, Rejection> {
         let monitor = self.monitor;
         let kind = &monitor.steps[step];
         let mut wait = Wait::new(monitor);
@@ -299,27 +302,34 @@ impl Known<'_> {
         let after = Time::After(kind, arguments);
 
         // The step does what the claim excludes.
-        let refutes = match claim {
-            Claim::Stops(stopped) => truth(*stopped == step),
-            Claim::Constant { set, grows } => wait.changes(set, *grows, kind, arguments),
+        let violations = match claim {
+            Claim::Stops(stopped) => vec![truth(*stopped == step)],
+            Claim::Settles { ranks, order } => wait.unsettles(ranks, order.as_ref(), after),
             Claim::Disabled { action, set, by } => {
                 let is_member = kind.action.is_some_and(|id| monitor.actions[*action].members.contains(&id));
                 let fires = if is_member { wait.contains(set, arguments) } else { truth(false) };
                 let lasting = if *by == Assumed::Strong { set } else { &self.enabled(*action, set)? };
-                any([fires, wait.changes(lasting, true, kind, arguments)])
+                vec![any([fires, wait.changes(lasting, &[], true, after)])]
             }
         };
 
         // It fires while the subjects wait, and does not end their wait.
-        let mut conjuncts = vec![wait.rewriter.apply(&kind.fires, arguments)?, refutes, wait.is_on()?];
-        if kind.affects(&monitor.goes_on) {
-            conjuncts.push(wait.rewriter.may_be(true, &monitor.goes_on, &values(&wait.subjects), after));
+        let fires = wait.rewriter.apply(&kind.fires, arguments)?;
+        let mut conjuncts = Vec::new();
+        if !lemma.unconditional.contains(&step) {
+            conjuncts.push(wait.is_on()?);
+            if kind.affects(&monitor.goes_on) {
+                conjuncts.push(wait.rewriter.may_be(true, &monitor.goes_on, &values(&wait.subjects), after));
+            }
         }
 
-        // It respects the earlier lemmas. A set that has become constant does not change in its own direction either.
-        for premise in premises.iter().filter(|premise| premise.step == step) {
+        // It respects the earlier lemmas. A rank that has settled does not fall either.
+        for premise in lemma.premises.iter().filter(|premise| premise.step == step) {
             conjuncts.push(match self.claims.get(premise.lemma) {
-                Some(Claim::Constant { set, grows }) => wait.keeps(set, !grows, after),
+                Some(Claim::Settles { ranks, order }) => {
+                    let owner = wait.owner(order.as_ref());
+                    forall(&owner, wait.lowers_none(ranks, &owner, after))
+                }
                 Some(Claim::Disabled { action, set, .. }) => {
                     let time = if premise.is_after { after } else { Time::Now };
                     wait.is_empty(&self.enabled(*action, set)?, time)
@@ -333,7 +343,15 @@ impl Known<'_> {
                 }
             });
         }
-        Ok(exists(&wait.subjects, exists(&parameters, all(conjuncts))))
+
+        let mut errors = Vec::new();
+        for violation in violations {
+            let error = all([fires.clone(), violation, all(conjuncts.clone())]);
+            if !is(&error, false) {
+                errors.push(exists(&wait.subjects, exists(&parameters, error)));
+            }
+        }
+        Ok(errors)
     }
 
     /// Returns the condition that some subjects wait, and no helpful action is enabled. Those that do not depend on the
@@ -410,22 +428,6 @@ impl<'a> Wait<'a> {
             .zip(components)
             .map(|(name, component)| equal(name, component.clone())));
         exists(&tuple, all([is_chosen, self.has(true, set, &tuple, Time::Now)]))
-    }
-
-    /// The membership of some tuple has the value `from` before a step, but not after it.
-    fn changes(&mut self, set: &Condition, from: bool, kind: &StepKind, arguments: &[Expr]) -> Expr {
-        if !kind.affects(set) {
-            return truth(false);
-        }
-        let tuple = self.tuple(set);
-        let before = self.has(from, set, &tuple, Time::Now);
-        exists(&tuple, all([before, self.has(!from, set, &tuple, Time::After(kind, arguments))]))
-    }
-
-    /// Each membership that has this value keeps it.
-    fn keeps(&mut self, set: &Condition, value: bool, after: Time<'_>) -> Expr {
-        let tuple = self.tuple(set);
-        forall(&tuple, any([self.has(!value, set, &tuple, Time::Now), self.has(value, set, &tuple, after)]))
     }
 
     /// The set has no members.

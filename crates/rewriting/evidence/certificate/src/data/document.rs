@@ -11,7 +11,7 @@ use super::ranking::RankingCertificate;
 pub const FORMAT: &str = "paramcheck-certificate";
 
 /// The value of [`Document::version`].
-pub const VERSION: u32 = 6;
+pub const VERSION: u32 = 7;
 
 /// A certificate file. It names its property, which only the model or the user can define.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -44,6 +44,9 @@ pub struct Lemma {
     pub claim: Claim,
     /// The assumptions.
     pub premises: Vec<Premise>,
+    /// The kinds of steps whose obligations do not assume that the subjects wait.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unconditional: Vec<usize>,
 }
 
 /// A statement that holds from some point on. `S` is the form of its sets.
@@ -52,12 +55,14 @@ pub struct Lemma {
 pub enum Claim<S = Set> {
     /// No step of this kind fires.
     Stops(usize),
-    /// The set is constant, because it changes in only one direction.
-    Constant {
-        /// The set.
-        set: S,
-        /// Whether no step removes a member. Otherwise, none adds one.
-        grows: bool,
+    /// The ranks are constant, because a step that raises one lowers an earlier one. This combines the lexicographic and
+    /// domain-lexicographic rankings of Lotan and Shoham (*Implicit rankings for verifying liveness properties in
+    /// first-order logic*, TACAS 2025).
+    Settles {
+        /// The ranks. With an order, each has a value for each *owner*: the first component of the tuples of its set.
+        ranks: Vec<Rank<S>>,
+        /// A strict order on the owners. All ranks of an owner are earlier than those of the owners that it precedes.
+        order: Option<S>,
     },
     /// A fair action is disabled for the components in a set.
     Disabled {
@@ -68,6 +73,29 @@ pub enum Claim<S = Set> {
         /// The fairness by which the action would fire otherwise.
         by: Assumed,
     },
+}
+
+/// A quantity that cannot fall forever. A natural number `a` is given as the set of all `k` with `k < a`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Rank<S = Set> {
+    /// The set.
+    pub set: S,
+    /// The quantity.
+    pub measure: Measure,
+}
+
+/// The way in which a set serves as a [`Rank`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Measure {
+    /// A step raises the rank if it adds a member, and lowers it if it removes one. It may do both.
+    Members,
+    /// The reverse. The tuples must not contain unbounded values.
+    Complement,
+    /// A step raises the rank if it adds two members, or adds one and removes none. It lowers the rank if it removes one
+    /// and adds none.
+    Size,
 }
 
 /// The fairness that a [`Claim::Disabled`] relies on.
@@ -82,7 +110,7 @@ pub enum Assumed {
     Strong,
 }
 
-/// A set of tuples of components, in the model's language. If it shrinks, the tuples may also contain unbounded values.
+/// A set of tuples of components, in the model's language. If it is finite, they may also contain unbounded values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Set {
@@ -105,14 +133,25 @@ pub struct Premise {
 }
 
 impl<S> Claim<S> {
-    /// Converts the set.
+    /// Returns the claim that one rank settles, because no step raises it.
+    pub fn monotone(set: S, measure: Measure) -> Self {
+        Claim::Settles { ranks: vec![Rank { set, measure }], order: None }
+    }
+
+    /// Converts the sets.
     ///
     /// # Errors
     /// The error of `convert`.
-    pub fn try_map<T, E>(&self, convert: impl FnOnce(&S) -> Result<T, E>) -> Result<Claim<T>, E> {
+    pub fn try_map<T, E>(&self, mut convert: impl FnMut(&S) -> Result<T, E>) -> Result<Claim<T>, E> {
         Ok(match self {
             Claim::Stops(step) => Claim::Stops(*step),
-            Claim::Constant { set, grows } => Claim::Constant { set: convert(set)?, grows: *grows },
+            Claim::Settles { ranks, order } => {
+                let mut converted = Vec::new();
+                for Rank { set, measure } in ranks {
+                    converted.push(Rank { set: convert(set)?, measure: *measure });
+                }
+                Claim::Settles { ranks: converted, order: order.as_ref().map(convert).transpose()? }
+            }
             Claim::Disabled { action, set, by } => {
                 Claim::Disabled { action: *action, set: convert(set)?, by: *by }
             }

@@ -219,7 +219,7 @@ fn a_ranking_is_accepted_under_the_fairness_that_it_needs() {
         fair weak go; live served = forall p in P: true ~> p.done;";
     // Both obligations are valid without any invariant.
     let proof = r#"{"error": "", "witnesses": [], "clauses": [], "start": []}"#;
-    let certificate = r#"{"format": "paramcheck-certificate", "version": 6, "property": "served",
+    let certificate = r#"{"format": "paramcheck-certificate", "version": 7, "property": "served",
         "fault": {"kind": "types"}, "proof": {"kind": "ranking",
         "rankings": [{"proofs": [PROOF, PROOF], "argument": {"helpful": [0], "lemmas": [{"premises": [], "claim":
         {"disabled": {"action": 0, "by": "weak", "set": {"names": ["x in P", "y in P"], "condition": "y == x"}}}}]}}]}}"#;

@@ -1,16 +1,17 @@
 //! Forged arguments by rankings about models with unbounded types. Most are valid in every instance with bounds.
 
-use paramcheck_rewriting_certificate::data::ranking::{Assumed, Claim};
+use paramcheck_rewriting_certificate::data::ranking::Measure::{Complement, Members};
+use paramcheck_rewriting_certificate::data::ranking::{Assumed, Claim, Measure};
 use paramcheck_rewriting_translation::monitor::Monitor;
 
 use crate::assert_rejected;
-use crate::rankings::{argue, goal, lemma, model, set, stops_by_first};
+use crate::rankings::{argue, disabled, goal, lemma, model, set, stops_by_first};
 
 const TICK: &str = "var n: nat = 0; action tick() { n += 1; }";
 
 /// Checks the argument that the only action stops, because it changes a monotone set.
-fn terminates(items: &str, names: &[&str], condition: &str, grows: bool) -> Result<(), String> {
-    let constant = lemma(Claim::Constant { set: set(names, condition), grows });
+fn terminates(items: &str, names: &[&str], condition: &str, measure: Measure) -> Result<(), String> {
+    let constant = lemma(Claim::monotone(set(names, condition), measure));
     argue(&format!("{items} live it = terminates;"), &[constant, stops_by_first(false)])
 }
 
@@ -24,27 +25,30 @@ fn choosing_a_large_number_ends_no_wait() {
     ] {
         let items = format!("var n, next[nat]: nat = 0; action jump(t: nat) {action}");
         assert_rejected(argue(&items, &[]), "a helpful action");
-
-        // A proof may need an invariant to exploit `tight`.
-        let passive = model(&items).passive;
-        assert!(passive.cut.is_some() && passive.tight.is_none(), "{action}");
     }
+}
 
-    for action in ["when t <= n { n := t + 1; }", "when t > 0 { n += 1; }"] {
-        assert!(model(&format!("var n: nat = 0; action go(t: nat) {action}")).passive.tight.is_some());
-    }
+#[test]
+fn an_action_is_enabled_by_its_written_guard_unless_it_has_a_fault() {
+    let attempt = |guard, test| {
+        let action = format!("action go() when {guard} {{ assert {test}; n += 1; done := true; }}");
+        argue(&format!("var n: nat = 0; {action} fair weak go;"), &[disabled(0, "true", Assumed::Weak)])
+    };
+    attempt("!done", "!done").unwrap();
+    assert_rejected(attempt("x", "!done"), "a helpful action");
+    assert_rejected(attempt("!done", "x"), "a helpful action");
 }
 
 #[test]
 fn a_set_of_values_must_shrink() {
     let used = "type Id; var used: set of Id = {};";
     let removes = format!("{used} action go(i: Id) when i in used {{ used -= i; }}");
-    terminates(&removes, &["i in Id"], "i in used", false).unwrap();
+    terminates(&removes, &["i in Id"], "i in used", Members).unwrap();
 
     let adds = format!("{used} action go(i: Id) when !(i in used) {{ used += i; }}");
-    assert_rejected(terminates(&adds, &["i in Id"], "i in used", true), "may grow forever");
-    assert_rejected(terminates(TICK, &["k in nat"], "k < n", true), "may grow forever");
-    assert_rejected(terminates(TICK, &["p in P", "k in nat"], "k < n", true), "may grow forever");
+    assert_rejected(terminates(&adds, &["i in Id"], "i in used", Complement), "may grow forever");
+    assert_rejected(terminates(TICK, &["k in nat"], "k < n", Complement), "may grow forever");
+    assert_rejected(terminates(TICK, &["p in P", "k in nat"], "k < n", Complement), "may grow forever");
 }
 
 #[test]
@@ -58,7 +62,7 @@ fn a_set_of_values_must_be_finite() {
         (TICK, &["i in nat", "j in nat"], "i == j & n <= i"),
         (TICK, &[], "exists k in nat: n < k"),
     ] {
-        assert_rejected(terminates(items, names, condition, false), "infinitely many values");
+        assert_rejected(terminates(items, names, condition, Members), "infinitely many values");
     }
 }
 
@@ -69,7 +73,7 @@ fn a_set_cannot_smuggle_in_a_quantifier_or_the_bound() {
         (&[], "#nat > 2"),
         (&[], "n.up == none"),
     ] {
-        assert_rejected(terminates(TICK, names, condition, false), "not a condition");
+        assert_rejected(terminates(TICK, names, condition, Members), "not a condition");
     }
 }
 

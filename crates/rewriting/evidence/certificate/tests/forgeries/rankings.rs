@@ -3,7 +3,7 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::ranking::{Obligations, check};
 use paramcheck_rewriting_certificate::data::ranking::{
-    Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
+    Argument, Assumed, Claim, Lemma, Measure, Premise, Ranking, RankingCertificate, Set,
 };
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::Protocol;
@@ -63,7 +63,7 @@ pub(crate) fn set(names: &[&str], condition: &str) -> Set {
 }
 
 pub(crate) fn lemma(claim: Claim) -> Lemma {
-    Lemma { claim, premises: Vec::new() }
+    Lemma { claim, premises: Vec::new(), unconditional: Vec::new() }
 }
 
 pub(crate) fn disabled(action: usize, condition: &str, by: Assumed) -> Lemma {
@@ -72,19 +72,19 @@ pub(crate) fn disabled(action: usize, condition: &str, by: Assumed) -> Lemma {
 
 /// Returns the lemma that the action 0 stops, because of the lemma 0.
 pub(crate) fn stops_by_first(is_after: bool) -> Lemma {
-    Lemma { claim: Claim::Stops(0), premises: vec![Premise { step: 0, lemma: 0, is_after }] }
+    Lemma { premises: vec![Premise { step: 0, lemma: 0, is_after }], ..lemma(Claim::Stops(0)) }
 }
 
 #[test]
 fn a_step_stops_only_if_it_changes_a_constant_set() {
-    let constant = |grows| lemma(Claim::Constant { set: set(&[], "x"), grows });
+    let constant = |measure| lemma(Claim::monotone(set(&[], "x"), measure));
     let attempt = |action: &str, lemmas: &[Lemma]| argue(&format!("{action} live it = terminates;"), lemmas);
     let once = "action go() when !x { x := true; }";
-    let proof = [constant(true), stops_by_first(false)];
+    let proof = [constant(Measure::Complement), stops_by_first(false)];
     attempt(once, &proof).unwrap();
 
     assert_rejected(attempt(BLINK, &proof), "lemma 0");
-    assert_rejected(attempt(once, &[constant(false), stops_by_first(false)]), "lemma 0");
+    assert_rejected(attempt(once, &[constant(Measure::Members), stops_by_first(false)]), "lemma 0");
     assert_rejected(attempt("action go() { x := true; }", &proof), "lemma 1");
     assert_rejected(attempt(BLINK, &[lemma(Claim::Stops(0))]), "lemma 0");
     assert_rejected(attempt(BLINK, &[stops_by_first(false)]), "cannot be a premise");
@@ -167,6 +167,8 @@ const MONITORED: &[&str] = &[
     "S() <- new p . <flip(p)> (P(p)); live it = true ~> exists p in P: p.a;",
     "action go() { for p in P { p.state := on; } } live it = true ~> #on >= 2;",
     "var n: nat = 0; action go() when x { n += 1; } live it = x ~> y;",
+    "var n: nat = any; action go() when x { n -= 1; }",
+    "var n: nat = any; action go() { assert x; n += 1; }",
     "var n: nat = any; action go(k: nat, p: P) when k <= n { p.a := true; } fair weak go;",
 ];
 

@@ -11,7 +11,7 @@ use paramcheck_rewriting_rules::bounds::ValueKind;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::system::System;
 
-use super::{Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
+use super::{ActionId, Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
 pub(crate) const NAT: &str = "nat";
@@ -39,12 +39,10 @@ pub struct Passive {
     /// A sufficient condition for the model to have a step that the instance lacks, because it stores or chooses a value
     /// beyond the bound. It has no fault, and every `deadlock` excludes it. `None` means false.
     pub cut: Option<Expr>,
-    /// The part of `cut` that does not depend on choosing a large value: a step would exceed the bound by adding to a
-    /// stored number. In each state of the model, it is false for all large bounds. It has no fault. `None` means false.
-    ///
-    /// It is only for the monitors of liveness properties, whose waits it ends.
-    pub tight: Option<Expr>,
-    /// A sufficient condition for a step that stores a computed number to be enabled or cut. Unlike those two, it does
+    /// For each encoded action, its guard as written, and a block with the same faults that no bound cuts. Fairness is
+    /// about these.
+    pub uncut: BTreeMap<ActionId, Body>,
+    /// A sufficient condition for a step that stores a computed number to be enabled or cut. Unlike `cut`, it does
     /// not depend on that number. It has no fault. `None` means false.
     pub enabled: Option<Expr>,
     /// A necessary condition for the model to have a step that the instance lacks. It has no fault. `None` means false.

@@ -64,6 +64,12 @@ impl Written {
         let is_invariant = |root: &usize| search.properties[self.property(*root)].is_invariant();
         let invariants = self.claims.roots().filter(is_invariant).collect_vec();
 
+        // Generated obligations should follow from the invariants, so each pass tries them in earnest.
+        let has_obligations = search.properties.iter().any(|property| property.is_obligation);
+        if has_obligations {
+            self.wasted = 0;
+        }
+
         // An abandoned lemma is probably true, so the others may still assume it. That finds the real obstacles.
         loop {
             // The backward search is no substitute for an induction along links, so its lemmas are needed too.
@@ -71,18 +77,19 @@ impl Written {
             let needed = self.next_task(self.claims.roots().filter(is_needed));
             let Some(task) = needed.or_else(|| self.next_task(self.claims.roots())) else { break };
             let max_wasted = if depth == Depth::Broad { MAX_WASTED_IF_BROAD } else { MAX_WASTED };
-            let persistence = if self.wasted >= max_wasted || (needed.is_none() && !is_last) {
-                Persistence::Brief
-            } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
-                Persistence::Long
-            } else {
-                Persistence::Moderate
-            };
+            let persistence =
+                if self.wasted >= max_wasted || (needed.is_none() && !is_last && !has_obligations) {
+                    Persistence::Brief
+                } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
+                    Persistence::Long
+                } else {
+                    Persistence::Moderate
+                };
             self.work_on(search, task, persistence)?;
 
             let has_failed =
                 !self.abandoned.is_empty() || invariants.iter().any(|root| self.claims.all[*root].is_dropped);
-            if has_failed && !is_last {
+            if has_failed && !is_last && !has_obligations {
                 return Ok(());
             }
         }

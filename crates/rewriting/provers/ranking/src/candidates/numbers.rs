@@ -1,8 +1,9 @@
 //! Proposes sets of natural numbers, and tests of them. A number that makes progress either falls, or rises to a limit.
 
+use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_certificate::data::ranking::Set;
-use paramcheck_rewriting_protocol::model::build::{compare, constant};
+use paramcheck_rewriting_protocol::model::build::{compare, constant, value};
 use paramcheck_rewriting_protocol::model::{Local, Type};
 
 use super::{Candidates, Template, add_name};
@@ -70,6 +71,26 @@ impl Candidates<'_> {
         sets
     }
 
+    /// Returns the members of each stored set of numbers up to each fixed limit.
+    pub(super) fn prefixes(&self) -> Vec<Set> {
+        let protocol = &self.monitor.protocol;
+        let mut sets = Vec::new();
+        for test in &self.values {
+            let Some(last) = test.names.last().filter(|last| protocol.natural(&last.ty).is_some()) else {
+                continue;
+            };
+            let number = Template { names: Vec::new(), body: value(last) };
+            for (tuple, is_member) in self.owned(test) {
+                let member = name(protocol, self.monitor.waiters().len() + tuple.len() - 1);
+                for high in self.limits(&number, &tuple, Limit::Fixed) {
+                    sets.push(self.set(&tuple, format!("{is_member} & {member} <= {high}")));
+                }
+            }
+        }
+        sets.truncate(MAX_SETS);
+        sets
+    }
+
     /// Returns the test `a <= b` for each number `a` and each fixed limit `b`. Their owners are waiters, or are in `tuple`.
     pub(super) fn limit_tests(&self, tuple: &[Local]) -> Vec<String> {
         let mut tests = Vec::new();
@@ -88,7 +109,8 @@ impl Candidates<'_> {
     /// Writes the limits that have the type of `number`. Their owners are waiters, or are in `tuple`.
     fn limits(&self, number: &Template, tuple: &[Local], kind: Limit) -> Vec<String> {
         let mut texts = Vec::new();
-        for limit in self.numbers.iter().filter(|limit| limit.body.ty == number.body.ty) {
+        let limits = self.numbers.iter().filter(|limit| limit.body.ty == number.body.ty);
+        for limit in limits.sorted_by_key(|limit| self.is_assigned(limit)) {
             let of_waiters = if limit.names.is_empty() { Vec::new() } else { self.placings(limit, &[]) };
             for text in self.placings(limit, tuple) {
                 let is_fixed = !self.is_assigned(limit) || of_waiters.contains(&text);

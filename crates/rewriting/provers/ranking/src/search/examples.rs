@@ -1,8 +1,9 @@
 //! Selects the states and steps that show why there is no proof. The reference semantics has evaluated all of them.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_certificate::data::ranking::{Argument, Claim, Set};
+use paramcheck_rewriting_certificate::data::ranking::{Argument, Claim, Measure, Rank, Set};
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Step;
@@ -127,9 +128,23 @@ impl Search<'_> {
         }
 
         self.judge_hints(&mut examples)?;
-        for &kind in &kinds {
+
+        // The environment is meant to act forever, so its steps come last.
+        let monitor = self.waits.monitor;
+        let unfair = monitor
+            .actions
+            .iter()
+            .filter(|action| monitor.strength(action, self.granted) == Strength::Unfair);
+        let unfair = unfair.flat_map(|action| &action.members).map(|id| id.index()).collect_vec();
+        for &kind in kinds.iter().sorted_by_key(|kind| unfair.contains(kind)) {
             examples.states.extend(self.late_step(Role::Repeats(kind), |step| step.kind == kind)?);
         }
+
+        // A step that changes nothing says the least.
+        let is_idle = |example: &Example| {
+            example.step.as_ref().is_some_and(|step| step.target.as_ref() == Ok(&example.state))
+        };
+        examples.states.sort_by_key(is_idle);
         Ok(Gap::Cycle(kinds, examples))
     }
 
@@ -160,8 +175,16 @@ impl Search<'_> {
         for set in self.candidates.hinted_ranks() {
             let Some(sampled) = self.sampled(&set)? else { continue };
             let Sampled { table, .. } = &*sampled;
-            let adds =
-                self.late_step(Role::Adds(set.clone()), |step| self.waits.changes(table, false, step))?;
+
+            // The order that excuses the most steps is probably the intended one.
+            let ranks = [Rank { set: sampled.clone(), measure: Measure::Members }];
+            let mut orders = self.orders()?;
+            orders.retain(|order| order.table.types().first() == table.types().first());
+            let failures =
+                |order| self.moves.iter().filter(|step| self.unsettles(&ranks, order, step)).count();
+            let order = orders.iter().map(|order| &**order).min_by_key(|order| failures(Some(*order)));
+
+            let adds = self.late_step(Role::Adds(set.clone()), |step| self.unsettles(&ranks, order, step))?;
             let removes =
                 self.late_step(Role::Removes(set.clone()), |step| self.waits.changes(table, true, step))?;
             match (adds, removes) {
@@ -209,10 +232,9 @@ impl Search<'_> {
     fn violation(&self, argument: &Argument, position: usize) -> Result<Option<Example>, Stop> {
         let lemma = &argument.lemmas[position];
         self.late_step(Role::Violates(lemma.claim.clone()), |step| {
-            let mut premises = lemma.premises.iter().filter(|premise| premise.step == step.kind);
             self.stop_of(step.kind).is_none_or(|stop| stop >= position)
                 && self.refutes(step, &self.lemmas[position])
-                && !premises.any(|premise| self.excludes(&self.lemmas[premise.lemma], premise.is_after, step))
+                && self.respects(&lemma.premises, step)
         })
     }
 }

@@ -9,11 +9,11 @@ use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
 use paramcheck_rewriting_ranking::examples::{Example, Examples, Role, confirm};
-use paramcheck_rewriting_ranking::{Gap, Samples};
+use paramcheck_rewriting_ranking::{Gap, Samples, invariants};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
-use super::{RankingProver, lemmas};
+use super::lemmas;
 use crate::protocol::clauses::{Claim, ClauseProver};
 
 /// Returns the evidence for a gap in a proof under the `granted` fairness. It has no state if none is found within
@@ -36,7 +36,10 @@ fn counterexample(
     lemma: Option<usize>,
     budget: &Budget,
 ) -> Option<Example> {
-    let obligations = Obligations::new(monitor, granted, argument, budget).ok()?;
+    // The state must be one of a wait.
+    let mut in_waits = argument.clone();
+    in_waits.lemmas.iter_mut().for_each(|lemma| lemma.unconditional.clear());
+    let obligations = Obligations::new(monitor, granted, &in_waits, budget).ok()?;
     let (mut translation, _) = obligations.translate(budget).ok()?;
 
     // The state need not be a deadlock, so the guards of the probes are written out.
@@ -52,9 +55,11 @@ fn counterexample(
     let source = SafetyGoal::Condition(&error);
     let property =
         Property { source, goal: translation.goal(source).ok()?, is_wanted: true, is_obligation: true };
-    let generated = RankingProver::new(monitor).without_premise();
+    let mut reachable = Samples::new(&monitor.protocol, monitor.signature());
+    reachable.complete(budget).ok()?;
+    let generated = invariants::conjecture(monitor, &reachable, argument, budget).ok()?;
     let mut claims = vec![Claim { property, name: "the open obligation" }];
-    claims.extend(lemmas(&monitor.protocol, generated.as_ref(), &mut translation));
+    claims.extend(lemmas(&monitor.protocol, &generated, &mut translation));
 
     let skeleton = Skeleton::new(&translation.theory);
     let searched =

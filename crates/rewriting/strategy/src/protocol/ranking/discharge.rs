@@ -4,10 +4,10 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
-use paramcheck_rewriting_clauses::{Depth, Options, Property};
+use paramcheck_rewriting_clauses::{Depth, Options, Outcome, Property, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
-use paramcheck_rewriting_protocol::model::build::all;
+use paramcheck_rewriting_protocol::model::build::{all, not};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_ranking::tuning::restarts::{LONG_WORK, RESTART_WORK};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
@@ -23,9 +23,9 @@ struct Sources {
     obligations: Obligations,
     /// The error of each obligation, restricted to deadlocks.
     deadlocks: Vec<Expr>,
-    /// The protocol whose invariants serve as lemmas, and a further lemma.
+    /// The protocol whose invariants serve as lemmas, and further lemmas.
     protocol: Protocol,
-    generated: Option<Expr>,
+    generated: Vec<Expr>,
 }
 
 /// The input of the clause engine. The first claims are the obligations.
@@ -72,18 +72,18 @@ impl Sources {
             let property = Property { source, goal, is_wanted: true, is_obligation: true };
             claims.push(Claim { property, name: &obligation.name });
         }
-        claims.extend(lemmas(&self.protocol, self.generated.as_ref(), &mut translation));
+        claims.extend(lemmas(&self.protocol, &self.generated, &mut translation));
 
         Ok(Input { skeleton: Skeleton::new(&translation.theory), translation, claims })
     }
 }
 
 impl Discharge {
-    /// Translates `obligations`. The invariants of `protocol`, and a `generated` one, serve as lemmas.
+    /// Translates `obligations`. The invariants of `protocol`, and the `generated` ones, serve as lemmas.
     pub(super) fn new(
         obligations: Obligations,
         protocol: &Protocol,
-        generated: Option<Expr>,
+        generated: Vec<Expr>,
         depth: Depth,
         budget: &Budget,
     ) -> Result<Self, NoTheory> {
@@ -104,6 +104,36 @@ impl Discharge {
 
     pub(super) fn obligations(&self) -> &Obligations {
         &self.running.borrow_owner().borrow_owner().obligations
+    }
+
+    /// Writes the queries of the proof of each obligation in SMT-LIB. An open one is a single query.
+    pub(super) fn script(&self, searched: &Searched, budget: &Budget) -> Result<String, NoTheory> {
+        let claims = &self.running.borrow_owner().borrow_dependent().claims;
+        let results = claims.iter().zip_eq(&searched.outcomes.outcomes).collect_vec();
+        let (obligations, lemmas) = results.split_at(self.obligations().all.len());
+
+        // A translation may weaken a condition, so an invariant is not the negation of its translated error.
+        let (mut translation, goals) = self.obligations().translate(budget)?;
+        let mut assumed = Vec::new();
+        for (claim, _) in lemmas.iter().filter(|(_, outcome)| !matches!(outcome, Outcome::Violated { .. })) {
+            let SafetyGoal::Condition(error) = claim.property.source else {
+                unreachable!("a lemma is an invariant")
+            };
+            let invariant = translation.goal(SafetyGoal::Condition(&not(error.clone())));
+            assumed.extend(invariant.map(|states| states.condition));
+        }
+
+        let mut script = String::new();
+        for ((Claim { property, name }, outcome), goal) in obligations.iter().zip_eq(&goals) {
+            let (status, queries) = match outcome {
+                Outcome::Proved(proof) => {
+                    ("Proved", smt::obligations(&searched.outcomes.theory, &property.goal, proof))
+                }
+                _ => ("Open", smt::consequence(&translation.theory, goal, &assumed)),
+            };
+            script += &format!("\n; {status} obligation: {name}\n{queries}(reset)\n");
+        }
+        Ok(script)
     }
 
     /// Goes on until the search or the budget is exhausted. A long search alternates with the `restarts`,

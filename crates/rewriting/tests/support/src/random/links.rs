@@ -38,7 +38,7 @@ const DATA: [(&str, &[&str]); 10] = [
     ("set of N", SETS),
 ];
 
-fn pick<T: Copy>(random: &mut Random, all: &[T]) -> T {
+pub(super) fn pick<T: Copy>(random: &mut Random, all: &[T]) -> T {
     *random.choose(all).unwrap()
 }
 

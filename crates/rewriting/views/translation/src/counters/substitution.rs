@@ -9,8 +9,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_protocol::lower::compare_count;
 use paramcheck_rewriting_protocol::model::build::{choice, constant, equal};
 use paramcheck_rewriting_protocol::model::{
-    Action, Arithmetic, Domain, Expr, ExprKind, Local, LocalId, Protocol, Response, Statement, Type,
-    VariableId,
+    Arithmetic, Body, Domain, Expr, ExprKind, Local, LocalId, Protocol, Response, Statement, Type, VariableId,
 };
 use paramcheck_text::source::Span;
 
@@ -43,9 +42,9 @@ impl Definitions {
     }
 
     /// Rewrites the guard and the block of an action.
-    pub(super) fn action(&self, protocol: &Protocol, action: &mut Action) -> Replaced {
-        let mut taken = bound_names(&action.parameters, [&action.body.guard]);
-        Statement::visit(&action.body.block, &mut |statement| {
+    pub(super) fn body(&self, protocol: &Protocol, parameters: &[Local], body: &mut Body) -> Replaced {
+        let mut taken = bound_names(parameters, [&body.guard]);
+        Statement::visit(&body.block, &mut |statement| {
             taken.extend(bound_names(&[], statement.expressions()));
             if let Statement::Let(name, _) | Statement::For(name, _) = statement {
                 taken.push(name.clone());
@@ -53,8 +52,8 @@ impl Definitions {
         });
 
         let mut substitution = self.avoiding(protocol, &taken);
-        substitution.expression(&mut action.body.guard)?;
-        substitution.block(&mut action.body.block)
+        substitution.expression(&mut body.guard)?;
+        substitution.block(&mut body.block)
     }
 
     fn avoiding<'a>(&'a self, protocol: &'a Protocol, taken: &[Local]) -> Substitution<'a> {

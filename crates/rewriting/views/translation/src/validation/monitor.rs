@@ -150,13 +150,6 @@ impl Comparison<'_> {
             && self.holds(&self.monitor.goes_on, subjects, state, sample)?)
     }
 
-    /// Whether the bound ends all waits in a state of the protocol. It may do so only if it hides a step.
-    fn is_tight(&self, state: &State) -> Compared<bool> {
-        let interpreter = &self.samples.interpreter;
-        let Some(tight) = &interpreter.instance.protocol.passive.tight else { return Ok(false) };
-        Ok(interpreter.holds(tight, state)? == Ok(true) && interpreter.is_open(state)?)
-    }
-
     /// Returns the values of the property's own names among `subjects`, which may have more, in another order.
     fn quantified(&self, subjects: &[i64]) -> Vec<i64> {
         let LiveGoal::Response(response) = self.goal else { return subjects.to_vec() };
@@ -183,7 +176,7 @@ impl Comparison<'_> {
             for subjects in all.iter().filter(|subjects| self.quantified(subjects) == quantified) {
                 waits |= self.waits(subjects, &state, sample)?;
             }
-            if begins && !ends && !waits && !self.is_tight(&sample.state)? {
+            if begins && !ends && !waits {
                 return self.samples.mismatch(sample, "lacks the beginning of a wait");
             }
         }
@@ -205,9 +198,6 @@ impl Comparison<'_> {
             };
             if !self.holds(&kind.fires, &step.arguments, state, sample)? {
                 return self.samples.missing_step(sample, step);
-            }
-            if self.is_tight(target)? {
-                continue;
             }
             for subjects in some(&subjects) {
                 let ends =
@@ -237,6 +227,11 @@ impl Comparison<'_> {
                     step.origin.action().is_some_and(|id| action.members.contains(&id))
                         && arguments.starts_with(components)
                 });
+            // The bound may cut all these steps.
+            if inside.is_empty() && self.samples.interpreter.is_open(&sample.state)? {
+                continue;
+            }
+
             let is_owed = inside.into_iter().map(owed).all_equal_value().is_ok_and(|(unit, strength)| {
                 let is_fair_enough =
                     self.goal.is_possibility() || strength >= self.monitor.strength(action, granted);

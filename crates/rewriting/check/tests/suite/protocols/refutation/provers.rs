@@ -23,12 +23,13 @@ use crate::suite::protocols::{SEARCHES, caps, clauses, induction, product, ranki
 const MAX_FRESH_TIME: Duration = Duration::from_secs(30);
 
 /// The rules, each with a part of the certificates that use it, without white space.
-const RULES: [(&str, &str); 7] = [
+const RULES: [(&str, &str); 8] = [
     ("counter", r#""equations""#),
     ("history", r#""definitions":[""#),
     ("least element", r#""least""#),
     ("lemma", r#""lemmas":[{"property""#),
     ("induction", r#""induction":""#),
+    ("order", r#""order":{"names""#),
     ("split", r#""split""#),
     ("set of numbers", r#"innat""#),
 ];

@@ -1,6 +1,7 @@
 //! Encodes guards and blocks, and derives the conditions under which an instance lacks a step of the model.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -17,21 +18,21 @@ use crate::model::{
     is_same,
 };
 
-/// Encodes all actions and transitions, and sets the conditions `cut`, `tight` and `open`. No encoded step
+/// Encodes all actions and transitions, and sets the conditions `cut` and `open`. No encoded step
 /// assigns a `frozen` variable.
 pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering<()> {
     let ideal = protocol.clone();
     let mut cut = Vec::new();
-    let mut tight = Vec::new();
+    let mut uncut = BTreeMap::new();
     let mut enabled = Vec::new();
     let mut open = Vec::new();
     let mut bodies = Vec::new();
 
-    for action in protocol.actions.iter_mut() {
+    for (id, action) in ideal.actions.indices().zip_eq(protocol.actions.iter_mut()) {
         let (expanded, lacking) = step(&ideal, frozen, &action.parameters, &mut action.body, action.span)?;
         bodies.push(expanded);
         cut.push(lacking.surely);
-        tight.push(lacking.tight);
+        uncut.insert(id, lacking.uncut);
         enabled.push(lacking.enabled);
         open.push(lacking.possibly);
     }
@@ -47,21 +48,21 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
 
     let unless_false = |cases| Some(build::any(cases)).filter(|condition| !build::is(condition, false));
     protocol.passive.cut = unless_false(cut);
-    protocol.passive.tight = unless_false(tight);
+    protocol.passive.uncut = uncut;
     protocol.passive.enabled = unless_false(enabled);
     protocol.passive.open = unless_false(open);
     protocol.passive.ideal = Some(bodies.into());
     Ok(())
 }
 
-/// Conditions without faults and free names for an instance to lack a step with some guard and block.
+/// Conditions for an instance to lack a step with some guard and block.
 struct Lacking {
     surely: Expr,
-    /// The part of `surely` that a larger bound makes false.
-    tight: Expr,
     possibly: Expr,
     /// A condition under which the instance has the step, or `surely` holds.
     enabled: Expr,
+    /// The guard and the faults of the step in the model, whether or not it is cut.
+    uncut: Body,
 }
 
 /// Replaces an ideal `body` by its encoding. Returns the ideal one, with each `let` expanded.
@@ -141,10 +142,6 @@ fn step(
         does_choose = encoder.holds(others, span)?;
     }
 
-    // A free parameter can be the last number of every instance, so a cut that depends on one may never go away.
-    let is_tight = build::all([without(&guard, &sorted, false), without(&cut, &unknown, false)]);
-    let tight = for_some(protocol, parameters, encoder.holds(is_tight, span)?);
-
     // A prover cannot decide whether a computed number exceeds the bound, but either result excludes a deadlock.
     let is_computed = cut.contains(&|part| matches!(part.kind, ExprKind::Value(_) | ExprKind::Size(_)));
     let enabled = if is_computed && !cut.uses(&sorted) {
@@ -152,6 +149,10 @@ fn step(
     } else {
         build::truth(false)
     };
+
+    let faults =
+        encoder.assuming(&body.guard, true, |encoder| encoder.without_bounded_writes(&body.block))?;
+    let uncut = Body { guard: guard.clone(), block: faults };
 
     body.guard = if build::is(&cut, false) {
         guard
@@ -169,9 +170,9 @@ fn step(
         |both: [Expr; 2]| build::any(both.map(|condition| for_some(protocol, parameters, condition)));
     let lacking = Lacking {
         surely: either([does_choose, surely]),
-        tight,
         possibly: either([may_choose, possibly]),
         enabled,
+        uncut,
     };
     Ok((expanded, lacking))
 }
@@ -348,6 +349,28 @@ impl Encoder<'_> {
             }
         }
         Ok(Encoded { block, cut: build::any(distinct) })
+    }
+
+    /// Encodes a block, but keeps only the faults of each statement that stores or indexes by a passive value.
+    fn without_bounded_writes(&mut self, ideal: &[Statement]) -> Lowering<Vec<Statement>> {
+        let protocol = self.protocol;
+        let mut block = Vec::new();
+        for statement in ideal.chunks(1) {
+            let mut is_bounded = false;
+            Statement::visit(statement, &mut |inner| {
+                if let Statement::Assign { place, .. } = inner {
+                    let variable = &protocol.variables[place.variable];
+                    is_bounded |=
+                        variable.indices.iter().chain([&variable.ty]).any(|ty| protocol.is_passive(ty));
+                }
+            });
+            block.extend(if is_bounded {
+                self.fault_tests(statement)?
+            } else {
+                self.block(statement)?.block
+            });
+        }
+        Ok(block)
     }
 
     /// Returns a statement that has only the faults of `ideal`, unless there are none.

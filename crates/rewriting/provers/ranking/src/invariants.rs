@@ -1,0 +1,162 @@
+//! Conjectures invariants that the obligations of an argument often need: the premise of a wait lasts, and the links
+//! have a simple shape. They hold in the samples, and the clause engine proves those that it uses.
+
+use itertools::Itertools;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_certificate::data::ranking::Argument;
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::model::build::{all, any, condition, equal, exists, not, read, value};
+use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Local, Relation, Type};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
+use paramcheck_rewriting_translation::monitor::Monitor;
+
+use crate::candidates::add_name;
+use crate::samples::{Graph, Link, Samples};
+use crate::search::is_ordered;
+
+const LEFT: Relation = Relation::Tree(TreeRelation::Left);
+
+type Graphs<'a> = [(Instance<'a>, &'a Graph)];
+
+/// Returns the error conditions of the invariants for `argument`.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn conjecture(
+    monitor: &Monitor,
+    samples: &Samples<'_>,
+    argument: &Argument,
+    budget: &Budget,
+) -> Result<Vec<Expr>, Stop> {
+    let mut families = premises(monitor).into_iter().map(|error| vec![error]).collect_vec();
+    if argument.lemmas.iter().any(|lemma| is_ordered(&lemma.claim)) {
+        families.extend(samples.links.iter().flat_map(|link| shapes(monitor, link)));
+    }
+
+    // Each family begins with its strongest invariant.
+    let graphs = samples.graphs(budget)?;
+    let mut errors = Vec::new();
+    for family in families {
+        for error in family {
+            let changes = error.mentions(|id| monitor.steps.iter().any(|step| step.assigned.contains(&id)));
+            if !occurs(&error, &graphs, changes, budget)? {
+                errors.push(error);
+                break;
+            }
+        }
+    }
+    Ok(errors)
+}
+
+/// Whether a sampled state satisfies `error`. Unless that `changes`, the starts suffice.
+fn occurs(error: &Expr, graphs: &Graphs<'_>, changes: bool, budget: &Budget) -> Result<bool, Stop> {
+    for (instance, graph) in graphs {
+        let interpreter = Interpreter::new(instance, budget);
+        for (_, state) in graph.reached().take_while(|(start, state)| changes || start == state) {
+            if interpreter.holds(error, state)? != Ok(false) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// For each conjunct of the premise, returns the error that it is false after a state of a wait.
+fn premises(monitor: &Monitor) -> Vec<Expr> {
+    let Monitor { has_begun, history, .. } = monitor;
+    let (ExprKind::Or(cases), Some(_)) = (&has_begun.body.kind, history) else { return Vec::new() };
+    let Some((has_waited, begins)) = cases.split_last() else { unreachable!("a disjunction has operands") };
+
+    let mut errors = Vec::new();
+    for part in any(begins.iter().cloned()).conjuncts() {
+        errors.push(exists(&has_begun.names, all([has_waited.clone(), not(part.clone())])));
+    }
+    errors
+}
+
+/// Builds conditions on three components of one type, which are given by their positions.
+struct Triple(Vec<Local>);
+
+impl Triple {
+    fn new(ty: TypeId) -> Self {
+        let mut names = Vec::new();
+        for _ in 0..3 {
+            add_name(&mut names, Domain::Component(ty).into());
+        }
+        Triple(names)
+    }
+
+    fn related(&self, relation: Relation, first: usize, second: usize) -> Expr {
+        condition(ExprKind::Related(relation, vec![value(&self.0[first]), value(&self.0[second])]))
+    }
+
+    /// Returns the condition that some components satisfy all `conjuncts`.
+    fn some(&self, conjuncts: impl IntoIterator<Item = Expr>) -> Expr {
+        let body = all(conjuncts);
+        exists(&self.0.iter().filter(|name| body.uses(&[name.id])).cloned().collect_vec(), body)
+    }
+}
+
+/// Returns the links that join two components of one type in some sample.
+pub(crate) fn links(samples: &Samples<'_>, budget: &Budget) -> Result<Vec<Link>, Stop> {
+    let protocol = samples.protocol;
+    let mut links = Vec::new();
+    for (id, _) in protocol.architecture.links.enumerate().filter(|(_, link)| link.arity == 2) {
+        let graphs = samples.graphs(budget)?;
+        for ty in protocol.architecture.types.indices().filter(|ty| protocol.passive_type(*ty).is_none()) {
+            let triple = Triple::new(ty);
+            let leads = |left, right| {
+                let edge = triple
+                    .some([triple.related(Relation::Link(id), 0, 1), triple.related(LEFT, left, right)]);
+                occurs(&edge, &graphs, false, budget)
+            };
+            let directions = [leads(0, 1)?, leads(1, 0)?];
+            if directions.contains(&true) {
+                links.push(Link { id, ty, goes_both_ways: !directions.contains(&false) });
+            }
+        }
+    }
+    Ok(links)
+}
+
+/// Returns families of patterns that lines, rings or trees lack.
+fn shapes(monitor: &Monitor, link: &Link) -> Vec<Vec<Expr>> {
+    let protocol = &monitor.protocol;
+    let triple = Triple::new(link.ty);
+    let linked = |from, to| triple.related(Relation::Link(link.id), from, to);
+    let left = |first, second| triple.related(LEFT, first, second);
+    let differ = || not(equal(value(&triple.0[0]), value(&triple.0[1])));
+
+    // A link in one direction does not exist, or joins neighbors, or joins the two ends.
+    let mut families = Vec::new();
+    for edge in [linked(0, 1), linked(1, 0)] {
+        let edge = || all([edge.clone(), left(0, 1)]);
+        families.push(vec![
+            triple.some([edge()]),
+            triple.some([edge(), left(0, 2), left(2, 1)]),
+            triple.some([edge(), any([left(2, 0), left(1, 2)])]),
+        ]);
+    }
+
+    // A component has one predecessor, or one successor.
+    families.push(vec![triple.some([linked(0, 2), linked(1, 2), differ()])]);
+    families.push(vec![triple.some([linked(2, 0), linked(2, 1), differ()])]);
+
+    // A marked component is the first or the last.
+    for (id, variable) in protocol.variables.enumerate() {
+        let is_flag =
+            variable.owner == Some(link.ty) && variable.indices.is_empty() && variable.ty == Type::BOOL;
+        let is_assigned = monitor
+            .steps
+            .iter()
+            .any(|step| step.assigned.contains(&id) || step.assigned_by_ports.contains(&id));
+        if is_flag && !is_assigned {
+            let is_marked = || read(protocol, id, vec![value(&triple.0[0])]);
+            families
+                .push(vec![triple.some([is_marked(), left(1, 0)]), triple.some([is_marked(), left(0, 1)])]);
+        }
+    }
+    families
+}
