@@ -39,7 +39,7 @@ pub(super) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckRe
         SmtGap::NoExport(reason) => {
             result.details.push(Detail::new("smt", format!("Z3 was not tried, because {reason}")))
         }
-        SmtGap::Failed(problem) => result.remarks.push(format!("Z3 {problem}, so its answers were not used")),
+        SmtGap::Failed(problem) => result.remarks.push(format!("Z3 {problem}, so its results were not used")),
         SmtGap::Open(name, gap) => add_obligation(model, name, gap, result, budget),
     }
 }

@@ -1,5 +1,5 @@
 //! Finds counterexamples to induction. A model of a quantified query may have wrong sums, so the solver gets the
-//! obligation in a small instance, and the reference semantics confirms its answer.
+//! obligation in a small instance, and the reference semantics confirms its model.
 
 use std::collections::{BTreeMap, BTreeSet};
 

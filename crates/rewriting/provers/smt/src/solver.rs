@@ -1,4 +1,4 @@
-//! Passes queries to a solver within its allowance, and reads the answers.
+//! Passes queries to a solver within its allowance, and reads the results.
 
 use std::cell::Cell;
 
@@ -57,7 +57,7 @@ pub(crate) fn ask(
         let found: Vec<_> = solver.run(&script)?.lines().map(Answer::parse).try_collect()?;
         if found.len() != batch.len() {
             return Err(SolverFailure::Failed(format!(
-                "answered {} of {} queries",
+                "replied to {} of {} queries",
                 found.len(),
                 batch.len()
             )));

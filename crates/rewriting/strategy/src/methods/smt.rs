@@ -235,7 +235,7 @@ impl Solver for Z3<'_> {
             Ok(Finished { code: Some(code), .. }) => format!("ended with exit code {code}"),
             Ok(Finished { code: None, .. }) => "crashed".to_owned(),
             Err(HostError::Stopped(Stop::Memory)) => "reached the memory limit".to_owned(),
-            Err(HostError::Stopped(_)) => "did not answer in time".to_owned(),
+            Err(HostError::Stopped(_)) => "did not reply in time".to_owned(),
             Err(HostError::Failed(message)) => format!("failed: {message}"),
         };
         Err(SolverFailure::Failed(problem))
