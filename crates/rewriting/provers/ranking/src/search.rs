@@ -75,9 +75,9 @@ pub fn conjecture(
         let candidates = search.candidates;
         let hinted = candidates.hinted_ranks();
         let is_first = hints.unproved.is_empty() && !hints.needs_all_actions;
-        if !(is_first && !hinted.is_empty() && search.saturate(hinted, Vec::new())?) {
+        if !(is_first && !hinted.is_empty() && search.saturate(hinted, None)?) {
             search.restart();
-            if !search.saturate(candidates.simple_ranks(), candidates.compound_ranks())? {
+            if !search.saturate(candidates.simple_ranks(), Some(candidates.compound_ranks()))? {
                 return Err(search.gap()?);
             }
         }
@@ -186,8 +186,10 @@ impl Search<'_> {
     }
 
     /// Adds lemmas until they are contradictory, and returns whether they are. The `simple` sets come first, since their
-    /// obligations are easier.
-    fn saturate(&mut self, mut simple: Vec<Set>, mut compound: Vec<Set>) -> Result<bool, Stop> {
+    /// obligations are easier. Without `compound` ones, the helpful actions are simple too.
+    fn saturate(&mut self, mut simple: Vec<Set>, compound: Option<Vec<Set>>) -> Result<bool, Stop> {
+        let is_simple = compound.is_none();
+        let mut compound = compound.unwrap_or_default();
         let candidates = self.candidates;
 
         // If all steps stop, all fair actions are helpful. A step that no sampled wait has may still need a rank.
@@ -211,7 +213,9 @@ impl Search<'_> {
                 || self.add_ordered(&simple)?
                 || self.add_ranks(&mut compound, 1)?
                 || self.add_ordered(&[&simple[..], &compound].concat())?;
-            if !has_progress {
+            if !has_progress && is_simple {
+                return Ok(false);
+            } else if !has_progress {
                 let helpful = self.helpful(|action| candidates.compound_choices(action))?;
                 if !self.add_all(helpful) {
                     return Ok(false);
