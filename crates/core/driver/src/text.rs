@@ -172,7 +172,10 @@ pub fn claim(result: &CheckResult) -> String {
 /// Like [`claim`], but an unknown result does not repeat the bounded instances that the heading names.
 fn claim_below_heading(result: &CheckResult) -> String {
     let is_bounded = result.scope.bounds.iter().any(|bound| bound.max.is_some());
-    let (Status::Unknown { unknown }, true) = (&result.status, is_bounded) else { return claim(result) };
+    let unknown = match &result.status {
+        Status::Unknown { unknown } if is_bounded => unknown,
+        _ => return claim(result),
+    };
 
     let mut parts = vec![result.property.name.clone()];
     parts.extend(qualifications(&relevant_scope(result)));

@@ -79,8 +79,8 @@ fn premises(monitor: &Monitor) -> Vec<Expr> {
     errors
 }
 
-/// For each variable that a step assigns, returns the error that it differs from its only initial value. Inference would
-/// find such an invariant, but its attempts at an obligation about an order are too brief.
+/// For each variable that a step assigns, returns the error that it differs from its only initial value. Without it, a
+/// guard on such a flag costs `examples/variables/chang-roberts-live.rws` its proof.
 fn constants(monitor: &Monitor) -> Vec<Expr> {
     let mut errors = Vec::new();
     for (id, variable) in monitor.protocol.variables.enumerate() {

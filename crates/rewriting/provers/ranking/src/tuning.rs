@@ -52,7 +52,7 @@ pub(crate) mod numbers {
 
 /// Lists of ranks along an order.
 ///
-/// With single ranks only, `examples/variables/collect.rws` and `k-state.rws` are not proved.
+/// The proofs of `examples/variables/collect.rws` and `k-state.rws` each use a list of two.
 pub(crate) mod lists {
     /// The number of steps to which a list is fitted before it is tested on all.
     pub(crate) const FIRST_WITNESSES: usize = 32;

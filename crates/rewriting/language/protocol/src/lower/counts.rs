@@ -58,8 +58,9 @@ fn is_positive(sum: Expr) -> Expr {
 /// Builds a comparison. One that only tests whether a count is zero becomes a quantifier, which all provers support.
 pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
-    let (true, &ExprKind::Constant(bound)) = (left.is_count(), &right.kind) else {
-        return Expr::compare(left, comparison, right, span);
+    let bound = match right.kind {
+        ExprKind::Constant(bound) if left.is_count() => bound,
+        _ => return Expr::compare(left, comparison, right, span),
     };
     match (comparison, bound) {
         (Greater | NotEqual, 0) | (AtLeast, 1) => is_positive(Expr { span, ..left }),
