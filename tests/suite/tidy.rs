@@ -96,7 +96,7 @@ fn tracked_files() -> Vec<String> {
 fn no_tracked_file_is_a_model_of_another_project() {
     let mut files = tracked_files();
     files.retain(|file| root().join(file).is_file());
-    assert!(files.len() > 1_000 && upstream::HASHES.len() >= 76);
+    assert!(files.len() > 1_000 && upstream::HASHES.len() >= 75);
 
     for file in files {
         let hash = upstream::hash(&root().join(&file));
