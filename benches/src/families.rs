@@ -35,8 +35,8 @@ pub(crate) fn generate(family: &str, argument: &str) -> String {
         "room-witnesses" => participants(size),
         "scheduler" => scheduler(size),
         "buffers" => scalable::buffers(size) + "check same = Chain ~~ Buffer0;",
-        "allocation" => allocation(size / 2, (size - 1) / 2),
-        "clients" => allocation(size - 4, 3),
+        "harbor" => harbor(size / 2, (size - 1) / 2),
+        "ships" => harbor(size - 4, 3),
         "commit" => commit(size),
         _ => panic!("there is no family {family}"),
     }
@@ -219,16 +219,16 @@ fn commit(agents: usize) -> String {
     with_system(&corpus::read("tests/upstream/rcheck/paxoscommit.rcp").text, coordinator.chain(participants))
 }
 
-/// Resource allocation in R-CHECK. Each machine has a channel of its own; every third one is slow.
-fn allocation(clients: usize, machines: usize) -> String {
-    let channels: Vec<String> = (1..=machines).map(|index| format!("vmm{index}")).collect();
+/// The harbor in R-CHECK. Each berth has a channel of its own; every third one is an inner berth.
+fn harbor(ships: usize, berths: usize) -> String {
+    let channels: Vec<String> = (1..=berths).map(|index| format!("quay{index}")).collect();
     let text =
-        read("tests/cases/rcheck/models/allocation.rcp").replace("vmm1, vmm2, vmm3", &channels.join(", "));
-    let group = |index: usize| if index.is_multiple_of(3) { "g2" } else { "g1" };
-    let clients = (1..=clients).map(|index| format!("Client(client{index}, true)"));
-    let machines = (1..=machines)
-        .map(|index| format!("Machine(machine{index}, gLink = {} & pLink = vmm{index})", group(index)));
-    with_system(&text, clients.chain(["Manager(manager, true)".to_owned()]).chain(machines))
+        read("tests/cases/rcheck/models/harbor.rcp").replace("quay1, quay2, quay3", &channels.join(", "));
+    let side = |index: usize| if index.is_multiple_of(3) { "inner" } else { "outer" };
+    let ships = (1..=ships).map(|index| format!("Ship(ship{index}, true)"));
+    let berths = (1..=berths)
+        .map(|index| format!("Berth(berth{index}, radio = quay{index} & side = {})", side(index)));
+    with_system(&text, ships.chain(["Pilot(pilot, true)".to_owned()]).chain(berths))
 }
 
 /// Replaces the instances of a model.

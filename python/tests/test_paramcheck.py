@@ -34,8 +34,8 @@ def test_a_violation_has_a_trace_and_a_picture():
 
 
 def test_text_parameters_and_options_reach_the_command():
-    german = ROOT / "examples/variables/german.rws"
-    assert "violated" in [result.verdict for result in paramcheck.check(german, parameters={"BUG": 1}, size=2)]
+    directory = ROOT / "examples/variables/directory.rws"
+    assert "violated" in [result.verdict for result in paramcheck.check(directory, parameters={"BUG": 1}, size=2)]
     results = paramcheck.check("check same = a.(b.0 + c.0) ~ a.b.0 + a.c.0;", language="ccs")
     assert results.named("same").verdict == "violated"
     assert "&lt;a&gt;" in results._repr_html_()

@@ -130,7 +130,7 @@ fn ccs() {
 }
 
 fn chor() {
-    every_command_works(program(), "examples/chor/stock.chor", &[]);
+    every_command_works(program(), "examples/chor/repair.chor", &[]);
 }
 
 fn labs() {

@@ -16,13 +16,12 @@ use paramcheck_test_support::corpus;
 const MAX_COLUMNS: usize = 80;
 /// The maximum number of lines of an example.
 const MAX_LINES: usize = 80;
-/// The published protocols that have more.
-const LONG: [&str; 5] = [
+/// The protocols that have more.
+const LONG: [&str; 4] = [
     "variables/raft.rws",
     "variables/multi-paxos.rws",
     "variables/lamport-mutex.rws",
-    "variables/german.rws",
-    "variables/flash.rws",
+    "variables/directory.rws",
 ];
 
 fn examples() -> PathBuf {

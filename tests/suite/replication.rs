@@ -17,7 +17,7 @@ use paramcheck_test_support::{corpus, load, traces};
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 
-const ALLOCATION: &str = "tests/cases/rcheck/models/allocation.rcp";
+const HARBOR: &str = "tests/cases/rcheck/models/harbor.rcp";
 
 fn any(types: &[&str]) -> Settings {
     Settings { replicated: types.iter().map(|name| (*name).to_owned()).collect(), ..Settings::default() }
@@ -63,19 +63,14 @@ fn safety_and_liveness_have_evidence() {
 
 #[test]
 #[ignore = "slow"]
-fn slow_allocation_fails_with_more_clients_than_machines() {
-    expect(
-        ALLOCATION,
-        &["Client"],
-        &[4, 9, 11],
-        &[(2, 4), (3, 4), (5, 1), (6, 4), (7, 1), (8, 4), (10, 1), (12, 4)],
-    );
+fn slow_the_harbor_fails_with_more_ships_than_berths() {
+    expect(HARBOR, &["Ship"], &[1, 2, 4, 5, 6], &[(3, 1), (7, 4), (8, 4), (9, 1), (10, 4), (11, 1), (12, 1)]);
 }
 
 #[test]
 #[ignore = "slow"]
-fn slow_allocation_with_any_number_of_machines() {
-    expect(ALLOCATION, &["Client", "Machine"], &[4, 9, 11], &[]);
+fn slow_the_harbor_with_any_number_of_berths() {
+    expect(HARBOR, &["Ship", "Berth"], &[4, 5, 6], &[]);
 }
 
 #[test]

@@ -281,7 +281,7 @@ const cutAfter = (page: Page, kind: string) =>
 scenario("a counterexample to induction is shown before the verdict", async (page) => {
   await cutAfter(page, "interim");
   await page.goto(server.address);
-  await upload(page, "Open a file", "store.rws", read("tests/cases/rewriting/relational/sharded-store.rws"));
+  await upload(page, "Open a file", "store.rws", read("tests/cases/rewriting/relational/shard-pull.rws"));
   const header = page.locator(".property h2 button", { hasText: "a step violates" }).first();
   if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
   await see(page, ".induction mark", "→");

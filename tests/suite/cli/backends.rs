@@ -306,7 +306,7 @@ pub(super) fn run_with_all(arguments: &[&str]) -> Run {
 fn all_engines_agree() {
     let cases = [
         (&["check", TWO_PHASE][..], 1),
-        (&["check", "examples/chor/stock.chor"], 1),
+        (&["check", "examples/chor/repair.chor"], 1),
         (&["check", "examples/ccs/flags-only.ccs", "--fairness=strong", "-p", "somebody"], 1),
         (&["check", PHILOSOPHERS, "--size", "6"], 1),
         (&["check", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "two_tokens"], 0),

@@ -43,7 +43,7 @@ fn the_figures_of_the_documents_are_up_to_date() {
         ("handover", "examples/rcheck/handover.rcp", None, &[]),
         ("alarm", "examples/rcheck/alarm.rcp", Some("2"), &[]),
         ("lock", "examples/rcheck/lock.rcp", Some("2"), &[]),
-        ("allocation", "tests/cases/rcheck/models/allocation.rcp", Some("7"), &[]),
+        ("harbor", "tests/cases/rcheck/models/harbor.rcp", Some("11"), &[]),
     ] {
         let trace = folder.join(format!("{name}.json")).display().to_string();
         let mut call = [&["draw", model], options].concat();

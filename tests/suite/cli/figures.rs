@@ -165,7 +165,7 @@ fn state_spaces_of_processes() {
         "examples/ccs/flags-only.ccs",
         "examples/ccs/peterson.ccs",
         "examples/chor/news.chor",
-        "examples/chor/stock.chor",
+        "examples/chor/repair.chor",
     ] {
         let language = Language::of_extension(file.rsplit('.').next().unwrap()).unwrap();
         let process = load(&read(file), language).system.unwrap();

@@ -6,8 +6,7 @@ use serde_json::Value;
 use super::json::document_of;
 use super::{run, run_with};
 
-const STOCK: &str = "examples/chor/stock.chor";
-const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
+const REPAIR: &str = "examples/chor/repair.chor";
 
 #[test]
 fn long_formulas_are_complete_in_json() {
@@ -86,23 +85,29 @@ fn triples_are_those_of_the_figures() {
         insta::assert_snapshot!(name, run_with(&arguments, text).output_of(0));
         insta::assert_snapshot!(format!("{name}-dot"), run_with(&graph, text).output_of(0));
     }
-    let open = "tests/cases/ccs/models/2pc-open.ccs";
-    insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
+}
+
+#[test]
+fn triples_of_several_agents_are_written() {
+    let open = "examples/ccs/2pc-unrestricted.ccs";
+    insta::assert_snapshot!("two-phase", run(&["emit", open, "--as", "triples"]).output_of(0));
     insta::assert_snapshot!(
-        "figure-3-dot",
+        "two-phase-dot",
         run(&["draw", "--what", "triples", "--as", "dot", open]).output_of(0)
     );
     // Agents have no restrictions of their own, so some of their triples are never enabled. These are gray.
-    let restricted = run(&["draw", "--what", "triples", "--as", "dot", TWO_PHASE]).output_of(0);
+    let text = r"system ((yes.ok.0 + no.undo.undo.abort.0) | ('yes.0 + 'undo.0)) \ {yes, no, undo};";
+    let graph = ["draw", "--what", "triples", "--as", "dot", "-", "--language", "ccs"];
+    let restricted = run_with(&graph, text).output_of(0);
     let is_gray = |label: &str| {
         let of_it = |line: &&str| line.contains(&format!("<td>{label}</td>"));
         restricted.lines().filter(of_it).map(|line| line.contains("fontcolor=\"gray65\"")).collect::<Vec<_>>()
     };
-    assert_eq!(is_gray("nok"), [true]);
-    assert_eq!(is_gray("tau (rollback)"), [true, true]);
+    assert_eq!(is_gray("abort"), [true]);
+    assert_eq!(is_gray("tau (undo)"), [true, true]);
     assert_eq!(is_gray("ok"), [false]);
     assert_eq!(is_gray("λ start"), [false, false]);
-    insta::assert_snapshot!("figure-5", run(&["emit", STOCK, "--as", "triples"]).output_of(0));
+    insta::assert_snapshot!("repair", run(&["emit", REPAIR, "--as", "triples"]).output_of(0));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{file, folder, run, run_with};
 
-const ALLOCATION: &str = "tests/cases/rcheck/models/allocation.rcp";
+const HARBOR: &str = "tests/cases/rcheck/models/harbor.rcp";
 
 /// A sender, and a receiver with a nondeterministic choice.
 pub(super) const CHOICE: &str = "enum channel {c}
@@ -93,9 +93,9 @@ fn the_pictures_of_the_guide_are_up_to_date() {
     for (name, model, property) in [
         ("alarm", example("alarm"), "2"),
         ("lock", example("lock"), "2"),
-        ("allocation", ALLOCATION.to_owned(), "7"),
+        ("harbor", HARBOR.to_owned(), "11"),
     ] {
         is_drawn(name, &["draw", &model, "--trace", &written("rcheck-pictures", &model, property).0]);
     }
-    assert!(run(&["draw", ALLOCATION, "--as", "dot"]).output_of(0).contains("sReserve!"));
+    assert!(run(&["draw", HARBOR, "--as", "dot"]).output_of(0).contains("unload!"));
 }

@@ -129,7 +129,7 @@ fn abc_agrees_on_circuits() {
         "tests/cases/labs/models/workshop.labs joiners=2 painters=2 -p deadlock",
         "tests/workloads/mirror.rcp -p 1",
         "tests/workloads/mirror.rcp -p 2",
-        "tests/workloads/allocation-11.rcp -p 4",
+        "tests/workloads/harbor-11.rcp -p 1",
     ];
     for model in models {
         let model: Vec<&str> = model.split(' ').collect();

@@ -111,7 +111,7 @@ fn renaming_preserves_verdicts() {
         (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "two_tokens"][..], "fresh"),
         ("examples/philosophers/alt-philo-sym.rws", &["Phil", "Fork", "used", "take", "Chain"], "fresh"),
         ("examples/ccs/2pc.ccs", &["COORD", "WORKER"], "FRESH"),
-        ("examples/ccs/2pc.ccs", &["commit", "vote"], "fresh"),
+        ("examples/ccs/2pc.ccs", &["commit", "prepare"], "fresh"),
         ("examples/chor/news.chor", &["agency", "news"], "fresh"),
     ] {
         let model = text(path);

@@ -35,7 +35,7 @@ fn titles_and_traces() {
         "examples/philosophers/alt-philo-sym.rws",
         "tests/cases/rewriting/classic/herman-ring.rws",
         "examples/ccs/2pc-unrestricted.ccs",
-        "examples/chor/stock.chor",
+        "examples/chor/repair.chor",
         "internal.rws",
     ] {
         editor.open(path, &if path == "internal.rws" { INTERNAL.to_owned() } else { text(path) });

@@ -17,7 +17,7 @@ use crate::suite::cli::schema::assert_valid;
 
 /// A model of each language.
 pub(super) const OF_EACH: [&str; 5] =
-    ["ring.rs", "ccs/vending-bad.ccs", "chor/stock.chor", "labs/faults.labs", "rcheck/lock.rcp"];
+    ["ring.rs", "ccs/vending-bad.ccs", "chor/repair.chor", "labs/faults.labs", "rcheck/lock.rcp"];
 
 pub(super) fn read(path: &str) -> ModelText {
     ModelText::new(path, std::fs::read_to_string(path).unwrap())

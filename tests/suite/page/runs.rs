@@ -251,7 +251,7 @@ fn runs_of_protocols_fit_their_pictures() {
     let mut references = 0;
     for name in [
         "variables/mcs.rws",
-        "variables/german.rws",
+        "variables/directory.rws",
         "variables/shapes-star.rws",
         "variables/fifo-ports.rws",
         "cubicle/checkout.cub",

@@ -120,7 +120,7 @@ fn a_killed_run_is_resumed_to_the_exact_count_in_each_language() {
         &["examples/ccs/peterson.ccs"],
         &["examples/chor/meeting.chor"],
         &["tests/cases/labs/models/meeting.labs", "n=4"],
-        &["tests/cases/rcheck/models/allocation.rcp"],
+        &["tests/cases/rcheck/models/harbor.rcp"],
     ];
     let counts = |run: &Run| {
         let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();

@@ -43,8 +43,8 @@ const KNOWN: &[(&str, &str, Schedule, bool)] = &[
     ("examples/ccs/2pc.ccs", "done", Schedule::Any, false),
     ("examples/ccs/2pc.ccs", "deadlock", Schedule::RoundRobin, true),
     ("examples/ccs/2pc-unrestricted.ccs", "outcome", Schedule::Any, true),
-    ("examples/chor/stock.chor", "deadlock", Schedule::Any, true),
-    ("examples/chor/stock-safe.chor", "deadlock", Schedule::Any, false),
+    ("examples/chor/repair.chor", "deadlock", Schedule::Any, true),
+    ("examples/chor/repair-safe.chor", "deadlock", Schedule::Any, false),
     ("examples/chor/news.chor", "closes", Schedule::RoundRobin, true),
 ];
 

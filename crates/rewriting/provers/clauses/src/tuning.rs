@@ -21,7 +21,7 @@ pub(crate) mod first_instances {
 }
 
 /// The division of work between the backward search, which `cubicle/flash.cub` needs, and inference, which
-/// `relational/fast-paxos.rws` needs.
+/// the protocols in `relational` need.
 pub(crate) mod alternation {
     /// The work for the first samples.
     pub(crate) const SAMPLING_WORK: u64 = 300_000_000;
@@ -192,8 +192,7 @@ pub(crate) mod deadlock_splits {
 
 /// Refutations that use old elements and cheap premises first.
 ///
-/// The term depth bounds the refutations of inference, as for `relational/paxos.rws`. Without the prices, it takes
-/// 1.7 times the work with each of five seeds.
+/// The term depth bounds the refutations of inference, and the prices reduce their work. Both were tuned on Paxos.
 pub(crate) mod term_depth {
     /// The term depth of the elements that most refutations stay within.
     pub(crate) const USUAL_TERM_DEPTH: usize = 2;
@@ -236,7 +235,7 @@ pub(crate) mod as_written {
 
 /// The unbalanced instances that inference samples.
 ///
-/// With balanced ones only, `relational/paxos.rws` takes 3.7 times the work. If the large ones are opened at
+/// They save work on protocols with several types, such as Paxos. If the large ones are opened at
 /// once, `inference/multicast-trees.rws` takes over 3 times as long.
 pub(crate) mod profiles {
     /// The number of trees of one size among which instances are chosen.
@@ -323,7 +322,7 @@ pub(crate) mod atoms {
 
 /// Candidates and refutations that follow the true cells of an array with many indices.
 ///
-/// Without these candidates, `relational/sharded-store.rws` is not proved.
+/// They are meant for models such as `relational/shard-pull.rws`.
 pub(crate) mod wide_arrays {
     /// The number of indices from which an array is *wide*, like a set of messages.
     pub(crate) const WIDE_ARITY: usize = 3;

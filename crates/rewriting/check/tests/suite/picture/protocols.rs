@@ -12,7 +12,7 @@ use roxmltree::Document;
 use crate::suite::ALL;
 
 const CASES: [&str; 8] =
-    ["mcs", "german", "chang-roberts", "tree-msi", "abp", "shapes-star", "flash", "fifo-ports"];
+    ["mcs", "directory", "chang-roberts", "tree-msi", "abp", "shapes-star", "migration", "fifo-ports"];
 
 fn of_size(text: &str, size: usize) -> Box<dyn Model> {
     let model = load(ALL, "test.rws", text, &Settings::default());
@@ -173,11 +173,11 @@ fn arrows_have_guards_and_blocks() {
 
 #[test]
 fn long_labels_become_notes() {
-    let text = draw(&*case("german", 2), "automata");
+    let text = draw(&*case("directory", 2), "automata");
     let document = Document::parse(&text).unwrap();
     let words = words(&document);
-    assert_eq!(words.iter().filter(|word| **word == "[1]").count(), 3);
-    assert!(words.iter().any(|word| word.starts_with("[1] when down == gntS { line := downData;")));
+    assert_eq!(words.iter().filter(|word| **word == "[1]").count(), 2);
+    assert!(words.iter().any(|word| word.starts_with("[1] when miss == write & inbound != none { copy :=")));
 }
 
 #[test]

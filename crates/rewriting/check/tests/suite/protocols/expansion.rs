@@ -1,6 +1,6 @@
 //! The expansion of a protocol has the protocol's states and verdicts, and the proofs on it are right.
 
-use std::collections::{BTreeSet, HashSet, VecDeque};
+use std::collections::{HashSet, VecDeque};
 use std::hash::Hash;
 
 use itertools::Itertools;
@@ -308,7 +308,6 @@ fn cases() -> Vec<(String, Protocol, counted::Case)> {
 #[test]
 fn expansions_of_the_cases_have_the_expected_states_and_verdicts() {
     let limit = count(1_500, 30_000);
-    let mut too_large = BTreeSet::new();
     for (name, protocol, expected) in cases() {
         let states = expected.states.into_iter();
         let states: Vec<(usize, u64)> = states.filter(|(_, states)| *states <= limit).collect();
@@ -333,13 +332,7 @@ fn expansions_of_the_cases_have_the_expected_states_and_verdicts() {
             .into_iter()
             .filter(|(property, _)| !is_relational && expected.properties.contains_key(*property))
         {
-            let expansion = match expansion(&protocol, goal, Variables::Cone) {
-                Err(NoExpansion::TooLarge(_)) => {
-                    too_large.insert(format!("{name} {}", goal.0));
-                    continue;
-                }
-                other => other.unwrap(),
-            };
+            let expansion = expansion(&protocol, goal, Variables::Cone).unwrap();
             let smallest = expected.properties[goal.0].size.unwrap_or(usize::MAX);
             for &(size, _) in states
                 .iter()
@@ -354,7 +347,15 @@ fn expansions_of_the_cases_have_the_expected_states_and_verdicts() {
             }
         }
     }
-    assert_eq!(too_large.iter().join(", "), "german-hasty.rws fresh, german.rws fresh");
+}
+
+#[test]
+fn a_component_with_too_many_states_is_not_expanded() {
+    let text = "component Dial { var a, b, c, d, e, f: 0..9 = any; } system many Dial;
+        invariant apart = forall x in Dial: x.a != x.b | x.c != x.d | x.e != x.f;";
+    let protocol = paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap();
+    let goal = goals(&protocol).pop().unwrap();
+    assert!(matches!(expansion(&protocol, goal, Variables::Cone), Err(NoExpansion::TooLarge(_))));
 }
 
 /// Checks a property for all sizes, after a search of at most `max_states`. Choosing invariants turns off the clauses.

@@ -43,7 +43,7 @@ fn is_proved(searched: &Searched) -> bool {
 
 #[test]
 fn the_length_of_the_turns_changes_neither_the_proof_nor_the_work() {
-    for name in ["inference/committees", "variables/german-control"] {
+    for name in ["inference/committees", "variables/directory-control"] {
         let text = read(name);
         let whole = search(&text, Options::default());
         assert!(is_proved(&whole), "{name}");

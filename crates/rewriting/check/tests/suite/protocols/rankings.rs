@@ -372,11 +372,11 @@ fn an_argument_that_relies_on_a_bound_proves_nothing() {
 
 #[test]
 #[ignore = "each proof takes seconds"]
-fn slow_the_liveness_of_germans_protocol_needs_strong_fairness() {
-    for response in ["c.request == own ~> c.state == E", "c.request == share ~> c.state == S"] {
-        let german = corpus::read_case("rewriting/variables/german.rws").text;
+fn slow_the_liveness_of_a_directory_protocol_needs_strong_fairness() {
+    for response in ["c.miss == write ~> c.state == modified", "c.miss == read ~> c.state == shared"] {
+        let directory = corpus::read_case("rewriting/variables/directory.rws").text;
         let text =
-            format!("{german} fair strong accept; fair weak *; live it = forall c in Cache: {response};");
-        Subject::new(&text, "it").assert_proof_needs(&[["strong accept", "weak accept"]]);
+            format!("{directory} fair strong open; fair weak *; live it = forall c in Cache: {response};");
+        Subject::new(&text, "it").assert_proof_needs(&[["strong open", "weak open"]]);
     }
 }
