@@ -80,7 +80,7 @@ impl Run for Arguments {
     }
 }
 
-fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
+fn judge(Replayed { trace, truth, caveat }: &Replayed) -> (Acceptance, String) {
     let run = format!("the trace is a run of {}", text::plural(trace.steps.len(), "step"));
     let (Some(property), Some(truth)) = (&trace.property, truth) else { return (Acceptance::Accepted, run) };
     let name = match property.formula == property.name {
@@ -92,7 +92,10 @@ fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
     let fairness = trace.settings.fairness.map(|fairness| format!(" with --fairness {}", fairness.name()));
     let name = name + &bound.unwrap_or_default() + &fairness.unwrap_or_default();
     match truth {
-        Truth::Violated => (Acceptance::Accepted, format!("{run}, and a counterexample to {name}")),
+        Truth::Violated => {
+            let caveat = caveat.as_ref().map(|text| format!("; {text}")).unwrap_or_default();
+            (Acceptance::Accepted, format!("{run}, and a counterexample to {name}{caveat}"))
+        }
         Truth::NotViolated(reason) => {
             (Acceptance::Rejected, format!("{run}, but not a counterexample to {name}: {reason}"))
         }

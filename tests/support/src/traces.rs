@@ -17,7 +17,7 @@ pub fn replay(languages: &[&dyn Language], source: &Arc<SourceFile>, found: &Tra
     let language = paramcheck_driver::language_of(languages, &source.name, None).unwrap();
     let loaded = paramcheck_driver::load(languages, language, Arc::clone(source), &trace.settings, budget);
     let model = prepare(loaded.model.unwrap(), &trace, budget).unwrap();
-    let Replayed { trace: replayed, truth } =
+    let Replayed { trace: replayed, truth, .. } =
         replay_on(&*model, &trace, budget).unwrap_or_else(|error| panic!("{name}: {error:?}"));
     assert_eq!(truth, Some(Truth::Violated), "{name}");
     assert_eq!((&replayed.initial, &replayed.steps), (&trace.initial, &trace.steps), "{name}");

@@ -215,6 +215,8 @@ pub struct Replayed {
     pub trace: Trace,
     /// The truth value of the trace's property, if it has one.
     pub truth: Option<Truth>,
+    /// See [`Semantics::caveat`].
+    pub caveat: Option<String>,
 }
 
 /// An error from [`replay_on`].
@@ -260,15 +262,16 @@ pub fn replay_on(model: &dyn Model, trace: &Trace, budget: &Budget) -> Result<Re
         }
         let saved = simulator.save(property, budget).map_err(failed)?;
         let truth = id.map(|id| simulator.judge(id, budget)).transpose().map_err(failed)?;
+        let caveat = simulator.caveat();
         // Only a counterexample has witnesses.
         if trace.witnesses.is_empty() || matches!(truth, Some(Truth::NotViolated(_) | Truth::Undecided(_))) {
-            return Ok(Replayed { trace: saved, truth });
+            return Ok(Replayed { trace: saved, truth, caveat });
         }
         let id = id.ok_or_else(|| invalid("the trace has witnesses, but no property".to_owned()))?;
         if !simulator.has_witnesses(id, &trace.witnesses, budget).map_err(failed)? {
             return Err(invalid(format!("the violation is not witnessed by {}", trace.witnesses.join(", "))));
         }
-        Ok(Replayed { trace: Trace { witnesses: trace.witnesses.clone(), ..saved }, truth })
+        Ok(Replayed { trace: Trace { witnesses: trace.witnesses.clone(), ..saved }, truth, caveat })
     })
     .map_err(ReplayError::Failed)?
 }

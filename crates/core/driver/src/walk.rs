@@ -291,6 +291,10 @@ impl<S: Semantics> Simulator for Walk<S> {
         state_of(&self.current).map_or(Ok(false), |state| self.semantics.violates(property, state))
     }
 
+    fn caveat(&self) -> Option<String> {
+        self.semantics.caveat()
+    }
+
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt> {
         let run = self.run()?;
         let truth = self.semantics.judge(property, &run, budget)?;

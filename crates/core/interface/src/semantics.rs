@@ -111,6 +111,11 @@ pub trait Semantics {
         budget: &Budget,
     ) -> Result<Truth, Halt>;
 
+    /// Returns what [`Semantics::judge`] left unchecked in the last counterexample, as a phrase for the user.
+    fn caveat(&self) -> Option<String> {
+        None
+    }
+
     /// Whether `witnesses`, a nonempty list as in [`Trace::witnesses`], are the witnesses of a counterexample to
     /// `property`. By default, counterexamples have none.
     fn has_witnesses(
@@ -285,6 +290,8 @@ pub trait Simulator {
     fn violates(&mut self, property: PropertyId) -> Result<bool, Halt>;
     /// Evaluates a property on the run up to the current position.
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt>;
+    /// See [`Semantics::caveat`].
+    fn caveat(&self) -> Option<String>;
     /// Applies [`Semantics::has_witnesses`] to the run up to the current position.
     fn has_witnesses(
         &mut self,

@@ -75,6 +75,8 @@ pub(crate) struct Reference<'a> {
     unobserved: Vec<VariableId>,
     /// The source positions of the interactions. They are used if the transitions have no guards or assignments.
     rules: Option<WrittenRules>,
+    /// The reason why the last counterexample was not replayed on the text.
+    incomplete_replay: Option<Detail>,
 }
 
 impl<'a> Reference<'a> {
@@ -86,6 +88,7 @@ impl<'a> Reference<'a> {
             unobserved: model.protocol.unobserved([]),
             interpreter: interpreter.with_numbers(),
             rules: None,
+            incomplete_replay: None,
         }
     }
 
@@ -588,6 +591,10 @@ impl Semantics for Reference<'_> {
         }
     }
 
+    fn caveat(&self) -> Option<String> {
+        self.incomplete_replay.as_ref().map(|detail| format!("replayed {}", detail.text))
+    }
+
     fn judge(
         &mut self,
         property: PropertyId,
@@ -605,7 +612,7 @@ impl Semantics for Reference<'_> {
         if let Goal::Temporal(temporal) = goal {
             let truth = self.judge_temporal(temporal, run, None)?;
             if truth == Truth::Violated {
-                confirm(self.model, property, self.instance, initial, &run.steps)?;
+                self.incomplete_replay = confirm(self.model, property, self.instance, initial, &run.steps)?;
             }
             return Ok(truth);
         }
@@ -615,7 +622,8 @@ impl Semantics for Reference<'_> {
         for (length, state) in states.into_iter().enumerate().rev() {
             budget.check()?;
             if self.is_error(goal, state)? {
-                confirm(self.model, property, self.instance, initial, &run.steps[..length])?;
+                self.incomplete_replay =
+                    confirm(self.model, property, self.instance, initial, &run.steps[..length])?;
                 return Ok(Truth::Violated);
             }
         }

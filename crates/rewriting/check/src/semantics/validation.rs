@@ -106,7 +106,7 @@ pub(crate) fn confirm(
         Replay::Confirmed => Ok(None),
         Replay::Incomplete(part) => {
             let text = format!("only on the lowered model, since the interpreter cannot evaluate {part}");
-            Ok(Some(Detail::verbose("replayed", text)))
+            Ok(Some(Detail::new("replayed", text)))
         }
         Replay::Mismatch(problem) => {
             Err(Halt::Bug(format!("the interpreter rejects the counterexample to `{name}`: {problem}")))

@@ -140,7 +140,7 @@ impl Lowering<'_> {
                     print_term(system, &tree)
                 )),
                 Exit::Halted(Halt::Stopped(stop)) => Failure::Stopped(stop),
-                Exit::Halted(Halt::Fault | Halt::Undefined(_)) => {
+                Exit::Halted(Halt::Fault | Halt::Undefined(_) | Halt::Unbound(_)) => {
                     unreachable!("these are recorded as omissions")
                 }
             })?;

@@ -274,7 +274,7 @@ impl<'a, 's> Scope<'a, 's> {
             return value;
         }
         match (name, self.owner) {
-            _ if self.interpreter.declarations.symbols.contains(name) => Ok(Value::Symbol(name)),
+            _ if self.interpreter.declarations.symbols.contains(name) => Ok(Value::symbol(name)),
             ("none", _) if !self.interpreter.declarations.conditions.contains_key(name) => Ok(Value::None),
             ("self", Some(owner)) => Ok(Value::Component(owner)),
             _ if !self.interpreter.declarations.conditions.contains_key(name)

@@ -72,7 +72,7 @@ impl<'a> Scope<'a, '_> {
         let ty = self.interpreter.architecture.components[component].ty;
         qualifier.is_none_or(|wanted| wanted.text == ty.name)
             && ty.states.contains(&text(state))
-            && self.read(Variable { owner: Some(component), name: "state" }) == Ok(Value::Symbol(text(state)))
+            && self.read(Variable { owner: Some(component), name: "state" }) == Ok(Value::symbol(text(state)))
     }
 
     /// Returns the components that a state, a type or a predicate stands for.

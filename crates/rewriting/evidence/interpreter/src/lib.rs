@@ -24,6 +24,7 @@
 //! because they only see texts that lowering has accepted.
 
 mod architecture;
+mod arguments;
 mod arrays;
 pub mod comparison;
 mod declarations;
@@ -45,6 +46,8 @@ enum Halt {
     Fault,
     /// The interpreter has no meaning for this construct, which is given as a noun phrase.
     Undefined(String),
+    /// The parameter at this position has no value yet. Only the search for `arguments` sees this.
+    Unbound(usize),
     /// A limit is reached. [`Stop::Work`] means that the instance is too large.
     Stopped(Stop),
 }

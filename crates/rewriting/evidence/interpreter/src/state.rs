@@ -111,6 +111,13 @@ impl<'a> Place<'a> {
         Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..self.clone() }
     }
 
+    /// Returns the value of the place in `state`, if it is a whole element, and a number of its type.
+    fn number_in(&self, state: &[Value<'a>]) -> Option<Value<'a>> {
+        let value = &state[self.element];
+        let is_number = self.path.is_empty() && matches!(value, Value::Integer(_));
+        (is_number && self.ty.contains(value)).then(|| value.clone())
+    }
+
     /// Returns the value of the place, given that of its element. It is `none` in a record that has not been created.
     pub(crate) fn select<'s>(&self, element: &'s Value<'a>) -> &'s Value<'a> {
         let mut value = element;
@@ -224,7 +231,7 @@ impl<'a> SyntaxInterpreter<'a> {
         let initial = ty.states.iter().copied().filter(|state| sets.iter().any(|set| set.contains(state)));
         let variable = Variable { owner: Some(owner), name: "state" };
         let place = self.add(variable, Vec::new(), Type::Enumeration(ty.states.clone()));
-        self.initial.push(Write { place, effect: Effect::OneOf(initial.map(Value::Symbol).collect()) });
+        self.initial.push(Write { place, effect: Effect::OneOf(initial.map(Value::symbol).collect()) });
     }
 
     fn declare(&mut self, owner: Option<usize>, variables: &'a Variables) -> Outcome<()> {
@@ -381,16 +388,19 @@ impl<'a> SyntaxInterpreter<'a> {
         }
         match self.element(Variable { owner: Some(component), name: "state" }, &[]).map(|at| &state[at]) {
             Ok(Value::Symbol(name)) => Some(name),
+            Ok(Value::None) => Some("none"),
             _ => unreachable!("a component with states is in one of them"),
         }
     }
 
-    /// Returns the states that can result from applying `writes` in order, in a step with these arguments.
+    /// Returns the states that can result from applying `writes` in order, in a step with these arguments. If a state
+    /// is `expected`, others may be omitted.
     pub(crate) fn apply(
         &self,
         writes: &[Write<'a>],
         source: &[Value<'a>],
         arguments: &[Value<'a>],
+        expected: Option<&[Value<'a>]>,
     ) -> Outcome<Vec<State<'a>>> {
         let mut targets = vec![source.to_vec()];
         for (position, Write { place, effect }) in writes.iter().enumerate() {
@@ -404,6 +414,9 @@ impl<'a> SyntaxInterpreter<'a> {
             for target in std::mem::take(&mut targets) {
                 let values = match effect {
                     Effect::OneOf(values) => values.clone(),
+                    Effect::Any if let Some(value) = expected.and_then(|state| place.number_in(state)) => {
+                        vec![value]
+                    }
                     Effect::Any => {
                         place.ty.values(self.architecture.universe(0), &[source, arguments, &target])?
                     }
@@ -430,7 +443,7 @@ impl<'a> SyntaxInterpreter<'a> {
     /// Returns all initial states. Equivalent ones may be repeated.
     pub(crate) fn initial_states(&self) -> Outcome<Vec<State<'a>>> {
         let mut states = Vec::new();
-        for state in self.apply(&self.initial, &vec![Value::None; self.elements.len()], &[])? {
+        for state in self.apply(&self.initial, &vec![Value::None; self.elements.len()], &[], None)? {
             let state = self.with_history(state, true)?;
             if self.is_initial(&state)? {
                 states.push(state);

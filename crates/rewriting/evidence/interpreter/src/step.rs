@@ -9,8 +9,8 @@ use crate::architecture::Participant;
 use crate::declarations::{Transition, text};
 use crate::expression::{Binding, Role, Scope, any, arithmetic, deferred_fault, function};
 use crate::state::{Effect, Place, State, SyntaxInterpreter, Variable, Write};
-use crate::value::{MARGIN, Type, Value, limited, tuples};
-use crate::{Halt, Outcome, undefined, unless_fault};
+use crate::value::{MARGIN, Type, Value, limited};
+use crate::{Halt, Outcome, arguments, undefined, unless_fault};
 
 /// An enabled step with its outcomes.
 pub(crate) struct Step<'a> {
@@ -51,29 +51,41 @@ pub(crate) struct Label<'a> {
     pub(crate) participants: Vec<Participant<'a>>,
 }
 
+/// The identity of a step, in the form that the text and the lowered model have in common.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Recorded<'a> {
+    pub(crate) action: Option<&'a str>,
+    /// The arguments, with the fields of a record in its place.
+    pub(crate) arguments: Vec<Value<'a>>,
+    pub(crate) participants: BTreeSet<Participant<'a>>,
+}
+
 /// The enumeration of the steps from one state.
 struct Steps<'a, 's> {
     interpreter: &'s SyntaxInterpreter<'a>,
     state: &'s [Value<'a>],
     margin: i64,
-    is_wanted: &'s dyn Fn(&Label<'a>) -> bool,
+    recorded: Option<&'s Recorded<'a>>,
+    expected: Option<&'s [Value<'a>]>,
     found: Vec<Step<'a>>,
 }
 
 impl<'a> SyntaxInterpreter<'a> {
     /// Returns the steps that are enabled or have a runtime error. Arguments exceed their bounds by at most `margin`.
     pub(crate) fn steps(&self, state: &[Value<'a>], margin: i64) -> Outcome<Vec<Step<'a>>> {
-        self.steps_among(state, margin, &|_| true)
+        self.steps_among(state, margin, None, None)
     }
 
-    /// Like [`SyntaxInterpreter::steps`], but evaluates only the steps whose label satisfies `is_wanted`.
+    /// Like [`SyntaxInterpreter::steps`], but evaluates only the steps with the `recorded` label, if there is one.
+    /// If a next state is `expected`, others may be omitted.
     pub(crate) fn steps_among(
         &self,
         state: &[Value<'a>],
         margin: i64,
-        is_wanted: &dyn Fn(&Label<'a>) -> bool,
+        recorded: Option<&Recorded<'a>>,
+        expected: Option<&[Value<'a>]>,
     ) -> Outcome<Vec<Step<'a>>> {
-        let mut steps = Steps { interpreter: self, state, margin, is_wanted, found: Vec::new() };
+        let mut steps = Steps { interpreter: self, state, margin, recorded, expected, found: Vec::new() };
         for action in &self.declarations.actions {
             steps.add_action(action)?;
         }
@@ -123,28 +135,32 @@ impl<'a, 's> Steps<'a, 's> {
         scope
     }
 
-    fn skips(&self, label: &Label<'a>) -> Outcome<bool> {
-        self.interpreter.tick()?;
-        Ok(!(self.is_wanted)(label))
-    }
+    /// Returns the arguments to try for the parameters of `label`, except for `self`, which is the `owner`.
+    fn arguments(
+        &self,
+        label: &Label<'a>,
+        owner: Option<usize>,
+        guard: Option<&'a Expression>,
+    ) -> Outcome<Vec<Vec<Value<'a>>>> {
+        let own = Vec::from_iter(owner.map(Value::Component));
+        let parameters = &label.parameters[own.len()..];
+        let universe = self.interpreter.architecture.universe(self.margin);
+        let Some(recorded) = self.recorded else {
+            let scope = Scope::new(self.interpreter, self.state, owner);
+            return arguments::accepted(scope, parameters, guard, universe);
+        };
 
-    fn arguments(&self, parameters: &[(&'a str, Type<'a>)]) -> Outcome<Vec<Vec<Value<'a>>>> {
-        tuples(
-            parameters.iter().map(|(_, ty)| ty),
-            self.interpreter.architecture.universe(self.margin),
-            &[self.state],
-        )
+        match recorded.arguments.strip_prefix(&own[..]).filter(|_| recorded.action == label.action) {
+            Some(mut scalars) => arguments::recorded(parameters, &mut scalars, universe, &[self.state]),
+            None => Ok(Vec::new()),
+        }
     }
 
     fn add_action(&mut self, action: &'a Action) -> Outcome<()> {
         let parameters = self.interpreter.declarations.signature(&action.behavior.parameters)?;
         let mut label = Label { action: Some(text(&action.name)), parameters, ..Label::default() };
-        for arguments in self.arguments(&label.parameters)? {
+        for arguments in self.arguments(&label, None, action.behavior.guard.as_ref())? {
             label.arguments = arguments;
-            if self.skips(&label)? {
-                continue;
-            }
-
             let mut scope = self.scope(None, &label);
             match unless_fault(scope.all_hold(&action.behavior.guard))? {
                 Some(true) => self.add(&label, scope.run_step(action.behavior.block.as_ref()))?,
@@ -156,16 +172,17 @@ impl<'a, 's> Steps<'a, 's> {
     }
 
     fn add_internal(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<()> {
+        if !self.interpreter.state_of(owner, self.state).is_some_and(|state| transition.from.contains(state))
+        {
+            return Ok(());
+        }
+
         let mut parameters =
             vec![("self", Type::Component(self.interpreter.architecture.components[owner].ty.name))];
         parameters.extend(self.interpreter.declarations.signature(transition.parameters)?);
         let mut label = Label { parameters, ..Label::default() };
-        for arguments in self.arguments(&label.parameters[1..])? {
+        for arguments in self.arguments(&label, Some(owner), transition.guard)? {
             label.arguments = [vec![Value::Component(owner)], arguments].concat();
-            if self.skips(&label)? {
-                continue;
-            }
-
             let mut scope = self.scope(Some(owner), &label);
             if scope.is_ready(owner, transition)? {
                 self.add(&label, scope.take(owner, transition))?;
@@ -176,7 +193,10 @@ impl<'a, 's> Steps<'a, 's> {
 
     /// Adds a step for each choice of the participants' transitions.
     fn synchronize(&mut self, label: &Label<'a>) -> Outcome<()> {
-        if self.skips(label)? {
+        self.interpreter.tick()?;
+        let is_recorded =
+            |it: &Recorded<'a>| label.participants.iter().all(|one| it.participants.contains(one));
+        if !self.recorded.is_none_or(is_recorded) {
             return Ok(());
         }
 
@@ -227,7 +247,7 @@ impl<'a, 's> Steps<'a, 's> {
             step.reads_assigned = reads_assigned;
 
             // A step that chooses from a type without values is not enabled.
-            let targets = interpreter.apply(&writes, self.state, &label.arguments)?;
+            let targets = interpreter.apply(&writes, self.state, &label.arguments, self.expected)?;
             if targets.is_empty() {
                 return if reads_assigned { Err(deferred_fault()) } else { Ok(()) };
             }
@@ -244,7 +264,8 @@ impl<'a, 's> Steps<'a, 's> {
                 values.iter().all(|value| value == interpreter.read(place, self.state))
             };
             if is_cut && !has_large_argument && !reads_assigned && beyond.iter().all(changes_nothing) {
-                step.optional_targets = interpreter.apply(&within, self.state, &label.arguments)?;
+                step.optional_targets =
+                    interpreter.apply(&within, self.state, &label.arguments, self.expected)?;
             }
         }
         self.found.push(step);
@@ -270,7 +291,7 @@ impl<'a> Scope<'a, '_> {
         let mut execution = self.run_step(transition.block)?;
         if let Some(target) = transition.to {
             let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
-            store(place, Value::Symbol(target), &mut execution.writes)?;
+            store(place, Value::symbol(target), &mut execution.writes)?;
         }
         Ok(execution)
     }

@@ -10,6 +10,9 @@ use crate::{Halt, Outcome, TOO_LARGE};
 /// The maximum number of alternatives in one choice.
 pub(crate) const MAX_CHOICES: usize = 4_096;
 
+/// The maximum number of values, or of combinations of values, that are listed.
+pub(crate) const MAX_LISTED: usize = 1 << 17;
+
 /// The distance of a new least or greatest value of a sort from those in use.
 const GAP: i64 = 1 << 32;
 
@@ -102,6 +105,12 @@ impl<'a> Architecture<'a> {
 }
 
 impl<'a> Value<'a> {
+    /// Returns a value of an enumeration, or a state. A type with the symbol `none` is never optional, so that word always
+    /// has the same value.
+    pub(crate) fn symbol(name: &'a str) -> Self {
+        if name == "none" { Value::None } else { Value::Symbol(name) }
+    }
+
     /// Returns the error for a value that is used as if it had another type. For `none`, that is a runtime error.
     pub(crate) fn misused(&self, expected: &str) -> Halt {
         match self {
@@ -200,7 +209,7 @@ impl<'a> Type<'a> {
             Type::Range(low, high) => {
                 matches!(value, Value::Integer(number) if (low..=high).contains(&number))
             }
-            Type::Enumeration(names) => matches!(value, Value::Symbol(name) if names.contains(name)),
+            Type::Enumeration(names) => names.iter().any(|name| *value == Value::symbol(name)),
             Type::Component(_) => matches!(value, Value::Component(_)),
             Type::Data(sort) => {
                 matches!(value, Value::Data(Sort { name, .. }, _) | Value::Opaque(name, _) if *name == sort.name)
@@ -233,7 +242,7 @@ impl<'a> Type<'a> {
         match self {
             Type::Bool => Ok(vec![Value::Bool(false), Value::Bool(true)]),
             Type::Range(low, high) => limited((*low..=*high).map(Value::Integer)),
-            Type::Enumeration(names) => limited(names.iter().copied().map(Value::Symbol)),
+            Type::Enumeration(names) => limited(names.iter().copied().map(Value::symbol)),
             Type::Component(name) => limited(architecture.of_type(name).map(Value::Component)),
             Type::Data(sort) => match architecture.capacities.get(sort.name) {
                 Some(capacity) => {
@@ -304,18 +313,18 @@ pub(crate) fn extended<T: Clone>(
         for option in options(&row)? {
             longer.push([&row[..], &[option]].concat());
         }
-        if longer.len() > MAX_CHOICES {
+        if longer.len() > MAX_LISTED {
             return Err(TOO_LARGE);
         }
     }
     Ok(longer)
 }
 
-/// Collects at most [`MAX_CHOICES`] items.
+/// Collects at most [`MAX_LISTED`] items.
 pub(crate) fn limited<T>(items: impl Iterator<Item = T>) -> Outcome<Vec<T>> {
-    if items.size_hint().0 > MAX_CHOICES {
+    if items.size_hint().0 > MAX_LISTED {
         return Err(TOO_LARGE);
     }
-    let items = items.take(MAX_CHOICES + 1).collect_vec();
-    if items.len() > MAX_CHOICES { Err(TOO_LARGE) } else { Ok(items) }
+    let items = items.take(MAX_LISTED + 1).collect_vec();
+    if items.len() > MAX_LISTED { Err(TOO_LARGE) } else { Ok(items) }
 }

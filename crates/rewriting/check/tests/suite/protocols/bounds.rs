@@ -7,7 +7,6 @@ use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
     About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Verdict,
 };
-use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::{examine, replay};
 
 use super::{count_states, emit, load, sized, source};
@@ -281,7 +280,7 @@ fn traces_pictures_and_exports_show_numbers_and_sequences() {
 }
 
 #[track_caller]
-fn assert_decoded(output: &str) {
+pub(super) fn assert_decoded(output: &str) {
     let names =
         ["Term#", "nat#", "Term_1", "term_1", "nat_1", "inbox[]", ".zero", "_zero", ".up", "== the bound"];
     for hidden in
@@ -331,40 +330,4 @@ fn an_open_obligation_shows_numbers() {
     let result = serde_json::to_string(&decide(&mut *load(&source(text)), "short")).unwrap();
     assert!(result.contains("open-obligation") && !result.contains("counts at a time"), "{result}");
     assert_decoded(&result);
-}
-
-/// Asserts that the inferred clauses show no encoding, and hold in an instance if they are pasted into the model.
-fn assert_pastable(text: &str, property: &str) {
-    let mut model = load(&source(text));
-    let result = decide(&mut *model, property);
-    let explanation =
-        model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited());
-    let clauses = explanation.unwrap().remarks.join("\n");
-    assert!(clauses.contains("why1") && !clauses.contains("none"), "{clauses}");
-    assert_decoded(&clauses);
-
-    let instances = Some(Box::new(Selection::Sizes(1..=1)));
-    let selection = Selection::Bounded { instances, bounds: Bounds::All(3) };
-    let pasted = load(&source(&format!("{text}\n{clauses}")));
-    let mut pasted = pasted.family().unwrap().select(&selection, None, &Budget::unlimited()).unwrap();
-    for result in super::check(&mut *pasted, None).unwrap() {
-        assert_eq!(result.verdict(), Proved, "{}\n{clauses}", result.property.name);
-    }
-}
-
-#[test]
-fn inferred_clauses_about_sequences_can_be_pasted() {
-    let text = "type Data; var own: Data = any; var q: seq of Data = []; var ok: bool = true;
-        action put() { q += own; } action get() when q != [] { ok := head(q) == own; q := tail(q); } invariant fine = ok;";
-    assert_pastable(text, "fine");
-}
-
-#[test]
-#[ignore = "slow"]
-fn slow_inferred_clauses_about_logs_can_be_pasted() {
-    let text = corpus::read("tests/cases/rewriting/unbounded/primary-backup.rws").text;
-    let (without_lemmas, _) = text.split_once("invariant genuine").unwrap();
-    assert_pastable(without_lemmas, "prefix");
-    assert_pastable(without_lemmas, "durable");
-    assert_pastable(&corpus::read("tests/cases/rewriting/unbounded/bakery-without-lemmas.rws").text, "mutex");
 }

@@ -58,8 +58,18 @@ pub(super) fn architecture<'a>(
     Ok(architecture)
 }
 
+/// Whether a node is in one of the chains that create the components of the value sorts.
+pub(super) fn creates_only_values(instance: &Instance<'_>, node: usize) -> bool {
+    let is_value = |id| instance.protocol.value_sort(instance.type_of(id)).is_some();
+    node > 0 && instance.net.component_at(node, 0).is_some_and(is_value)
+}
+
 /// Returns the user's components at and below a node, from left to right.
 fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
+    if creates_only_values(instance, node) {
+        return Vec::new();
+    }
+
     let current = &instance.net.tree().nodes[node];
     let mut created = (0..).map_while(|atom| instance.net.component_at(node, atom));
     let mut subtrees = current.children.iter().map(|child| document_order(instance, *child));
@@ -81,9 +91,10 @@ fn derivation(instance: &Instance<'_>, node: usize) -> Derivation {
     let Some(Ok(number)) = label.rsplit('.').next().map(str::parse::<usize>) else {
         unreachable!("the label of a rule ends with its number")
     };
+    let children = node.children.iter().filter(|child| !creates_only_values(instance, **child));
     Derivation {
         alternative: number - 1,
-        children: node.children.iter().map(|child| derivation(instance, *child)).collect(),
+        children: children.map(|child| derivation(instance, *child)).collect(),
     }
 }
 
@@ -334,7 +345,7 @@ impl<'a> Decoder<'a> {
         match &ty.domain {
             Domain::Bool => Value::Bool(value != 0),
             Domain::Range { .. } => Value::Integer(value),
-            Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
+            Domain::Enumeration(_) => Value::symbol(protocol.symbol(value)),
             _ if protocol.is_unbounded_number(ty) && value != NONE => {
                 Value::Integer(value - self.instance.zero(ty))
             }

@@ -5,18 +5,22 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::semantics::Step;
 
+use super::decoding::creates_only_values;
 use super::{Compared, Exit, Lowering, Pair};
 use crate::expression::Scope;
 use crate::{Halt, TOO_LARGE, unless_fault};
 
-/// The maximum number of nodes of the rewriting tree, over which the interpreter recurses.
+/// The maximum number of nodes of the user's rewriting tree, over which the interpreter recurses.
 const MAX_NODES: usize = 500;
 
 /// The maximum number of values in all states of a run together.
-const MAX_VALUES: usize = 1 << 20;
+const MAX_VALUES: usize = 1 << 24;
 
-/// The work for one run, in budget checks.
-const MAX_WORK: u64 = 1_000;
+/// The work for a run without steps, in budget checks.
+const BASE_WORK: u64 = 1_000;
+
+/// The additional work for each step.
+const STEP_WORK: u64 = 100;
 
 /// The result of replaying a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,19 +46,21 @@ impl Lowering<'_> {
             Err(Exit::Halted(Halt::Fault)) => {
                 Replay::Incomplete("a condition with a runtime error".to_owned())
             }
-            Err(Exit::Halted(Halt::Stopped(_))) => Replay::Incomplete("a run of this size".to_owned()),
+            Err(Exit::Halted(Halt::Unbound(_))) => unreachable!("a step has all its arguments"),
+            Err(Exit::Halted(Halt::Stopped(_))) => {
+                Replay::Incomplete("a run or a choice of this size".to_owned())
+            }
         }
     }
 
     fn follow(&self, instance: &Instance<'_>, initial: &State, steps: &[Step]) -> Compared {
-        if instance.net.tree().nodes.len() > MAX_NODES
-            || initial.len().saturating_mul(steps.len() + 1) > MAX_VALUES
-        {
+        let nodes = (0..instance.net.tree().nodes.len()).filter(|node| !creates_only_values(instance, *node));
+        if nodes.count() > MAX_NODES || initial.len().saturating_mul(steps.len() + 1) > MAX_VALUES {
             return Err(TOO_LARGE.into());
         }
         let (syntax, formulas) = self.written();
         let declarations = self.declarations(&syntax, &formulas);
-        let budget = Budget::unlimited().with_work(MAX_WORK);
+        let budget = Budget::unlimited().with_work(BASE_WORK + STEP_WORK * steps.len() as u64);
         let pair = Pair::new(&declarations, instance, &budget)?;
 
         if unless_fault(pair.written.is_initial(&pair.decoder.state(initial)))? != Some(true) {
@@ -68,6 +74,8 @@ impl Lowering<'_> {
 
         for (name, goal) in &self.properties {
             match goal {
+                // The step with the runtime error has been confirmed.
+                Goal::Safety(Violation::Fault) if steps.last().is_some_and(|last| last.target.is_err()) => {}
                 Goal::Safety(violation) => {
                     pair.confirm_violation(name, violation, states[states.len() - 1])?
                 }

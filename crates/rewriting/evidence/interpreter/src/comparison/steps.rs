@@ -10,15 +10,13 @@ use super::decoding::scalars;
 use super::{Compared, Exit, Pair};
 use crate::architecture::Participant;
 use crate::state::State;
-use crate::step::{Label, Step};
+use crate::step::{Label, Recorded, Step};
 use crate::value::{MARGIN, Value, canonical};
 
 /// A step with one outcome, in the form that both sides have in common.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Edge<'a> {
-    action: Option<&'a str>,
-    arguments: Vec<Value<'a>>,
-    participants: BTreeSet<Participant<'a>>,
+    label: Recorded<'a>,
     source: State<'a>,
     /// The next state; `None` for a runtime error.
     target: Option<State<'a>>,
@@ -36,25 +34,16 @@ fn flat_arguments<'a>(label: &Label<'a>) -> impl Iterator<Item = Value<'a>> {
     label.parameters.iter().zip(&label.arguments).flat_map(|((_, ty), value)| scalars(ty, value))
 }
 
-impl<'a> Edge<'a> {
-    /// Whether the edge has this label, up to the choice of opaque and ordered values.
-    fn may_have(&self, label: &Label<'a>) -> bool {
-        self.action == label.action
-            && label.participants.iter().all(|participant| self.participants.contains(participant))
-            && flat_arguments(label)
-                .zip(&self.arguments)
-                .all(|(left, right)| matches!(left, Value::Data(..)) || left == *right)
-    }
-
+impl Edge<'_> {
     /// Renames the opaque and ordered values of the whole step together, since each side picks its own new ones.
     fn canonical(mut self) -> Self {
         let length = self.source.len();
-        let arguments = self.arguments.len();
+        let arguments = self.label.arguments.len();
         let has_target = self.target.is_some();
-        self.source.extend(self.arguments.into_iter().chain(self.target.into_iter().flatten()));
+        self.source.extend(self.label.arguments.into_iter().chain(self.target.into_iter().flatten()));
         self.source = canonical(self.source);
         self.target = has_target.then(|| self.source.split_off(length + arguments));
-        self.arguments = self.source.split_off(length);
+        self.label.arguments = self.source.split_off(length);
         self
     }
 }
@@ -65,7 +54,7 @@ impl<'a> Pair<'a> {
         let source = self.decoder.state(state);
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
-        let Edges { required, optional } = self.written_edges(&source, &|_| true, &lowered)?;
+        let Edges { required, optional } = self.written_edges(&source, None, &lowered)?;
 
         if let Some(edge) = required.difference(&lowered).next() {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
@@ -86,8 +75,7 @@ impl<'a> Pair<'a> {
         let edge = self.lowered_edge(&self.decoder.state(state), step);
         let source = self.decoder.state(&self.lowered.spread(state));
         let lowered = BTreeSet::from([edge.clone()]);
-        let Edges { required, optional } =
-            self.written_edges(&source, &|label| edge.may_have(label), &lowered)?;
+        let Edges { required, optional } = self.written_edges(&source, Some(&edge), &lowered)?;
         if required.contains(&edge) || optional.contains(&edge) {
             return Ok(());
         }
@@ -131,19 +119,19 @@ impl<'a> Pair<'a> {
     fn written_edges(
         &self,
         source: &State<'a>,
-        is_wanted: &dyn Fn(&Label<'a>) -> bool,
+        recorded: Option<&Edge<'a>>,
         lowered: &BTreeSet<Edge<'a>>,
     ) -> Compared<Edges<'a>> {
         let mut edges = Edges::default();
-        for step in self.written.steps_among(source, 0, is_wanted)? {
+        let expected = recorded.and_then(|edge| edge.target.as_deref());
+        for step in self.written.steps_among(source, 0, recorded.map(|edge| &edge.label), expected)? {
             let Step { label, targets, optional_targets, reads_assigned, .. } = step;
-            let edge = Edge {
+            let label = Recorded {
                 action: label.action,
                 arguments: flat_arguments(&label).collect(),
                 participants: label.participants.into_iter().collect(),
-                source: source.clone(),
-                target: None,
             };
+            let edge = Edge { label, source: source.clone(), target: None };
             let outcomes = targets.map_or(vec![None], |targets| targets.into_iter().map(Some).collect());
             let leading_to = |target| Edge { target, ..edge.clone() }.canonical();
             if reads_assigned && lowered.contains(&leading_to(None)) {
@@ -182,10 +170,13 @@ impl<'a> Pair<'a> {
             port: &protocol.architecture.ports[participant.port],
         });
 
-        let edge = Edge {
+        let label = Recorded {
             action: action.filter(|action| action.arrow.is_none()).map(|action| action.name.as_str()),
             arguments: self.lowered_arguments(parameters, &step.arguments),
             participants: participants.collect(),
+        };
+        let edge = Edge {
+            label,
             source: source.clone(),
             target: step.target.as_ref().ok().map(|target| self.decoder.state(target)),
         };
@@ -194,13 +185,13 @@ impl<'a> Pair<'a> {
 
     fn describe(&self, edge: &Edge<'_>) -> String {
         let decoder = &self.decoder;
-        let arguments = decoder.list(&edge.arguments);
-        let mut ports = edge.participants.iter().map(|participant| {
+        let arguments = decoder.list(&edge.label.arguments);
+        let mut ports = edge.label.participants.iter().map(|participant| {
             format!("{}({})", participant.port, decoder.text(&Value::Component(participant.component)))
         });
-        let name = match edge.action {
+        let name = match edge.label.action {
             Some(action) => format!("step `{action}({arguments})`"),
-            None if edge.participants.is_empty() => format!("transition of {arguments}"),
+            None if edge.label.participants.is_empty() => format!("transition of {arguments}"),
             None => format!("step `{}`", ports.join(" ")),
         };
 

@@ -399,6 +399,32 @@ fn a_counterexample_of_another_text_is_rejected() {
 }
 
 #[test]
+fn wide_choices_and_both_meanings_of_none_are_replayed() {
+    for text in [
+        "var x: 0..9999 = 1; action go() when x == 1 { x := any; } invariant same = x == 1;",
+        "var e: {none, one} = none; action go(x: bool?) when x == none { e := one; } invariant same = e != one;",
+        "var e: {none, one} = one; var p: P? = none; action go() when p == none { e := none; } invariant same = e == one;",
+    ] {
+        let text = &format!("component P {{ }} system P; {text}");
+        assert_eq!(replay_first_step(text, text, "same"), Replay::Confirmed, "{text}");
+    }
+}
+
+#[test]
+fn a_counterexample_with_wide_messages_is_replayed() {
+    let text = "component P { } system P;
+        type Msg = {a: 0..19, b: 0..19, c: 0..19}; var net: set of Msg = {};
+        action send(m: Msg) when net == {} & m.a == 7 & m.b == 8 & m.c == 9 { net += m; }
+        action receive(m: Msg) when m in net & m.a != 7 { net -= m; }
+        invariant quiet = net == {};";
+    for (property, old, new) in [("quiet", "m.c == 9", "m.c == 10"), ("deadlock", "!= 7", "== 7")] {
+        assert_eq!(replay_first_step(text, text, property), Replay::Confirmed, "{property}");
+        let replayed = replay_first_step(&text.replace(old, new), text, property);
+        assert!(matches!(replayed, Replay::Mismatch(_)), "{property}: {replayed:?}");
+    }
+}
+
+#[test]
 fn omissions_are_reported() {
     let text =
         "var wide: 0..9999 = any; component P { states a, b; init a; a -> b when wide > 0; } system many P;
