@@ -45,7 +45,7 @@ fn before_and_after(model: &str, options: &[&str], code: i32) -> [Value; 2] {
 fn commands_repeat_the_definition_of_every_kind_of_property() {
     let model = "component P { var done: bool = false; } system many P; action go(p: P) when !p.done { p.done := true; }";
     for [option, definition] in [
-        ["-p", "again = #P * #P == 1000"],
+        ["-p", "error again = #P * #P == 1000"],
         ["--error", "again = #P * #P == 1000"],
         ["-p", "invariant again = #P * #P != 1000"],
         ["-p", "again = #P * #P == 1000 ~> false"],

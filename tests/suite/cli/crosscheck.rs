@@ -96,9 +96,12 @@ fn nothing_holds_in_an_instance_with_a_runtime_error() {
 #[test]
 fn properties_from_the_command_line_are_interpreted_too() {
     let mut arguments = vec!["crosscheck", RING, "--max-size", "2", "--json"];
-    for property in
-        ["a = #busy == 0", "invariant b = #idle >= 1", "live c = idle ~> busy", "ltl d = G F #busy >= 1"]
-    {
+    for property in [
+        "error a = #busy == 0",
+        "invariant b = #idle >= 1",
+        "live c = idle ~> busy",
+        "ltl d = G F #busy >= 1",
+    ] {
         arguments.extend(["-p", property]);
     }
     let lowering = &document_of("crosscheck", &run(&arguments), 3)["crosschecks"][0]["lowering"];

@@ -213,7 +213,7 @@ fn a_hard_property_does_not_starve_the_others_of_its_group() {
             "--size=14",
             "--engine=ic3",
             "-pcritical",
-            "-peasy = false",
+            "-perror easy = false",
         ],
         [
             "tests/cases/rcheck/searches/counter.rcp",

@@ -139,6 +139,12 @@ impl RewritingModel {
     pub(crate) fn request(&self, property: &Property) -> String {
         let mut definitions = self.properties.iter().rev().zip(self.defined.iter().rev());
         match definitions.find(|(defined, _)| defined.name == property.name) {
+            Some((_, (property::Kind::Error, text))) if property::keyword(text).is_none() => {
+                format!("error {text}")
+            }
+            Some((_, (property::Kind::Invariant, text))) if property::keyword(text).is_none() => {
+                format!("invariant {text}")
+            }
             Some((_, (_, text))) => text.clone(),
             None => property.name.clone(),
         }

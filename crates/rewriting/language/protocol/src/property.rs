@@ -6,9 +6,11 @@
 use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_rules::lower::lower_live;
 use paramcheck_rewriting_syntax::ast::Item;
-use paramcheck_rewriting_syntax::{ast, parser};
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_syntax::{ast, codes, parser};
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::{lex, shortened};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
@@ -178,37 +180,37 @@ impl Definitions<'_> {
         definitions
     }
 
-    /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first
-    /// kind whose syntax matches. That is LTL if and only if it has a temporal operator.
+    /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it is a liveness
+    /// property if it has that syntax, or else an LTL property if it has a temporal operator.
     ///
     /// # Errors
-    /// The declaration is invalid. If no syntax matches, the errors are those of the parser that got furthest.
+    /// The declaration is invalid, or is a condition that could be an invariant or an error. If no syntax matches, the
+    /// errors are those of the parser that got furthest.
     pub fn define(&self, text: &str, kind: Option<Kind>) -> Lowering {
         // Models have no LTL declarations, so the parser does not know the keyword.
         let keyword = keyword(text);
-        let text = if keyword == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
+        let mut text = text.to_owned();
+        if keyword == Some(Kind::Ltl) {
+            let span = lex(Rewriting, &text).tokens[0].span;
+            text.replace_range(span.start..span.end, "   ");
+        }
+        if let Some(kind) = keyword.or(kind) {
+            return self.lower_as(&text, kind)?;
+        }
 
-        // Liveness comes first, because `terminates` also parses as the name of an error condition.
-        let kinds = match (keyword.or(kind), parser::parse_property(&text).0) {
-            (Some(kind), _) => vec![kind],
-            (None, Some(ltl)) if ltl.formula.contains(&Formula::is_temporal) => {
-                vec![Kind::Liveness, Kind::Ltl]
-            }
-            (None, Some(_)) => vec![Kind::Liveness, Kind::Error],
-            (None, None) => vec![Kind::Liveness, Kind::Error, Kind::Ltl],
-        };
-
+        let kinds = possible_kinds(&text);
         let mut failures = Vec::new();
         for &kind in &kinds {
             match self.lower_as(&text, kind) {
                 // `G (a)` also parses as a call.
                 Ok(Err(errors))
-                    if kind == Kind::Error
+                    if kind == Kind::Invariant
                         && kinds.contains(&Kind::Ltl)
                         && is_about_operator(&errors[0], &text) =>
                 {
                     return self.lower_as(&text, Kind::Ltl)?;
                 }
+                Ok(Ok(_)) if kind == Kind::Invariant => return Err(vec![bare_condition(&text)]),
                 Ok(lowering) => return lowering,
                 Err(errors) => failures.push((kind, errors)),
             }
@@ -216,7 +218,7 @@ impl Definitions<'_> {
 
         let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
         let furthest =
-            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
+            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Invariant));
         Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
     }
 
@@ -334,15 +336,47 @@ fn defined(lowered: Result<(impl Into<Definition>, Vec<Diagnostic>), Diagnostic>
 }
 
 /// Returns the keyword at the start of a declaration, if it has one.
-fn keyword(text: &str) -> Option<Kind> {
-    let mut words = text.split_whitespace();
-    match words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')))? {
+pub fn keyword(text: &str) -> Option<Kind> {
+    match lex(Rewriting, text).tokens[0].text(text) {
+        _ if starts_with_name(text) => None,
         "error" => Some(Kind::Error),
         "invariant" => Some(Kind::Invariant),
         "live" => Some(Kind::Liveness),
         "ltl" => Some(Kind::Ltl),
         _ => None,
     }
+}
+
+/// Whether the first word of a declaration is followed by `=`.
+fn starts_with_name(text: &str) -> bool {
+    lex(Rewriting, text).tokens.get(1).is_some_and(|second| second.text(text) == "=")
+}
+
+/// Returns the kinds that a declaration without a keyword may have, in the order in which they are tried.
+fn possible_kinds(text: &str) -> Vec<Kind> {
+    let is_temporal =
+        |text: &str| Some(parser::parse_property(text).0?.formula.contains(&Formula::is_temporal));
+
+    // If only the name is missing, the parser for that kind has the best help.
+    let named = if starts_with_name(text) { text.to_owned() } else { format!("name = {text}") };
+    match (is_temporal(text), is_temporal(&named)) {
+        // Liveness comes first, because `terminates` also parses as a condition.
+        (Some(true), _) => vec![Kind::Liveness, Kind::Ltl],
+        (Some(false), _) => vec![Kind::Liveness, Kind::Invariant],
+        _ if well_formed(parser::parse_live_definition(&named)).is_ok() => vec![Kind::Liveness],
+        (None, Some(true)) => vec![Kind::Ltl],
+        (None, Some(false)) => vec![Kind::Invariant],
+        (None, None) => vec![Kind::Liveness, Kind::Invariant, Kind::Ltl],
+    }
+}
+
+/// Returns the diagnostic for the definition of a condition without a keyword.
+fn bare_condition(text: &str) -> Diagnostic {
+    let message = "this condition could be an invariant or an error condition";
+    let quoted = shortened(text.trim());
+    Diagnostic::new(&codes::UNEXPECTED, message, Span::new(0, text.len()), "").help(format!(
+        "write 'invariant {quoted}' if it must always hold, or 'error {quoted}' if it must never hold"
+    ))
 }
 
 /// Whether an error in `text` points at the name of a unary temporal operator.

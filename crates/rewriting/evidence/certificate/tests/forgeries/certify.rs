@@ -65,7 +65,7 @@ fn the_warnings_of_the_model_and_of_a_definition_are_printed() {
     let call = Call::new(&format!("{MODEL} error never = wsks {{ ex1 x: false }};"), CERTIFICATE);
     let (code, _, errors) = call.run::<&str>(&[]);
     assert!(code == 0 && errors.contains("W0212"), "{errors}");
-    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["-p", "never = wsks { ex1 x: false }"]);
+    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["-p", "error never = wsks { ex1 x: false }"]);
     assert!(errors.contains("W0212"), "{errors}");
 }
 
@@ -75,10 +75,10 @@ fn an_error_may_be_defined_in_the_call() {
     let call = Call::new(&without, CERTIFICATE);
     let (code, output, _) = call.run::<&str>(&[]);
     assert!(code == 1 && output.contains("`exclusion`, which the model does not define"), "{output}");
-    assert_eq!(call.run(&["-p", "exclusion = #busy >= 2"]).0, 0);
-    let (code, output, _) = call.run(&["-p", "exclusion = #busy >= 1"]);
+    assert_eq!(call.run(&["-p", "error exclusion = #busy >= 2"]).0, 0);
+    let (code, output, _) = call.run(&["-p", "error exclusion = #busy >= 1"]);
     assert!(code == 1 && output.starts_with("rejected: the certificate's formula is"), "{output}");
-    let (code, _, errors) = call.run(&["-p", "exclusion = #bsy >= 2"]);
+    let (code, _, errors) = call.run(&["-p", "error exclusion = #bsy >= 2"]);
     assert!(code == 2 && errors.contains("^^^"), "{errors}");
 }
 

@@ -131,7 +131,12 @@ pub(super) fn single_safety(kind: SafetyKind, input: Input<'_>) -> ParseResult<'
     let has_word = matches!(input.word(), "error" | "invariant") && !input.is_ahead(1, Symbol::Equal);
     let rest = if has_word { input.advance() } else { input };
     if !rest.is_ahead(1, Symbol::Equal) {
-        return rest.fail(super::mistakes::nameless(rest));
+        let keyword = match kind {
+            SafetyKind::Invariant => "invariant ",
+            SafetyKind::Error if has_word => "error ",
+            SafetyKind::Error => "",
+        };
+        return rest.fail(super::mistakes::nameless(rest, keyword));
     }
 
     let hinted = |error| hints::add(error, None);

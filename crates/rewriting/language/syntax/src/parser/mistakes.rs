@@ -8,10 +8,10 @@ use crate::codes;
 use crate::vocabulary::{Symbol, TokenKind};
 
 /// Builds the diagnostic for a separately given property that does not start with a name.
-pub(super) fn nameless(input: Input<'_>) -> Diagnostic {
+pub(super) fn nameless(input: Input<'_>, keyword: &str) -> Diagnostic {
     let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
     let message = format!("expected a name for the property, found {}", input.found());
-    let help = format!("add a name: 'NAME = {}'", shortened(text.trim_end()));
+    let help = format!("add a name: '{keyword}NAME = {}'", shortened(text.trim_end()));
     input.diagnose(&codes::UNEXPECTED, message, "expected a name and `=`").help(help)
 }
 

@@ -23,7 +23,7 @@ const ATOMS: &str = "a condition such as `#busy >= 1`, `Node#1.busy`, `did port`
 pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefinition> {
     let is_nameless = input.kind() != TokenKind::End && !input.is_ahead(1, Symbol::Equal);
     if is_nameless {
-        return input.fail(nameless(input));
+        return input.fail(nameless(input, ""));
     }
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
