@@ -29,4 +29,5 @@ paramcheck_text::codes! {
     NEVER_FIRED = "W1104";
     VACUOUS_INSTANCE = "W1106";
     UNCLEAR_OTHER = "W1107";
+    CARRIED_DEPENDENCE = "W1108";
 }

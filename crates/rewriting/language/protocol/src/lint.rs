@@ -4,6 +4,7 @@
 //! change a protocol, so this module is not part of the trusted base.
 
 pub(crate) mod binders;
+pub(crate) mod loops;
 
 use paramcheck_rewriting_rules::codes::warnings;
 use paramcheck_rewriting_rules::lint::unused_fairness;

@@ -31,7 +31,7 @@ mod operators;
 mod optional;
 mod places;
 mod recovery;
-mod sequences;
+pub(crate) mod sequences;
 mod sets;
 pub mod slice;
 mod stale;

@@ -26,7 +26,7 @@ use crate::model::{
 pub const FUNCTIONS: [&str; 7] = ["append", "head", "last", "max", "min", "tail", "take"];
 
 /// The beginning of the generated names that range over the positions of a sequence.
-pub(super) const POSITION: &str = "the position";
+pub(crate) const POSITION: &str = "the position";
 
 /// A sequence-valued expression.
 #[derive(Clone, Debug)]
@@ -101,7 +101,7 @@ pub(super) fn cell_place(length: &Place, variable: VariableId, position: Expr) -
 }
 
 /// Returns the number in a result of [`Scope::provided`], such as a checked position. It is `None` for other expressions.
-pub(super) fn unchecked_position<'e>(protocol: &Protocol, checked: &'e Expr) -> Option<&'e Expr> {
+pub(crate) fn unchecked_position<'e>(protocol: &Protocol, checked: &'e Expr) -> Option<&'e Expr> {
     let ExprKind::If(parts) = &checked.kind else { return None };
     let [_, position, otherwise] = &**parts;
     let natural = protocol.natural(&position.ty)?;

@@ -13,6 +13,7 @@ use super::places::Target;
 use super::sets::{Change, Set};
 use super::value::Value;
 use crate::codes;
+use crate::lint::loops::Loop;
 use crate::model::notation::DataType;
 use crate::model::value_sorts::NO_ELEMENT;
 use crate::model::{
@@ -99,12 +100,19 @@ impl<'a> Scope<'a> {
 
     fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
+        let first_let = self.bindings.iter().find(|binding| binding.origin == Origin::Let);
+        let start = first_let.map_or(binder.domain.span(), |binding| binding.name.span).start;
+        let preamble = Span::new(start, binder.domain.span().end);
+
         let bound = self.binder(binder, "a loop")?;
         let mut body = self.block(body)?;
         self.bindings.truncate(count);
 
         for (local, is_included) in bound.into_iter().rev() {
             check_rounds(self.protocol, &local, &body)?;
+            let lowered = Loop { protocol: self.protocol, binder, name: &local, body: &body, preamble };
+            self.warn(lowered.carried_dependence());
+
             if let Some(is_included) = is_included {
                 body = vec![Statement::If(is_included, body, Vec::new())];
             }
