@@ -54,14 +54,18 @@ fn declined(reason: String) -> Ending {
 }
 
 impl Guide {
-    /// Returns the lines that make the additions part of the model, given the name of the property.
-    pub(crate) fn lines(&self, property: &str) -> Vec<String> {
+    /// Returns the lines that make the additions part of the model, given the name of the property. They state only
+    /// those conjectures whose names are among the `proved` ones.
+    pub(crate) fn lines(&self, property: &str, proved: &[String]) -> Vec<String> {
         let mut lines = Vec::new();
         if let Some(Order { name, definition, lemmas }) = &self.order {
             lines.push(definition.clone());
-            lines.extend(
-                lemmas.iter().zip(1..).map(|(lemma, number)| format!("invariant {name}_{number} = {lemma};")),
-            );
+            for (lemma, number) in lemmas.iter().zip(1..) {
+                let name = format!("{name}_{number}");
+                if proved.contains(&name) {
+                    lines.push(format!("invariant {name} = {lemma};"));
+                }
+            }
         }
 
         let sets = self.protocol.hinted_sets.iter().map(|set| set.name.as_str());

@@ -17,7 +17,7 @@ use paramcheck_rewriting_protocol::model::build::{
     all, equal, exists, integer, is, not, read, truth, values,
 };
 use paramcheck_rewriting_protocol::model::{
-    Body, Expr, ExprKind, Initial, Protocol, Statement, Type, UNBOUNDED, VariableId,
+    Body, Expr, ExprKind, Initial, Protocol, Statement, Type, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use substitution::Definitions;
@@ -248,7 +248,7 @@ impl Equation {
         let mut current = read(original, self.variable, values(&self.names));
         if original.natural(&current.ty).is_some() {
             let span = current.span;
-            current = Expr { kind: ExprKind::Value(Box::new(current)), ty: Type::range(0, UNBOUNDED), span };
+            current = Expr { kind: ExprKind::Value(Box::new(current)), ty: Type::NATURAL, span };
         }
         Condition { names: self.names.clone(), body: equal(self.value.clone(), current) }
     }

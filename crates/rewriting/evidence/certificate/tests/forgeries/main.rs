@@ -12,6 +12,7 @@ mod induction;
 mod lemmas;
 mod links;
 mod numbers;
+mod planted;
 mod rankings;
 
 use paramcheck_base::limits::Budget;

@@ -17,7 +17,7 @@ use super::expression::{Lowering, Scope, too_large};
 use super::items;
 use crate::codes;
 use crate::model::{
-    Arithmetic, Domain, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId, build,
+    Arithmetic, Domain, Expr, ExprKind, Place, Protocol, Type, UNBOUNDED, Variable, VariableId, build,
 };
 
 /// The maximum number of parameters and component types together.
@@ -68,7 +68,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
             && rows.upper_bounds(position, &assumptions).is_err()
         {
             let value = build::read(protocol, parameter, Vec::new());
-            let size = Expr { kind: ExprKind::Size(ty), ..value.clone() };
+            let size = protocol.size_of(ty, value.span);
             let condition = build::compare(value, Comparison::AtMost, size);
             rows.add(&condition, &mut assumptions)?;
             conditions.push(condition);
@@ -99,7 +99,7 @@ pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
     for (counter, initial) in &protocol.counters.initial {
         let value = &initial.value;
         let bound = protocol.counters.bounds[counter];
-        let size = Expr { kind: ExprKind::Size(bound), ..value.clone() };
+        let size = protocol.size_of(bound, value.span);
         let limits = [
             (Comparison::Less, build::constant(0, &value.ty), ">= 0".to_owned()),
             (Comparison::Greater, size, format!("<= #{}", protocol.architecture.types[bound].name)),
@@ -311,10 +311,10 @@ impl Rows<'_> {
             span,
         );
         self.add(&condition, rows)?;
-        if !(0..=MAX_COUNT).contains(&value) || is_infeasible(rows.clone()) {
+        if !(0..UNBOUNDED).contains(&value) || is_infeasible(rows.clone()) {
             let error =
                 Diagnostic::new(&codes::CONTRADICTORY, format!("no instance has {name} = {value}"), span, "");
-            return Err(error.help(format!("give a number from 0 to {MAX_COUNT} that the assumptions allow")));
+            return Err(error.help("give a natural number that the assumptions allow"));
         }
         Ok(Some(condition))
     }

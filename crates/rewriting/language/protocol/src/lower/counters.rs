@@ -92,7 +92,7 @@ pub(super) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lo
 pub(super) fn range_check(protocol: &Protocol, place: &Place, value: &Expr) -> Option<Statement> {
     let span = place.span;
     let bound = *protocol.counters.bounds.get(&place.variable)?;
-    let size = Expr { kind: ExprKind::Size(bound), ty: Type::range(0, MAX_COUNT), span };
+    let size = protocol.size_of(bound, span);
     let zero = Expr::constant(0, Type::range(0, 0), span);
 
     let is_below = Expr::compare(value.clone(), Comparison::Less, zero, span);

@@ -16,21 +16,24 @@ use crate::codes;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
-    Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Quantifier, Type, UNBOUNDED, build,
+    Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Protocol, Quantifier, Type, UNBOUNDED, build,
 };
 
 /// Returns the number of combinations of values of `locals` that satisfy `condition`.
-fn count_of(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
+fn count_of(protocol: &Protocol, locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
     let combinations = locals.iter().filter_map(|local| value_count(&local.ty)).fold(1, u64::saturating_mul);
     if combinations > MAX_COUNT as u64 {
         return Err(too_large("this count ranges over too many values", span));
     }
-    let has_components = locals.iter().any(|local| local.ty.component().is_some());
-    let ty = Type::range(0, if has_components { MAX_COUNT } else { combinations as i64 });
-    Ok(locals.into_iter().rfold(condition, |body, local| Expr {
-        kind: ExprKind::Sum(local, Box::new(body)),
-        ty: ty.clone(),
-        span,
+
+    Ok(locals.into_iter().rfold(condition, |body, local| {
+        let ty = match (local.ty.component(), value_count(&local.ty)) {
+            _ if body.ty != Type::BOOL => return sum_of(local, body, span),
+            (Some(counted), _) => protocol.count_type(counted),
+            (None, Some(values)) => Type::range(0, values as i64),
+            (None, None) => unreachable!("a count ranges over components or over a finite type"),
+        };
+        Expr { kind: ExprKind::Sum(local, Box::new(body)), ty, span }
     }))
 }
 
@@ -113,6 +116,7 @@ impl Scope<'_> {
         let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
         self.bindings.truncate(count);
         count_of(
+            self.protocol,
             locals,
             Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span),
             span,
@@ -159,7 +163,7 @@ impl Scope<'_> {
         let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
         let (candidate, locals) = self.candidate(member, span)?;
         let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
-        count_of(locals, is_member, span)
+        count_of(self.protocol, locals, is_member, span)
     }
 
     fn classify(&self, term: &CountTerm) -> Lowering<Counted> {
@@ -203,9 +207,7 @@ impl Scope<'_> {
     /// Lowers `#a` or `#a.b`.
     pub(super) fn count(&mut self, term: &CountTerm) -> Lowering<Expr> {
         match self.classify(term)? {
-            Counted::Type(ty) => {
-                Ok(Expr { kind: ExprKind::Size(ty), ty: Type::range(0, MAX_COUNT), span: term.span })
-            }
+            Counted::Type(ty) => Ok(self.protocol.size_of(ty, term.span)),
             Counted::Set(set) => self.set_size(&set, term.span),
             Counted::State => self.state_count(term),
         }
@@ -225,7 +227,9 @@ impl Scope<'_> {
         let places = counted_states(&self.protocol.architecture, term).map_err(first_error)?;
         match self.context {
             Context::Property | Context::Definition => {
-                Ok(Expr { kind: ExprKind::Count(places), ty: Type::range(0, MAX_COUNT), span })
+                // Each of several types may have the state.
+                let ty = Type::range(0, MAX_COUNT * places.len() as i64);
+                Ok(Expr { kind: ExprKind::Count(places), ty, span })
             }
             Context::Port => Err(not_local(span)),
             Context::Step => {
@@ -247,6 +251,7 @@ impl Scope<'_> {
         let place = self.place(states.variable, Some(Box::new(Expr::local(&local, span))), span);
         let current = Expr::read(place, ty.clone());
         count_of(
+            protocol,
             vec![local],
             Expr::compare(
                 current,

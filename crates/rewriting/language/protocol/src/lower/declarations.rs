@@ -75,7 +75,7 @@ pub(super) fn declare(
     // The variables need unambiguous types.
     if are_usable(declarer.protocol, declarer.report) {
         for name in items!(model, Parameters).flat_map(|parameters| &parameters.names) {
-            let id = declarer.add(name, None, &[], DataType::Scalar(Type::range(0, MAX_COUNT)));
+            let id = declarer.add(name, None, &[], DataType::Scalar(Type::NATURAL));
             declarer.protocol.parameters.variables.push(id);
         }
         items!(model, Variables).for_each(|variables| declarer.variables(variables, None));

@@ -213,6 +213,11 @@ pub(super) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span:
             };
             return Err(Diagnostic::new(&codes::INFINITE_TYPE, message, span, field_label(&path)).help(help));
         }
+        if matches!(leaf, DataType::Scalar(ty) if ty.is_unbounded_range()) {
+            let message = format!("{what} cannot range over computed numbers without a bound");
+            let help = "compare the numbers one by one, or store them in a `set of nat`";
+            return Err(Diagnostic::new(&codes::INFINITE_TYPE, message, span, field_label(&path)).help(help));
+        }
     }
     if let Some(&(position, optional)) = ty.optionals().first() {
         return Err(optional_range(protocol, optional, &ty.leaves()[position].0, what, span));

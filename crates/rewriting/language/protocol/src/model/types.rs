@@ -5,17 +5,18 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
+use paramcheck_text::source::Span;
 
-use super::{Arithmetic, Protocol, SortId, SymbolId};
+use super::{Arithmetic, Expr, ExprKind, Protocol, SortId, SymbolId};
 
 /// The value `none`. It is less than every reference and every value of a sort.
 pub const NONE: i64 = -1;
 
-/// The upper bound in the type of a count, a size or a symbolic parameter. The product of two such numbers is valid.
+/// The greatest number of components of one declared type. It limits no value sort, whose components are numbers.
 pub const MAX_COUNT: i64 = 1 << 30;
 
-/// The end of a range that stands for infinity. Only computed numbers have such a range, and an instance in which one
-/// of them could get this large is not built.
+/// The end of a range that stands for infinity. Only computed numbers and symbolic parameters have such a range, and an
+/// instance in which one of them could get this large is not built.
 pub const UNBOUNDED: i64 = 1 << 61;
 
 /// The maximum number of possible members of a [`Domain::Subset`].
@@ -65,6 +66,9 @@ impl Type {
     /// `bool`
     pub const BOOL: Type = Type { domain: Domain::Bool, is_optional: false };
 
+    /// The range of all natural numbers.
+    pub const NATURAL: Type = Type { domain: Domain::Range { low: 0, high: UNBOUNDED }, is_optional: false };
+
     /// Returns the type `low..high`.
     pub fn range(low: i64, high: i64) -> Type {
         Domain::Range { low, high }.into()
@@ -85,7 +89,8 @@ impl Type {
         // No finite summand brings an infinite end back into the finite range.
         let widened = |end: i64| if end.abs() == UNBOUNDED { 2 * i128::from(end) } else { i128::from(end) };
 
-        let mut low = i128::from(UNBOUNDED - 1);
+        // A range with an infinite end is always too wide to be enumerated.
+        let mut low = i128::from(UNBOUNDED / 2);
         let mut high = -low;
         for (left, right) in left.map(widened).into_iter().cartesian_product(right.map(widened)) {
             let divisor = right.max(1);
@@ -168,6 +173,16 @@ pub fn subset_members(mask: i64, possible: impl IntoIterator<Item = i64>) -> imp
 }
 
 impl Protocol {
+    /// Returns the range of a count of the components of `ty`.
+    pub fn count_type(&self, ty: TypeId) -> Type {
+        if self.value_sort(ty).is_some() { Type::NATURAL } else { Type::range(0, MAX_COUNT) }
+    }
+
+    /// Returns the number of components of `ty`.
+    pub fn size_of(&self, ty: TypeId, span: Span) -> Expr {
+        Expr { kind: ExprKind::Size(ty), ty: self.count_type(ty), span }
+    }
+
     /// Returns the type of the members of each parameter that is a set.
     pub fn chosen_subsets(&self) -> impl Iterator<Item = &Type> {
         self.actions

@@ -9,7 +9,7 @@
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::model::build::{all, any, choice, compare, equal, integer, not, truth};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, MAX_COUNT, NONE, Place, Protocol, Relation, Type,
+    Arithmetic, Domain, Expr, ExprKind, NONE, Place, Protocol, Relation, Type,
 };
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
@@ -38,8 +38,7 @@ impl Number {
 
     fn exceeds(&self) -> Expr {
         let Some(numbers) = self.may_exceed else { return truth(false) };
-        let size =
-            Expr { kind: ExprKind::Size(numbers), ty: Type::range(0, MAX_COUNT), span: self.value.span };
+        let size = Expr { kind: ExprKind::Size(numbers), ty: Type::NATURAL, span: self.value.span };
         compare(self.value.clone(), Comparison::AtLeast, size)
     }
 
@@ -115,7 +114,7 @@ impl Decoder<'_> {
     fn read(&self, place: &Place) -> Option<Number> {
         let variable = place.variable;
         if self.definitions.0.contains_key(&variable) {
-            return Some(Number::within_bound(Expr::read(place.clone(), Type::range(0, MAX_COUNT))));
+            return Some(Number::within_bound(Expr::read(place.clone(), Type::NATURAL)));
         }
 
         let ty = &self.protocol.variables[variable].ty;

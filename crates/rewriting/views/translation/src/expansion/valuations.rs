@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
-use paramcheck_rewriting_protocol::model::{FLAG, NONE, Protocol, VariableId};
+use paramcheck_rewriting_protocol::model::{NONE, Protocol, VariableId};
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 
 use super::cases::Splitter;
@@ -101,25 +101,15 @@ impl Table {
     ///
     /// An absent optional value stores a placeholder, which the model cannot observe. So it must not appear as its value.
     fn add(&mut self, protocol: &Protocol, variable: VariableId, indices: &[String], values: Vec<Value>) {
-        let text =
-            |id: VariableId| protocol.place_text(id, None, &indices[..protocol.variables[id].indices.len()]);
-        let place = text(variable);
-        let is_present = enclosing_flags(protocol, variable).into_iter().map(text).join(" & ");
-        if is_present.is_empty() {
-            return self.push(place, values);
-        }
+        let stored = protocol.stored_text(variable, None, indices);
+        let own_test = format!("{} != none", stored.place);
+        let flag = self.expressions.iter().position(|known| *known == own_test);
 
-        let ty = &protocol.variables[variable].ty;
-        let placeholder = match protocol.unused_value(ty) {
-            NONE => "none".to_owned(),
-            zero if ty.component().is_some() => zero.to_string(),
-            least => protocol.constant_name(ty, least),
-        };
-
-        let is_finite_scalar = is_present == format!("{place} != none") && ty.component().is_none();
-        match self.expressions.iter().position(|known| *known == is_present) {
-            Some(flag) if is_finite_scalar => self.merge(flag, place, values, &Value::Named(placeholder)),
-            _ => self.push(format!("(if {is_present} then {place} else {placeholder})"), values),
+        let is_finite_scalar =
+            stored.tests == [own_test] && protocol.variables[variable].ty.component().is_none();
+        match flag.filter(|_| is_finite_scalar) {
+            Some(flag) => self.merge(flag, stored.place, values, &Value::Named(stored.placeholder)),
+            None => self.push(stored.assuming(&[]), values),
         }
     }
 
@@ -141,20 +131,6 @@ impl Table {
             }
         }
     }
-}
-
-/// Returns the flags of the optional values that contain `variable`, from the outermost.
-fn enclosing_flags(protocol: &Protocol, variable: VariableId) -> Vec<VariableId> {
-    let Some(outermost) = protocol.enclosing_flag(variable) else { return Vec::new() };
-    let path = format!("{}.", protocol.variables[variable].name);
-
-    let mut flags = Vec::new();
-    for (id, flag) in protocol.variables.enumerate().filter(|(id, _)| (outermost..variable).contains(id)) {
-        if flag.name.strip_suffix(FLAG).is_some_and(|optional| path.starts_with(&format!("{optional}."))) {
-            flags.push(id);
-        }
-    }
-    flags
 }
 
 /// Formats the indices of the element of `variable` that has these `finite` ones.

@@ -10,6 +10,7 @@ use paramcheck_rewriting_logic::theory::ErrorStates;
 use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, Local, NONE, Type, is_same};
 use paramcheck_text::source::Span;
 
+use super::counts::MAX_NUMBER;
 use super::expression::{Cases, Term, fault, formula, only, quantify, when};
 use super::intervals::{Interval, inexact};
 use super::{NoTheory, Translated, Translation};
@@ -160,13 +161,26 @@ impl Translation<'_> {
 
         let mut excesses = Vec::new();
         if possible.low < allowed.low {
-            excesses.push(self.compares(term, Comparison::Less, allowed.low)?);
+            excesses.push(self.exceeds(term, Comparison::Less, allowed.low)?);
         }
         if possible.high > allowed.high {
-            excesses.push(self.compares(term, Comparison::Greater, allowed.high)?);
+            excesses.push(self.exceeds(term, Comparison::Greater, allowed.high)?);
         }
         let is_outside = Formula::any(excesses);
         Ok(when([(is_outside.negated(), Some(allowed.term())), (is_outside, None)]))
+    }
+
+    /// Returns the formula that an integer is beyond the `end` of a range, on the side of `comparison`.
+    fn exceeds(&mut self, term: &Term, comparison: Comparison, end: i64) -> Translated<Formula> {
+        let is_beyond = self.compares(term, comparison, end)?;
+
+        // The comparison with a large end is approximated, but it implies an exact one.
+        let nearer =
+            if comparison == Comparison::Less { end.max(-MAX_NUMBER / 2) } else { end.min(MAX_NUMBER / 2) };
+        if nearer == end {
+            return Ok(is_beyond);
+        }
+        Ok(Formula::all([is_beyond, self.compares(term, comparison, nearer)?]))
     }
 
     /// Returns the formula that an integer compares with `constant` in this way.

@@ -14,7 +14,7 @@ use paramcheck_text::source::Span;
 
 use super::conditions::weight;
 use super::expression::{Cases, Condition, Term, only, when};
-use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals};
+use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals, subsets};
 use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
 
 /// The greatest number of components that quantifiers count.
@@ -22,7 +22,7 @@ pub(super) const MAX_QUANTIFIED: i64 = 3;
 /// The maximum number of threshold variables inside the counts of one comparison.
 const MAX_INNER: usize = 4;
 /// The greatest absolute value of a number in a linear term. No operation on two of them overflows.
-const MAX_NUMBER: i64 = 1 << 30;
+pub(super) const MAX_NUMBER: i64 = 1 << 30;
 
 /// A multiple of the number of components that satisfy a condition.
 #[derive(Clone, Debug)]
@@ -103,6 +103,7 @@ fn free_locals(sum: &Expr) -> Vec<(LocalId, &Expr)> {
         bound.extend(part.kind.bound_name().map(|local| local.id));
         if let ExprKind::Local(id) = part.kind
             && !bound.contains(&id)
+            && !subsets::is_unknown(part)
         {
             free.push((id, part));
         }

@@ -16,7 +16,7 @@ use super::counts::Linear;
 use super::intervals::{Interval, inexact};
 use super::{MAX_ITEMS, Translated, Translation, finite_values, subsets, unsupported};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, is_same, subset_members,
+    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, subset_members,
 };
 
 /// The maximum number of subformulas of a formula.
@@ -364,6 +364,7 @@ impl Translation<'_> {
     pub(super) fn term(&mut self, expression: &Expr) -> Translated<Cases> {
         match &expression.kind {
             ExprKind::Constant(value) => Ok(only(Term::Constant(*value))),
+            _ if subsets::is_unknown(expression) => Ok(only(Interval::of(&Type::BOOL).term())),
             ExprKind::Local(local) => Ok(self.locals[local].clone()),
             ExprKind::Read(place) => self.read(place),
             ExprKind::Sum(local, body) => self.sum(expression, local, body),
@@ -611,7 +612,6 @@ impl Translation<'_> {
                         set.name
                     ));
                 };
-                self.locals.insert(set.id, only(Interval { low: 0, high: 1 }.term()));
                 self.condition(&condition)?
             }
 
@@ -689,7 +689,7 @@ impl Translation<'_> {
                 let operands = self.terms(&both[..])?;
                 let sort = both.iter().find_map(|side| self.sort(&side.ty));
                 // The encoding of numbers compares a term with itself, in order to get its faults.
-                let is_reflexive = *comparison == Comparison::Equal && is_same(&both[0], &both[1], &[]);
+                let is_reflexive = *comparison == Comparison::Equal && subsets::have_same_value(both);
                 self.then(operands, |translation, operands| {
                     if operands.iter().any(Term::is_unknown) {
                         if is_reflexive {

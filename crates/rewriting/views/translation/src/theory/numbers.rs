@@ -7,7 +7,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, SortId};
 use paramcheck_rewriting_protocol::lower::hints::hinted_set;
 use paramcheck_rewriting_protocol::model::value_sorts::{MAX_TESTED, Natural};
 use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Local, LocalId, MAX_COUNT, Protocol, Relation, Type, VariableId, build,
+    Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Type, VariableId, build,
 };
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 
@@ -149,7 +149,7 @@ impl Translation<'_> {
                 Relation::Tree(TreeRelation::Left),
                 vec![build::value(&local), read.clone()],
             ));
-            let count = |kind| Expr { kind, ty: Type::range(0, MAX_COUNT), span: read.span };
+            let count = |kind| Expr { kind, ty: Type::NATURAL, span: read.span };
 
             let is_beyond =
                 build::compare(count(ExprKind::Size(numeral.ty)), Comparison::AtMost, value.clone());

@@ -8,6 +8,7 @@ use paramcheck_rewriting_logic::formula::{self, Formula, Name, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, Step};
 use paramcheck_rewriting_rules::component::{PortId, TypeId};
 
+use super::arithmetic::Sign;
 use super::expression::{self, Condition, Term, denotes, only, quantify};
 use super::intervals::{Interval, approximated, widened};
 use super::{
@@ -171,9 +172,7 @@ impl Translation<'_> {
             choices.push(match (element, finite_values(&parameter.ty, limit)) {
                 (Some((name, _)), _) => vec![Term::Element(name)],
                 (None, Some(values)) => values.into_iter().map(Term::Constant).collect(),
-                (None, None) if subsets::is_eliminated(parameter) => {
-                    vec![Interval { low: 0, high: 1 }.term()]
-                }
+                (None, None) if subsets::is_eliminated(parameter) => vec![Term::Unknown(Sign::Any)],
                 (None, None) if parameter.ty.member().is_some() => {
                     let advice = "use one step for each member, or a `count` for a quorum";
                     return unsupported(format!("`{}` chooses among too many sets; {advice}", action.name));

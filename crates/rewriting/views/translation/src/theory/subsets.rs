@@ -12,6 +12,7 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
     Action, Arithmetic, Domain, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement, build,
+    is_same,
 };
 use rustc_hash::FxHashMap;
 
@@ -23,7 +24,27 @@ pub(super) fn is_eliminated(parameter: &Local) -> bool {
     parameter.ty.member().is_some_and(|member| member.component().is_some())
 }
 
-/// Returns an action in whose body each [eliminated](is_eliminated) parameter is a Boolean that stands for `unknown`.
+/// Returns the name `unknown`, which no model binds.
+fn unknown_name() -> LocalId {
+    LocalId::new(i32::MAX as usize)
+}
+
+fn unknown() -> Expr {
+    build::condition(ExprKind::Local(unknown_name()))
+}
+
+/// Whether an expression is `unknown`.
+pub(super) fn is_unknown(expression: &Expr) -> bool {
+    expression.is_local(unknown_name())
+}
+
+/// Whether two expressions evidently have the same value. Equal forms do not suffice, since `unknown` may have
+/// replaced different tests in them.
+pub(super) fn have_same_value([left, right]: &[Expr; 2]) -> bool {
+    is_same(left, right, &[]) && !left.contains(&is_unknown)
+}
+
+/// Returns an action whose body does not use its [eliminated](is_eliminated) parameters.
 /// Returns `None` if there is no such parameter.
 pub(super) fn eliminate(protocol: &Protocol, action: &Action) -> Option<Action> {
     let sets = action
@@ -44,8 +65,8 @@ pub(super) fn eliminate(protocol: &Protocol, action: &Action) -> Option<Action> 
     Some(result)
 }
 
-/// Like [`eliminate`], for the condition that an action is enabled, which starts with `exists` for a set. The name of that
-/// set then stands for `unknown`. `outer` are the names in scope. Returns `None` if the condition has another form.
+/// Like [`eliminate`], for the condition that an action is enabled, which starts with `exists` for a set.
+/// `outer` are the names in scope. Returns `None` if the condition has another form.
 pub(super) fn eliminate_choice(
     protocol: &Protocol,
     condition: &Expr,
@@ -145,10 +166,6 @@ impl Eliminator<'_> {
         expression.contains(&|part| self.protocol.has_own_fault(part))
     }
 
-    fn unknown(&self) -> Expr {
-        build::condition(ExprKind::Local(self.sets[0]))
-    }
-
     /// Collects the bounds of a guard, and returns its other conjuncts, rewritten.
     fn guard(&mut self, guard: &Expr) -> Expr {
         // A bound must hold wherever a fault depends on a set. So no fault may separate it from the first use of a set.
@@ -212,7 +229,8 @@ impl Eliminator<'_> {
             self.rewrite(operand, polarity.zip(sign).map(|(outer, inner)| outer == inner));
         }
 
-        let is_unknown_count = |part: &Expr| matches!(part.kind, ExprKind::Sum(..)) && part.uses(&self.sets);
+        let is_unknown_count =
+            |part: &Expr| matches!(part.kind, ExprKind::Sum(..)) && part.contains(&is_unknown);
         match &expression.kind {
             ExprKind::Member(both) if both[0].uses(&self.sets) => {
                 expression.kind = self.membership(both, polarity == Some(true)).kind;
@@ -221,7 +239,7 @@ impl Eliminator<'_> {
             ExprKind::Compare(..)
                 if expression.contains(&is_unknown_count) && !self.can_fault(expression) =>
             {
-                expression.kind = self.unknown().kind;
+                expression.kind = unknown().kind;
             }
             _ => {}
         }
@@ -232,12 +250,12 @@ impl Eliminator<'_> {
         assert!(matches!(set.kind, ExprKind::Local(_)), "only a parameter is a subset");
         if subject.ty.is_optional
             || self.can_fault(subject)
-            || subject.uses(&self.sets)
+            || subject.contains(&is_unknown)
             || self.copied > MAX_COPIED
         {
             let evaluation =
                 Expr::compare(subject.clone(), Comparison::NotEqual, build::none(), subject.span);
-            return Expr::all(vec![evaluation, self.unknown()], subject.span);
+            return Expr::all(vec![evaluation, unknown()], subject.span);
         }
 
         let bounds = self.bounds.iter().filter(|bound| set.is_local(bound.set)).cloned().collect_vec();
@@ -247,7 +265,7 @@ impl Eliminator<'_> {
             condition.visit(&mut |_| self.copied += 1);
             conjuncts.push(condition);
         }
-        conjuncts.extend((!may_grow).then(|| self.unknown()));
+        conjuncts.extend((!may_grow).then(unknown));
         build::all(conjuncts)
     }
 

@@ -8,7 +8,7 @@ use super::{Encoder, choice};
 use crate::lower::counts::sum_of;
 use crate::lower::expression::Lowering;
 use crate::lower::numbers::{at_least, is_nonnegative};
-use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Type, UNBOUNDED, build};
+use crate::model::{Arithmetic, Expr, ExprKind, Type, UNBOUNDED, build};
 
 impl Encoder<'_> {
     /// Encodes a number of any type as an integer, whose type is a range. It may be beyond the bound.
@@ -81,7 +81,7 @@ impl Encoder<'_> {
 
         let span = ideal.span;
         let Some(numbers) = ideal.ty.component() else { unreachable!("the type is a value sort") };
-        let size = Expr { kind: ExprKind::Size(numbers), ty: Type::range(0, MAX_COUNT), span };
+        let size = self.protocol.size_of(numbers, span);
         let integer = self.integer(ideal)?;
         self.charge(&integer)?;
         if !self.protocol.is_signed(&ideal.ty) {

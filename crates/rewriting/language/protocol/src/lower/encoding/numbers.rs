@@ -11,7 +11,7 @@ use super::facts::{Atom, Difference, cases, holds};
 use crate::lower::expression::{Lowering, Scope};
 use crate::model::build::integer;
 use crate::model::value_sorts::{MAX_TESTED, Natural};
-use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Relation, Type, VariableId, build};
+use crate::model::{Arithmetic, Expr, ExprKind, Place, Relation, Type, VariableId, build};
 
 /// The greatest offset that a comparison encodes with successors.
 pub(super) const MAX_CHAIN: i64 = 4;
@@ -143,7 +143,7 @@ impl Encoder<'_> {
     fn count(&mut self, ty: &Type, condition: impl FnOnce(Expr) -> Expr) -> Expr {
         let local = self.fresh(ty.clone());
         let body = condition(build::value(&local));
-        Expr { span: body.span, kind: ExprKind::Sum(local, Box::new(body)), ty: Type::range(0, MAX_COUNT) }
+        Expr { span: body.span, kind: ExprKind::Sum(local, Box::new(body)), ty: Type::NATURAL }
     }
 
     /// Encodes a comparison of natural numbers. It is exact even if a side is outside the instance.
