@@ -49,15 +49,6 @@ fn an_invariant_that_fails_in_a_large_instance_is_not_stated_in_general() {
     assert!(!text.contains("exactly one N") && text.contains("conclusion: each"), "{text}");
 }
 
-#[test]
-fn the_clauses_for_a_system_without_variables_can_be_pasted() {
-    let model = include_str!("../../../examples/classic/szymanski.rws");
-    let (text, _) = why(model, &["critical", "--full"]);
-    let clauses = &text[text.find("invariant why1").unwrap()..];
-    let (text, _) = why(&format!("{model}{clauses}"), &["why1"]);
-    assert!(text.contains("proved"), "{text}");
-}
-
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
 /// too large to enumerate.
 fn clocks() -> String {

@@ -52,6 +52,8 @@ impl Proved {
 pub struct StatedLemmas {
     /// Their names. There is at least one.
     pub names: Vec<String>,
+    /// Those of which the proof establishes only some conjuncts.
+    pub partial: Vec<String>,
     /// Whether the proof needs no inferred clause, except about the topology.
     pub are_inductive: bool,
 }

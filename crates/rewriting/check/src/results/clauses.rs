@@ -47,7 +47,7 @@ pub(crate) fn add_obstacle(
     let Outcome::Unknown(obstacle, diagnosis) = &found.outcomes[position] else {
         unreachable!("the claim is open")
     };
-    let printer = Printer { translation, theory: &found.theory };
+    let printer = Printer::new(translation, &found.theory);
     let CheckResult { remarks, details, advice, .. } = result;
 
     let sampled =

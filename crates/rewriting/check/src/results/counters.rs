@@ -27,7 +27,10 @@ pub(crate) fn explanation(problem: &Problem<'_>, equations: &[String]) -> Vec<St
     let mut lines = Vec::new();
     for (position, text) in equations.iter().enumerate() {
         if let Some(stated) = properties.iter().find(|property| property.formula == *text) {
-            lines.push(format!("// `{}` defines a counter, and every step preserves it", stated.name));
+            lines.push(format!(
+                "// `{}` defines a counter, and every step preserves its equation",
+                stated.name
+            ));
             continue;
         }
 

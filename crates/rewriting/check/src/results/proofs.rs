@@ -233,7 +233,10 @@ fn explain_clauses(model: &RewritingModel, proved: &Proved) -> Vec<String> {
     lines.extend_from_slice(&clauses.invariant);
 
     if let Some(stated) = &clauses.stated {
-        let listed = words::listed(&stated.names.iter().map(|name| format!("`{name}`")).collect_vec());
+        let quoted = |name| {
+            if stated.partial.contains(name) { format!("a part of `{name}`") } else { format!("`{name}`") }
+        };
+        let listed = words::listed(&stated.names.iter().map(quoted).collect_vec());
         lines.push(format!(
             "// {} {listed}",
             if stated.are_inductive { "inductive as written:" } else { "together with" }

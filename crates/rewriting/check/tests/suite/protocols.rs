@@ -14,6 +14,7 @@ mod inference;
 mod known;
 mod meaning;
 mod metamorphic;
+mod pasting;
 mod petri;
 mod rankings;
 mod refutation;

@@ -15,7 +15,7 @@ mod lint;
 pub mod lower;
 pub mod model;
 pub mod numbers;
-mod print;
+pub mod print;
 pub mod property;
 pub mod semantics;
 pub mod temporal;

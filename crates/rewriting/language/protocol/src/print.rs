@@ -3,11 +3,31 @@
 use itertools::Itertools;
 
 use crate::model::notation::{DataType, Elements};
-use crate::model::{ActionId, Domain, FLAG, Protocol, Type, VariableId};
+use crate::model::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
 pub(crate) fn subscript(indices: &[String]) -> String {
     if indices.is_empty() { String::new() } else { format!("[{}]", indices.join(", ")) }
+}
+
+/// The notation for the value that a lowered variable stores. If it is a part of an absent optional value, it stores a
+/// placeholder, which the model cannot read.
+pub struct StoredText {
+    /// The read of the variable.
+    pub place: String,
+    /// The conditions under which that read has the stored value, from the outermost, such as `box != none`.
+    pub tests: Vec<String>,
+    /// The value that is stored otherwise.
+    pub placeholder: String,
+}
+
+impl StoredText {
+    /// Returns an expression that has the stored value in every state in which the `known` tests hold.
+    pub fn assuming(&self, known: &[String]) -> String {
+        let StoredText { place, tests, placeholder } = self;
+        let open = tests.iter().filter(|test| !known.contains(test)).join(" & ");
+        if open.is_empty() { place.clone() } else { format!("(if {open} then {place} else {placeholder})") }
+    }
 }
 
 impl DataType {
@@ -159,6 +179,34 @@ impl Protocol {
             part = format!("{optional} != none");
         }
         member.into_iter().chain(length).chain(owner).chain([part]).collect()
+    }
+
+    /// Like [`Protocol::place_text`], with the tests and the placeholder of the optional values around the place.
+    pub fn stored_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> StoredText {
+        let text = |id: VariableId| self.place_text(id, owner, &indices[..self.variables[id].indices.len()]);
+        let ty = &self.variables[variable].ty;
+        let placeholder = match self.unused_value(ty) {
+            NONE if ty.ends().is_none() => "none".to_owned(),
+            least => self.constant_name(ty, least),
+        };
+
+        let tests = self.enclosing_flags(variable).into_iter().map(text).collect();
+        StoredText { place: text(variable), tests, placeholder }
+    }
+
+    /// Returns the flags of the optional values that contain `variable`, from the outermost.
+    fn enclosing_flags(&self, variable: VariableId) -> Vec<VariableId> {
+        let Some(outermost) = self.enclosing_flag(variable) else { return Vec::new() };
+        let path = format!("{}.", self.variables[variable].name);
+
+        let mut flags = Vec::new();
+        for (id, flag) in self.variables.enumerate().filter(|(id, _)| (outermost..variable).contains(id)) {
+            if flag.name.strip_suffix(FLAG).is_some_and(|optional| path.starts_with(&format!("{optional}.")))
+            {
+                flags.push(id);
+            }
+        }
+        flags
     }
 
     /// Whether [`Protocol::place_text`] has the precedence of a comparison, because `variable` is a set or a flag.

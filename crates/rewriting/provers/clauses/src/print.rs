@@ -6,18 +6,21 @@ mod comparisons;
 mod counts;
 mod decoding;
 mod numbers;
+mod optional;
 mod state;
 
 use std::ops::RangeFrom;
 
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
+use optional::Presence;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_protocol::model::{Domain, Initial, Relation};
+use paramcheck_rewriting_protocol::print::StoredText;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_translation::theory::{Source, Translation};
 
@@ -31,6 +34,8 @@ pub struct Printer<'a> {
     pub translation: &'a Translation<'a>,
     /// The theory, with its witness variables.
     pub theory: &'a Theory,
+    /// The tests of optional values that hold wherever the text is evaluated.
+    present: &'a [String],
 }
 
 /// A condition, as a conjunct and as the disjunct that is its negation.
@@ -95,7 +100,12 @@ pub fn unused_numbers<'a>(properties: impl Iterator<Item = &'a str>) -> RangeFro
     used.map(usize::from).fold(0, usize::max) + 1..
 }
 
-impl Printer<'_> {
+impl<'a> Printer<'a> {
+    /// Creates a printer for `theory`, which extends that of `translation`.
+    pub fn new(translation: &'a Translation<'a>, theory: &'a Theory) -> Self {
+        Printer { translation, theory, present: &[] }
+    }
+
     /// Returns a comment that names the links along which a proof uses induction, if there are any.
     fn links(&self, proof: &Proof) -> Option<String> {
         let mut names = Vec::new();
@@ -243,6 +253,10 @@ impl Printer<'_> {
 
     /// Writes a variable or an array element.
     fn place(&self, atom: &Atom, names: &[String]) -> String {
+        self.stored(atom, names).assuming(self.present)
+    }
+
+    fn stored(&self, atom: &Atom, names: &[String]) -> StoredText {
         let protocol = self.translation.protocol;
         let source = &self.translation.sources[&atom.field];
         let variable = &protocol.variables[source.variable];
@@ -251,7 +265,7 @@ impl Printer<'_> {
         let indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
             index.map(|index| protocol.constant_name(ty, index)).or_else(|| arguments.next().cloned())
         });
-        protocol.place_text(source.variable, owner, &indices.collect_vec())
+        protocol.stored_text(source.variable, owner, &indices.collect_vec())
     }
 
     fn relation(&self, field: FieldId, arguments: &[&str]) -> Text {
@@ -378,6 +392,7 @@ impl Printer<'_> {
             },
             _ if let Some(text) = self.end_of_numbers(atom, values, names) => text,
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
+                let is_optional = is_optional && !self.is_present_field(atom, names);
                 let place = self.place(atom, names);
                 let targets = values.names.iter().map(|name| names[position(*name)].as_str());
                 if targets.clone().eq([place.as_str()]) && !values.is_complement {
@@ -473,8 +488,11 @@ impl Printer<'_> {
         let literals = cube.literals.iter().filter(|(atom, values)| !self.tests_filler(atom, values));
         let literals = literals.map(|literal| self.without_filler(literal));
         let cube = &Cube { sorts: cube.sorts.clone(), literals: literals.collect() };
-        let conjuncts = self.conjuncts(cube, &self.names(cube, &[], 0), cube.sorts.len(), used);
-        joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
+
+        let Presence { tests, rest } = self.presence(cube, &[]);
+        let printer = Printer { present: &tests, ..*self };
+        let conjuncts = printer.conjuncts(&rest, &printer.names(cube, &[], 0), cube.sorts.len(), used);
+        joined(tests.into_iter().chain(conjuncts.into_iter().map(|text| text.holds)), " & ", "true")
     }
 
     fn comparison(&self, Compared { left, comparison, right }: &Compared, names: &[String]) -> Text {
@@ -502,14 +520,16 @@ impl Printer<'_> {
         for Simplified { cube, comparisons, places } in
             &simplify(self.theory, &clauses.into_iter().collect_vec())
         {
-            let names = self.names(cube, &[], 0);
+            let Presence { tests, rest } = self.presence(cube, places);
+            let printer = Printer { present: &tests, ..*self };
+            let names = printer.names(cube, &[], 0);
             let width = cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count();
-            let mut conjuncts = self.conjuncts(cube, &names, 0, width);
+            let mut conjuncts = printer.conjuncts(&rest, &names, 0, width);
 
             if let Some((last, others)) = comparisons.split_last() {
-                conjuncts.extend(others.iter().map(|compared| self.comparison(compared, &names)));
+                conjuncts.extend(others.iter().map(|compared| printer.comparison(compared, &names)));
                 conjuncts.iter_mut().for_each(|text| text.is_premise = true);
-                conjuncts.push(Text { is_premise: false, ..self.comparison(last, &names) });
+                conjuncts.push(Text { is_premise: false, ..printer.comparison(last, &names) });
             }
 
             let (mut premises, mut rest): (Vec<_>, Vec<_>) =
@@ -523,10 +543,12 @@ impl Printer<'_> {
                 let last = premises.iter().rposition(|text| !text.is_order);
                 rest.extend(last.map(|last| premises.remove(last)));
             }
-            premises.splice(..0, self.cells_are_used(cube, places, &names));
 
-            let premises = (!premises.is_empty())
-                .then(|| premises.iter().map(|text| &text.holds).unique().join(" & ") + " => ");
+            // These tests come first, since they protect the reads in the others.
+            let used = self.cells_are_used(cube, places, &names).into_iter().map(|text| text.holds);
+            let premises = premises.into_iter().map(|text| text.holds);
+            let premises = used.chain(tests).chain(premises).unique().join(" & ");
+            let premises = (!premises.is_empty()).then(|| premises + " => ");
             let head =
                 [self.quantifiers("forall", &cube.sorts, &names, 0)].into_iter().chain(premises).collect();
             groups.entry(head).or_default().push(joined(

@@ -20,7 +20,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
-use self::prover::{ClauseProver, Searched, stated_lemmas};
+use self::prover::{ClauseProver, Searched, proved_claims, stated_lemmas};
 use self::walk::Walk;
 use crate::instances::bounds::is_doubtful;
 use crate::instances::encoded::{Finder, Run, Violated};
@@ -278,12 +278,15 @@ impl<'p, 's> Search<'p, 's> {
         numbers: &mut Numbers,
     ) -> Decision {
         let view = self.view;
-        let printer = Printer { translation: &view.translation, theory: &outcomes.theory };
-        let mut invariant = view.guide.map(|guide| guide.lines(&certificate.error)).unwrap_or_default();
+        let printer = Printer::new(&view.translation, &outcomes.theory);
+        let mut proved = proved_claims(proof, &view.claims);
+        proved.push(certificate.error.clone());
+        let mut invariant =
+            view.guide.map(|guide| guide.lines(&certificate.error, &proved)).unwrap_or_default();
         invariant.extend(printer.proof(proof, numbers));
 
         let size = proof.clauses.len() + proof.lemmas().len();
-        let stated = stated_lemmas(printer, proof, &view.claims);
+        let stated = stated_lemmas(printer, proof, &view.claims, &proved);
         let clauses = Some(Box::new(ClauseProof {
             certificate,
             extension: view.guide.map(|guide| guide.extension.clone()).unwrap_or_default(),

@@ -78,6 +78,8 @@ struct Search<'s> {
     levels: VecDeque<Fairness>,
     /// The proofs for the first monitors.
     rankings: Vec<Ranking>,
+    /// The names of the invariants that they establish.
+    invariants: Vec<String>,
     /// The search for the next one.
     prover: Option<RankingProver<'s>>,
 }
@@ -88,7 +90,7 @@ impl<'s> Search<'s> {
         let mut levels = below(subject.fairness, &protocol.fairness);
         levels.retain(|level| !task.live_goal().is_possibility() && strongest(level) >= guide.strength);
         levels.push(granted(subject.fairness, &protocol.fairness));
-        Search { guide, levels: levels.into(), rankings: Vec::new(), prover: None }
+        Search { guide, levels: levels.into(), rankings: Vec::new(), invariants: Vec::new(), prover: None }
     }
 
     fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
@@ -108,6 +110,7 @@ impl<'s> Search<'s> {
             match proved {
                 Ok(ranking) => {
                     self.rankings.push(ranking);
+                    self.invariants.append(&mut prover.invariants);
                     self.prover = None;
                 }
                 Err(NoRanking::Bug(bug)) => return Err(bug.into()),
@@ -133,7 +136,7 @@ impl<'s> Search<'s> {
             check_monitors(&self.guide.monitors, assumed, &certificate, &budget.with_work(u64::MAX));
         accepted(&task.property.name, checked)?.map_err(|_| Ending::Exhausted)?;
 
-        let mut argument = self.guide.lines(&task.property.name);
+        let mut argument = self.guide.lines(&task.property.name, &self.invariants);
         for (monitor, ranking) in self.guide.monitors.iter().zip_eq(&self.rankings) {
             argument.extend(explain::argument(monitor, &ranking.argument));
         }

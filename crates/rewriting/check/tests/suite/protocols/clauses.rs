@@ -4,16 +4,14 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
+use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_protocol::property;
 use paramcheck_rewriting_protocol::property::Definitions;
 use paramcheck_rewriting_syntax::parse;
-use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::is_sampled;
 use paramcheck_test_support::tools::Session;
 
 use super::{load, source};
@@ -116,8 +114,8 @@ pub(super) fn mutations(text: &str) -> Vec<String> {
 
 /// The properties whose proofs the other tests use: one for each feature of the engine.
 const PROOFS: [(&str, &str); 8] = [
-    ("german", "fresh"),
-    ("german", "deadlock"),
+    ("directory", "fresh"),
+    ("directory", "deadlock"),
     ("credits", "balance"),
     ("bakery", "critical"),
     ("shapes-star", "three"),
@@ -127,36 +125,9 @@ const PROOFS: [(&str, &str); 8] = [
 ];
 
 #[test]
-fn the_printed_invariants_can_be_pasted_and_are_proved() {
-    for (name, property) in PROOFS.into_iter().filter(|(name, _)| *name == "german" || is_sampled(name, 2)) {
-        let model = load(&source(&case(name)));
-        let result = result_by_clauses(&*model, property);
-        let why = model
-            .family()
-            .unwrap()
-            .explain(&result, &Selection::Typical, false, &Budget::unlimited())
-            .unwrap();
-        let text = format!("{}\n{}", case(name), why.remarks.join("\n"));
-        let _context = Context(0, &text);
-        let model = load(&source(&text));
-        let mut pasted = named(&*model, "why");
-        if pasted.is_empty() {
-            assert!(text.contains(&format!("// inductive as written: `{property}`")));
-            pasted = named(&*model, property);
-        }
-        let options = Options { max_states: Some(2_000), ..Options::default() };
-        let results = check_with_defaults(&*model, &pasted, &options, &Budget::unlimited()).unwrap();
-        assert!(
-            !results.is_empty() && results.iter().all(|result| result.verdict() == Verdict::Proved),
-            "{results:#?}"
-        );
-    }
-}
-
-#[test]
 fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
     for (name, bug, property) in [
-        ("german", "german-hasty", "coherent"),
+        ("directory", "directory-hasty", "coherent"),
         ("bakery", "bakery-no-choosing", "critical"),
         ("semaphore", "semaphore-twice", "crowd"),
         ("tree-msi", "tree-msi-no-recall", "inclusive"),

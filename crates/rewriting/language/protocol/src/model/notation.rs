@@ -188,6 +188,13 @@ impl Protocol {
         (variable.index() < flag.index() + ty.leaves().len()).then_some(*flag)
     }
 
+    /// Whether `variable` is a field of an optional record that is `none` only while the record is absent.
+    pub fn is_required_field(&self, variable: VariableId) -> bool {
+        let Some(flag) = self.enclosing_flag(variable) else { return false };
+        let leaves = self.names.notation.optionals[&flag].leaves();
+        matches!(leaves[variable.index() - flag.index()], (_, DataType::Scalar(ty)) if !ty.is_optional)
+    }
+
     /// Whether `variable` stores a set.
     pub fn is_set(&self, variable: VariableId) -> bool {
         self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())

@@ -177,7 +177,7 @@ impl Written {
     }
 
     fn describe(&self, search: &Search<'_>, task: Task, sketch: Option<&Sketch>) -> Impasse {
-        let printer = Printer { translation: search.samples.translation, theory: &search.theory };
+        let printer = Printer::new(search.samples.translation, &search.theory);
         let moment = match self.claims.kind(task) {
             ObligationKind::Start => Moment::Start,
             ObligationKind::Step(step) => Moment::Step(search.theory.steps[*step].name.clone()),

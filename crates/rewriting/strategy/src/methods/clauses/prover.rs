@@ -277,10 +277,24 @@ pub(crate) fn search_with(
     budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))
 }
 
+/// Returns the names of the `claims` whose cases are all among the lemmas of `proof`. Any other claim may be false.
+pub(crate) fn proved_claims(proof: &Proof, claims: &[Claim<'_>]) -> Vec<String> {
+    let mut names = Vec::new();
+    for (position, claim) in claims.iter().enumerate() {
+        let used =
+            proof.lemmas().iter().filter(|lemma| lemma.provenance == Provenance::Property(position)).count();
+        if used > 0 && used == claim.property.goal.cases().len() {
+            names.push(claim.name.to_owned());
+        }
+    }
+    names
+}
+
 pub(crate) fn stated_lemmas(
     printer: Printer<'_>,
     proof: &Proof,
     claims: &[Claim<'_>],
+    proved: &[String],
 ) -> Option<StatedLemmas> {
     let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
         Provenance::Property(position) => Some(claims[position].name.to_owned()),
@@ -290,8 +304,10 @@ pub(crate) fn stated_lemmas(
     let are_inductive =
         names.len() == proof.lemmas().len() && !proof.clauses.iter().any(|cube| printer.has_variable(cube));
     names.retain(|name| name != BUILT_IN_LEMMA);
-    names.dedup();
-    (!names.is_empty()).then_some(StatedLemmas { names, are_inductive })
+
+    let names = names.into_iter().unique().collect_vec();
+    let partial = names.iter().filter(|name| !proved.contains(name)).cloned().collect();
+    (!names.is_empty()).then_some(StatedLemmas { names, partial, are_inductive })
 }
 
 fn write_atom(theory: &Theory, atom: &Atom) -> String {

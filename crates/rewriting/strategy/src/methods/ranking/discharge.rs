@@ -14,7 +14,7 @@ use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use self_cell::self_cell;
 
 use super::restarts::{Restarts, is_decided};
-use crate::methods::clauses::prover::{ClauseProver, SEARCH_WORK, Searched};
+use crate::methods::clauses::prover::{ClauseProver, SEARCH_WORK, Searched, proved_claims};
 use crate::views::theory::{Claim, lemmas};
 use crate::work::{THEORY, translating};
 
@@ -104,6 +104,18 @@ impl Discharge {
 
     pub(super) fn obligations(&self) -> &Obligations {
         &self.running.borrow_owner().borrow_owner().obligations
+    }
+
+    /// Returns the names of the invariants that the proofs in `outcomes` establish.
+    pub(super) fn proved_invariants(&self, outcomes: &[Outcome]) -> Vec<String> {
+        let claims = &self.running.borrow_owner().borrow_dependent().claims;
+        let mut names = Vec::new();
+        for outcome in &outcomes[..self.obligations().all.len()] {
+            if let Outcome::Proved(proof) = outcome {
+                names.extend(proved_claims(proof, claims));
+            }
+        }
+        names
     }
 
     /// Writes the queries of the proof of each obligation in SMT-LIB. An open one is a single query.

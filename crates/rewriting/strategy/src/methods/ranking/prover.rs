@@ -48,6 +48,8 @@ impl From<NoTheory> for NoRanking {
 pub struct RankingProver<'a> {
     monitor: &'a Monitor,
     pub(crate) samples: Samples<'a>,
+    /// The names of the invariants that the proof establishes, once there is one.
+    pub(crate) invariants: Vec<String>,
     hints: Hints,
     restarts: Restarts,
     /// The arguments that have failed, each with the reason.
@@ -78,6 +80,7 @@ impl<'a> RankingProver<'a> {
         RankingProver {
             monitor,
             samples,
+            invariants: Vec::new(),
             hints: Hints::default(),
             restarts: Restarts::default(),
             failed: Vec::new(),
@@ -224,6 +227,7 @@ impl<'a> RankingProver<'a> {
                 later.clauses.clear();
                 later.start.clear();
             }
+            self.invariants = discharge.proved_invariants(&outcomes.outcomes);
             return Ok(Ranking { argument: argument.clone(), proofs });
         };
 

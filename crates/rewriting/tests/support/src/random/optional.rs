@@ -171,30 +171,84 @@ const GRAMMAR: &Grammar = &[
     ("equals", &["==", "!="]),
 ];
 
+/// Like [`GRAMMAR`], for steps without runtime errors. No step stores all values, so many tests are always false.
+const GUARDED: &Grammar = &[
+    ("numbers", &["nat", "0..2", "-1..2"]),
+    ("start", &["none", "none", "1"]),
+    ("absent", &["none"]),
+    ("letter", &["none"]),
+    ("step", &["(p: A) { $statement }", "(p: A) when $test { $statement }"]),
+    ("digit", &["0", "1", "2"]),
+    ("number", &["a", "a", "p.n", "p.row[true]"]),
+    ("mailbox", &["mail", "mail", "p.slot"]),
+    (
+        "statement",
+        &[
+            "$number := $digit;",
+            "$number := $number;",
+            "$number := none; on := true;",
+            "$mailbox := {at: $digit, by: p};",
+            "$mailbox := {at: $digit, by: p}; who := p;",
+            "$mailbox := $mailbox;",
+            "box := {item: $mailbox, mark: $number};",
+            "poll := {voters: {p}, to: p};",
+            "vote := on;",
+            "color := red;",
+            "q += $number;",
+        ],
+    ),
+    (
+        "test",
+        &[
+            "$number == $digit",
+            "(a != none & a > $digit)",
+            "(a != none & p.n != none & a < p.n)",
+            "$mailbox == {at: $digit, by: p}",
+            "(mail != none & mail.by != who)",
+            "(p.slot != none & p.slot.by != p)",
+            "(box != none & box.mark == $digit)",
+            "(box != none & box.item != none & box.item.at > 0)",
+            "(poll != none & p in poll.voters & poll.to != p)",
+            "vote == true",
+            "color == blue",
+            "(q != [] & head(q) == $digit)",
+        ],
+    ),
+];
+
+/// A model whose property is about a flag, so that a proof must infer an invariant about the optional values.
+pub fn with_hidden_invariant(seed: u64) -> String {
+    let steps: String = (0..6).map(|number| format!("action step{number}$step\n")).collect();
+    let items = steps
+        + "var alarm: bool = false; action watch(p: A) when $test { alarm := true; } invariant calm = !alarm;
+        type Number = $numbers; type Msg = {at: Number, by: A}; system many A;\n";
+    model(GUARDED, &items, &mut Random::new(seed))
+}
+
 /// The text of `seed`. It may be invalid.
 pub fn text(seed: u64) -> String {
-    model(&mut Random::new(seed))
+    model(GRAMMAR, ITEMS, &mut Random::new(seed))
 }
 
 /// Like [`text`], but small enough for a fast proof.
 pub fn small_text(seed: u64) -> String {
     let random = &mut Random::new(seed);
-    (0..CANDIDATES).map(|_| model(random)).min_by_key(String::len).unwrap()
+    (0..CANDIDATES).map(|_| model(GRAMMAR, ITEMS, random)).min_by_key(String::len).unwrap()
 }
 
-fn model(random: &mut Random) -> String {
-    let mut text = expand(GRAMMAR, ITEMS, 1, random);
-    declare(&DECLARATIONS, &mut text, random);
+fn model(grammar: &Grammar, items: &str, random: &mut Random) -> String {
+    let mut text = expand(grammar, items, 1, random);
+    declare(grammar, &DECLARATIONS, &mut text, random);
     text += "component A {\n";
-    declare(&FIELDS, &mut text, random);
+    declare(grammar, &FIELDS, &mut text, random);
     text + "}\n"
 }
 
 /// Appends those of `declarations` that `text` uses.
-fn declare(declarations: &[(&str, &str)], text: &mut String, random: &mut Random) {
+fn declare(grammar: &Grammar, declarations: &[(&str, &str)], text: &mut String, random: &mut Random) {
     for (name, declaration) in declarations {
         if text.split(|letter: char| !letter.is_alphabetic()).any(|word| word == *name) {
-            *text += &expand(GRAMMAR, declaration, 1, random);
+            *text += &expand(grammar, declaration, 1, random);
             *text += "\n";
         }
     }

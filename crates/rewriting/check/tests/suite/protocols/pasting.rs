@@ -1,0 +1,100 @@
+//! Whatever `--why` prints as an invariant is one: pasted into its model, it loads, and no small instance violates it.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_driver::{check_with_defaults, select};
+use paramcheck_interface::{Bounds, Options, PropertyId, Selection, Verdict};
+use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
+use paramcheck_rewriting_test_support::{Context, random};
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, count, seeds};
+
+use super::bounds::assert_decoded;
+use super::{load, source, try_load};
+
+/// Returns the declarations in the explanation of each proof, if there are any.
+fn printed_declarations(text: &str, work: u64) -> Vec<String> {
+    let Some(mut model) = try_load(&source(text)).model else { return Vec::new() };
+    let properties = select(&mut *model, &[]).properties;
+    let budget = Budget::unlimited().with_work(work);
+
+    // A random model may have no initial state.
+    let options = Options { skip: Some("bounds,probe"), ..Options::default() };
+    let results = check_with_defaults(&*model, &properties, &options, &budget).unwrap_or_default();
+
+    let mut declarations = Vec::new();
+    for result in results.iter().filter(|result| result.verdict() == Verdict::Proved) {
+        // Only the explanation of traps and mutexes needs work, and it has no declarations.
+        let budget = Budget::unlimited().with_work(1);
+        let Ok(why) = model.family().unwrap().explain(result, &Selection::Typical, false, &budget) else {
+            continue;
+        };
+        let lines = why.remarks.iter().flat_map(|remark| remark.lines());
+        declarations
+            .push(lines.filter(|line| line.starts_with("invariant ") || line.starts_with("def ")).join("\n"));
+    }
+    declarations.retain(|lines| lines.contains("invariant "));
+    declarations
+}
+
+/// Searches small instances for a violation of each printed invariant. Returns the number of those that were searched.
+fn paste(seed: u64, text: &str, work: u64) -> usize {
+    let mut searched = 0;
+    for declarations in printed_declarations(text, work) {
+        let pasted = format!("{text}\n{declarations}");
+        let _context = Context(seed, &pasted);
+        let model = load(&source(&pasted));
+
+        let mut selection = Selection::Sizes(1..=5);
+        if paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap().has_value_sorts() {
+            assert_decoded(&declarations);
+            selection = Selection::Bounded { instances: Some(Box::new(selection)), bounds: Bounds::All(3) };
+        }
+        let family = model.family().unwrap();
+        let select = |selection| family.select(selection, None, &Budget::unlimited());
+        let instances = select(&selection).or_else(|_| select(&Selection::Typical)).unwrap();
+
+        let is_pasted = |name: &str| declarations.contains(&format!("invariant {name} ="));
+        let positions = instances.properties().iter().positions(|property| is_pasted(&property.name));
+        let invariants = positions.map(PropertyId::new).collect_vec();
+        let options = Options { max_states: Some(2_000), ..Options::default() };
+        let budget = Budget::unlimited().with_work(2_000);
+        for result in check_with_defaults(&*instances, &invariants, &options, &budget).unwrap_or_default() {
+            assert_ne!(result.verdict(), Verdict::Violated, "`{}` is not an invariant", result.property.name);
+            searched += 1;
+        }
+    }
+    searched
+}
+
+#[test]
+fn the_printed_invariants_of_the_examples_hold() {
+    let mut searched = 0;
+    for folder in
+        corpus::folders("examples").into_iter().chain(["tests/cases/rewriting/explanations".to_owned()])
+    {
+        for name in corpus::models(&folder).into_iter().filter(|name| name.ends_with(".rws")) {
+            searched += paste(0, &corpus::read(&format!("{folder}/{name}")).text, count(4_000, 100_000));
+        }
+    }
+    assert_enough!(searched >= 200, "{searched}");
+}
+
+#[test]
+fn the_printed_invariants_about_optional_values_hold() {
+    let texts = seeds(60, 500).map(|seed| (seed, random::optional::with_hidden_invariant(seed)));
+    let searched: usize = texts.map(|(seed, text)| paste(seed, &text, 1_000)).sum();
+    assert_enough!(searched >= 20, "{searched}");
+}
+
+#[test]
+fn the_printed_invariants_of_random_models_hold() {
+    let mut searched = 0;
+    for seed in seeds(25, 300) {
+        searched += paste(seed, &protocol(seed, Fragment::Whole).0, 1_000);
+        searched += paste(seed, &random::unbounded::small_text(seed), 1_000);
+        searched += paste(seed, &random::links::text(seed), 1_000);
+    }
+    assert_enough!(searched >= 20, "{searched}");
+}

@@ -1,0 +1,57 @@
+//! Finds the optional values that are present in all states of a cube, so that their contents can be written plainly.
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::formula::{Atom, NONE, TRUE, Values};
+
+use super::Printer;
+
+/// A cube as the conjunction of some tests for `none`, and of its other literals.
+pub(super) struct Presence {
+    /// The tests. Each may rely on the earlier ones.
+    pub(super) tests: Vec<String>,
+    pub(super) rest: Cube,
+}
+
+impl Printer<'_> {
+    /// Separates the tests that `cube` implies, and that its literals or the `places` need.
+    pub(super) fn presence(&self, cube: &Cube, places: &[Atom]) -> Presence {
+        let names = self.names(cube, &[], 0);
+        let stored = |atom: &Atom| {
+            self.translation.sources.contains_key(&atom.field).then(|| self.stored(atom, &names))
+        };
+        let atoms = cube.literals.iter().map(|(atom, _)| atom).chain(places);
+        let needed = atoms.filter_map(stored).flat_map(|text| text.tests).collect_vec();
+
+        let mut tests = Vec::new();
+        let mut rest = Cube { sorts: cube.sorts.clone(), literals: Vec::new() };
+        for (atom, values) in &cube.literals {
+            if let Some(text) = stored(atom).filter(|_| self.excludes_placeholder(atom, values)) {
+                tests.extend(text.tests);
+                if needed.contains(&text.place) && values.bits() == TRUE {
+                    tests.push(text.place);
+                    continue;
+                }
+            }
+            rest.literals.push((atom.clone(), values.clone()));
+        }
+        Presence { tests: tests.into_iter().unique().collect(), rest }
+    }
+
+    /// Whether a reference is a required field of a record that is known to be present.
+    pub(super) fn is_present_field(&self, atom: &Atom, names: &[String]) -> bool {
+        self.translation.protocol.is_required_field(self.translation.sources[&atom.field].variable)
+            && self.stored(atom, names).tests.iter().all(|test| self.present.contains(test))
+    }
+
+    /// Whether a literal about a variable is false of the value that it would store in an absent optional value.
+    fn excludes_placeholder(&self, atom: &Atom, values: &Values) -> bool {
+        let protocol = self.translation.protocol;
+        let ty = &protocol.variables[self.translation.sources[&atom.field].variable].ty;
+        if self.theory.fields[atom.field].range.sort().is_none() {
+            // The placeholder is the least value.
+            return values.bits() & 1 == 0;
+        }
+        !protocol.is_unbounded_number(ty) && !self.tests_filler(atom, values) && values.bits() & NONE == 0
+    }
+}
