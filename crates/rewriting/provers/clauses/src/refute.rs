@@ -67,6 +67,15 @@ struct Quantifier {
     fact: Option<usize>,
     instances: Vec<Constant>,
     has_witness: bool,
+    /// The earlier quantifier that says the same about the same constants. It gets the instances and the witness.
+    original: Option<usize>,
+}
+
+/// The literal of a [grounded](Theory::grounded) quantifier, with the number of its first occurrence.
+#[derive(Clone, Copy)]
+struct Shared {
+    holds: Lit,
+    first: Option<usize>,
 }
 
 /// The result of an inference.
@@ -88,6 +97,7 @@ pub(crate) struct Instantiator<'a> {
     ground: Ground<'a>,
     facts: Vec<Fact>,
     quantifiers: Vec<Quantifier>,
+    shared: FxHashMap<Formula, Shared>,
     /// The fact that has introduced each constant; `None` for a parameter.
     origins: Vec<Option<usize>>,
     splits: FxHashSet<Pigeonhole>,
@@ -122,6 +132,7 @@ impl<'a> Instantiator<'a> {
             ground,
             facts: Vec::new(),
             quantifiers: Vec::new(),
+            shared: FxHashMap::default(),
 
             splits: FxHashSet::default(),
             weights: FxHashMap::default(),
@@ -183,7 +194,13 @@ impl<'a> Instantiator<'a> {
             self.ground.sat.holds(quantifier.holds)
                 && quantifier.scope.elements().all(|constant| self.ground.is_present(constant))
         };
-        self.quantifiers.iter().positions(is_active).collect()
+        let active = self.quantifiers.iter().positions(is_active);
+        active.map(|number| self.original(number)).sorted_unstable().dedup().collect()
+    }
+
+    /// Returns the first quantifier that says the same as this one.
+    fn original(&self, number: usize) -> usize {
+        self.quantifiers[number].original.unwrap_or(number)
     }
 
     /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
@@ -250,6 +267,7 @@ impl<'a> Instantiator<'a> {
 
     /// Adds the instances of a universal quantifier or a target that `structure` violates.
     fn instantiate(&mut self, structure: &Structure<'_>, number: usize) {
+        let number = self.original(number);
         let formula = self.quantifiers[number].formula.clone();
         let (Formula::Forall(name, _, body) | Formula::Target(name, _, body)) = &formula else { return };
         for &element in structure.range(&formula, &self.quantifiers[number].scope) {
@@ -370,8 +388,12 @@ impl<'a> Instantiator<'a> {
         let first = self.quantifiers.len();
         let switch = self.ground.sat.fresh(false);
         let mut clause = conditions.iter().chain([&switch]).map(|condition| !*condition).collect_vec();
-        let disjuncts = if let Formula::Or(parts) = formula { parts } else { std::slice::from_ref(formula) };
-        clause.extend(disjuncts.iter().map(|part| self.encode(part, scope, nesting)));
+        match formula {
+            Formula::Or(parts) => clause.extend(parts.iter().map(|part| self.encode(part, scope, nesting))),
+            // The leading quantifiers of a premise are the most frequent ones, and rarely have a copy.
+            Formula::Forall(..) => clause.push(self.add_quantifier(formula, scope, nesting, None)),
+            _ => clause.push(self.encode(formula, scope, nesting)),
+        }
         self.ground.sat.add(clause);
         self.quantifiers[first..].iter_mut().for_each(|quantifier| quantifier.fact = Some(self.facts.len()));
         self.facts.push(Fact { inference, switch, quantifiers: first..self.quantifiers.len() });
@@ -389,24 +411,59 @@ impl<'a> Instantiator<'a> {
             Formula::Same(left, right, true) => self.ground.equal(scope.get(*left), scope.get(*right)),
             Formula::Same(left, right, false) => !self.ground.equal(scope.get(*left), scope.get(*right)),
             Formula::Test(atom, values) => self.ground.test(atom, values, scope),
-            Formula::Target(..) | Formula::Exists(..) | Formula::Forall(..) => {
-                let holds = self.ground.sat.fresh(false);
-                if let Formula::Target(_, atom, _) = formula {
-                    let is_none = self.ground.has(Key::new(atom, |name| scope.get(name)), Value::NONE);
-                    self.ground.sat.add([!holds, !is_none]);
-                }
-                self.quantifiers.push(Quantifier {
-                    holds,
-                    formula: formula.clone(),
-                    scope: scope.clone(),
-                    nesting,
-                    fact: None,
-                    instances: Vec::new(),
-                    has_witness: false,
-                });
+            Formula::Target(_, atom, _) => {
+                let holds = self.add_quantifier(formula, scope, nesting, None);
+                let is_none = self.ground.has(Key::new(atom, |name| scope.get(name)), Value::NONE);
+                self.ground.sat.add([!holds, !is_none]);
                 holds
             }
+            Formula::Exists(..) | Formula::Forall(..) => {
+                let shared = self.share(formula, scope, nesting);
+                self.add_quantifier(formula, scope, nesting, Some(shared))
+            }
         }
+    }
+
+    /// Looks up the next quantifier among the earlier ones. A new one excludes its negation.
+    fn share(&mut self, formula: &Formula, scope: &Scope, nesting: Nesting) -> Shared {
+        let theory = self.theory();
+        let ground = |formula: &Formula| theory.grounded(formula, &|name| scope.get(name).into());
+        let claim = ground(formula);
+        if let Some(&known @ Shared { first: Some(first), .. }) = self.shared.get(&claim) {
+            let term_depth = &mut self.quantifiers[first].nesting.term_depth;
+            *term_depth = nesting.term_depth.min(*term_depth);
+            return known;
+        }
+
+        let mut unused = || Shared { holds: self.ground.sat.fresh(false), first: None };
+        let fails = self.shared.entry(ground(&claim.negated())).or_insert_with(&mut unused).holds;
+        let entry = self.shared.entry(claim).or_insert_with(unused);
+        entry.first = Some(self.quantifiers.len());
+        self.ground.sat.add([!entry.holds, !fails]);
+        Shared { holds: entry.holds, first: None }
+    }
+
+    /// Numbers a quantifier or a target, and returns its literal.
+    fn add_quantifier(
+        &mut self,
+        formula: &Formula,
+        scope: &Scope,
+        nesting: Nesting,
+        shared: Option<Shared>,
+    ) -> Lit {
+        let Shared { holds, first } =
+            shared.unwrap_or_else(|| Shared { holds: self.ground.sat.fresh(false), first: None });
+        self.quantifiers.push(Quantifier {
+            holds,
+            formula: formula.clone(),
+            scope: scope.clone(),
+            nesting,
+            fact: None,
+            instances: Vec::new(),
+            has_witness: false,
+            original: first,
+        });
+        holds
     }
 
     /// Returns some of `facts` that contradict the obligation, or `None` if the solver finds a model.

@@ -365,6 +365,52 @@ impl Theory {
         self.normalized(&Formula::any(levels.remove(0)), &[])
     }
 
+    /// Returns a formula that is equivalent to `formula` if each free name denotes the constant that `lookup` gives.
+    /// The result has no other free names, and does not depend on the choice of the bound ones. So quantifiers with
+    /// equal results have the same truth value.
+    pub fn grounded(&self, formula: &Formula, lookup: &dyn Fn(Name) -> usize) -> Formula {
+        self.grounded_under(formula, &mut Vec::new(), lookup)
+    }
+
+    fn grounded_under(
+        &self,
+        formula: &Formula,
+        bound: &mut Vec<Name>,
+        lookup: &dyn Fn(Name) -> usize,
+    ) -> Formula {
+        let rename = |name| match bound.iter().rposition(|other| *other == name) {
+            Some(position) => element(position),
+            None => constant(lookup(name)),
+        };
+        let below = |bound: &mut Vec<Name>, name: &Name, body| {
+            bound.push(*name);
+            let body = self.grounded_under(body, bound, lookup);
+            bound.pop();
+            body
+        };
+
+        let next = element(bound.len());
+        match formula {
+            Formula::And(parts) => {
+                Formula::all(parts.iter().map(|part| self.grounded_under(part, bound, lookup)))
+            }
+            Formula::Or(parts) => {
+                Formula::any(parts.iter().map(|part| self.grounded_under(part, bound, lookup)))
+            }
+            Formula::Test(atom, values)
+                if let range @ Range::Finite(_) = &self.fields[self.unprimed(atom.field).0].range =>
+            {
+                atom.renamed(&rename).within(values.bits() & range.all())
+            }
+            Formula::Test(..) | Formula::Same(..) => formula.renamed(&rename),
+            Formula::Target(name, atom, body) => {
+                Formula::target(next, atom.renamed(&rename), below(bound, name, body))
+            }
+            Formula::Exists(name, sort, body) => Formula::exists(next, *sort, below(bound, name, body)),
+            Formula::Forall(name, sort, body) => Formula::forall(next, *sort, below(bound, name, body)),
+        }
+    }
+
     /// Returns the *normal form* of a formula, which certificates store. The names `free` are its first elements, each
     /// binder binds the next one, and sets of finite values are listed.
     pub fn normalized(&self, formula: &Formula, free: &[Name]) -> Formula {

@@ -92,6 +92,30 @@ fn a_satisfiable_error_is_not_refuted() {
 }
 
 #[test]
+fn only_copies_of_a_quantifier_share_its_truth_value() {
+    let copies = "(forall p in P: p.a) & (exists q in P: !q.a)";
+    Problem::new("", copies).check(&without_lemma()).unwrap();
+
+    for similar in [
+        // A free name
+        "exists p, q in P: (exists o in P: o left of p) & !(exists o in P: o left of q)",
+        // A sort
+        "(exists p, o in P: p != o) & !(exists q, o in Q: q != o)",
+        // A bound name
+        "(exists p, q in P: p.a & !q.a & p left of q) & !(exists p, q in P: p.a & !q.a & q left of p)",
+        "(exists p in P: exists q in P: p.a & q.b) & !(exists p in P: exists q in P: q.a & q.b & (p.a | q.a))",
+        // A bound on a count
+        "(exists p in P: count(q in P: q left of p) >= 2) & !(exists p in P: count(q in P: q left of p) >= 3)",
+        // A sign
+        "(exists p in P: p.a) & !(exists p in P: !p.a)",
+        "(exists p in P: p.a) & (exists p in P: !p.a)",
+        "(exists p in P: p.a) & (x | exists q in P: q.a) & !x",
+    ] {
+        assert_rejected(forge(&Problem::new("", similar), without_lemma(), &[]), "do not exclude");
+    }
+}
+
+#[test]
 fn an_accepted_lemma_is_reused_only_with_its_premises() {
     let Problem { theory, goal } = Problem::new("init !x; action go() { x := y; }", "x");
     let budget = &Budget::unlimited();

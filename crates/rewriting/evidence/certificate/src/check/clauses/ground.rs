@@ -1,6 +1,7 @@
 //! Translates the inferences of a refutation to propositional clauses.
 //!
-//! A quantifier is a propositional variable, about which only the inferences say something. A constant is *present* if
+//! A quantifier is a propositional variable, about which only the inferences say something. Its copies share that variable,
+//! and it excludes the variable of its negation. A constant is *present* if
 //! the quantifier that introduced it is true. Otherwise, it denotes an extra element that no quantifier ranges over. So
 //! every state that satisfies the assumed formulas gives an assignment that satisfies the clauses.
 
@@ -43,6 +44,8 @@ enum Proposition {
     Equal(usize, usize),
     /// The place with this number has the value.
     Has(usize, GroundValue),
+    /// This [grounded](Theory::grounded) formula is true.
+    Holds(Formula),
 }
 
 /// A quantifier or a [`Formula::Target`].
@@ -217,17 +220,29 @@ impl<'a> Ground<'a> {
             Formula::Same(left, right, false) => !self.equal(lookup(scope, *left), lookup(scope, *right)),
             Formula::Test(atom, values) => self.encode_test(atom, values, scope),
             Formula::Target(..) | Formula::Exists(..) | Formula::Forall(..) => {
-                // Until an inference opens it, all that is known is that a target is not `none`.
-                let holds = self.problem.fresh();
-                if let Formula::Target(_, atom, _) = formula {
-                    let place = self.place(atom, scope);
-                    let is_none = self.has(place, NONE);
-                    self.problem.add([!holds, !is_none]);
-                }
+                let holds = self.encode_binder(formula, scope);
                 self.quantifiers.push(Quantifier { holds, formula: formula.clone(), scope: scope.to_vec() });
                 holds
             }
         }
+    }
+
+    /// Returns the variable for a quantifier or a target, and adds what is known until an inference opens it.
+    fn encode_binder(&mut self, formula: &Formula, scope: &Scope) -> Lit {
+        if let Formula::Target(_, atom, _) = formula {
+            let holds = self.problem.fresh();
+            let place = self.place(atom, scope);
+            let is_none = self.has(place, NONE);
+            self.problem.add([!holds, !is_none]);
+            return holds;
+        }
+
+        let claim = self.theory.grounded(formula, &|name| lookup(scope, name));
+        let negation = self.theory.grounded(&claim.negated(), &|name| lookup(&[], name));
+        let holds = self.variable(Proposition::Holds(claim));
+        let fails = self.variable(Proposition::Holds(negation));
+        self.problem.add([!holds, !fails]);
+        holds
     }
 
     /// Returns a literal that is true if the value of `atom` is among `values`.
