@@ -100,6 +100,11 @@ impl<'a> Graph<'a> {
         Ok(graph)
     }
 
+    /// Whether some pair has been left out because of the limit on states.
+    pub(crate) fn is_full(&self) -> bool {
+        self.incomplete == Some(Incomplete::States)
+    }
+
     /// Computes the edges of a pair into `cursor`, and their targets into `targets`.
     pub(crate) fn expand(&mut self, number: RowId) -> Result<(), Stop> {
         self.check_limits()?;

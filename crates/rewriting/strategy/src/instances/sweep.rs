@@ -365,13 +365,7 @@ impl Sweep<'_> {
 
         // Distributed searches come first, so that no process waits while another runs a local one.
         limits.budget.progress.enter(Phase::Exploring);
-        let searched = self.check_safety(encoded, queries, limits);
-        if let Some(searched) = &searched {
-            totals.add(searched, encoded);
-            if searched.faulty > 0 {
-                seen.faulty.get_or_insert_with(|| net.tree().clone());
-            }
-        }
+        let mut searched = self.check_safety(encoded, queries, limits);
 
         let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));
         let limits = &Limits { max_states, job: None, ..*limits };
@@ -384,7 +378,18 @@ impl Sweep<'_> {
                 None => temporal.push(query),
             }
         }
-        self.check_temporal(encoded, searched, temporal, limits, totals)?;
+        let reachable = self.check_temporal(encoded, searched.as_ref(), temporal, limits, totals)?;
+
+        // For all sizes, the states measure the cost of the instance. Counting them must not delay a counterexample.
+        if searched.is_none() && !self.is_selected && queries.iter().any(|query| query.result.is_none()) {
+            searched = reachable.or_else(|| Some(encoded.search(&[], reduction(&self.options), limits)));
+        }
+        if let Some(searched) = &searched {
+            totals.add(searched, encoded);
+            if searched.faulty > 0 {
+                seen.faulty.get_or_insert_with(|| net.tree().clone());
+            }
+        }
 
         seen.record_enabled(encoded);
         for query in queries.iter().filter(|query| self.is_selected && matches!(query.result, Some(Ok(_)))) {
@@ -393,7 +398,7 @@ impl Sweep<'_> {
         Ok(None)
     }
 
-    /// Checks the open safety properties in one search, unless there is no need for it.
+    /// Checks the open safety properties in one search, if there are any.
     fn check_safety(
         &self,
         encoded: &Encoded<'_>,
@@ -409,13 +414,11 @@ impl Sweep<'_> {
             }
         }
 
-        let searched = match wanted.is_empty() {
-            false => encoded.search_reduced(&wanted, &self.options, limits),
-            true if self.is_selected => return None,
-            // For all sizes, this search measures the cost of the instance for the temporal properties.
-            true => encoded.search(&[], reduction(&self.options), limits),
-        };
+        if wanted.is_empty() {
+            return None;
+        }
 
+        let searched = encoded.search_reduced(&wanted, &self.options, limits);
         for (query, found) in open.into_iter().zip_eq(&searched.found) {
             query.record(found.clone(), encoded.net);
             query.tally.add(&searched);
@@ -423,18 +426,19 @@ impl Sweep<'_> {
         Some(searched)
     }
 
-    /// Checks some `open` temporal properties. `searched` is the result of [`Sweep::check_safety`].
+    /// Checks some `open` temporal properties. `searched` is the result of [`Sweep::check_safety`]. Returns the
+    /// search of the reachable states, if another was needed.
     fn check_temporal(
         &self,
         encoded: &Encoded<'_>,
-        searched: Option<Searched<Violated>>,
+        searched: Option<&Searched<Violated>>,
         mut open: Vec<&mut Query<'_>>,
         limits: &Limits<'_>,
         totals: &mut Totals,
-    ) -> Result<(), Invalid> {
+    ) -> Result<Option<Searched<Violated>>, Invalid> {
         let grounded;
         let commands = match encoded.commands() {
-            _ if open.is_empty() => return Ok(()),
+            _ if open.is_empty() => return Ok(None),
             Some(commands) => Ok(commands),
             None => {
                 grounded = self.subject.prepare(encoded.net, limits)?;
@@ -458,18 +462,21 @@ impl Sweep<'_> {
 
         // A temporal search counts pairs of states, and may not reach every runtime error.
         open.retain(|query| query.is_open());
+        let mut further = None;
         if !open.is_empty() {
-            let searched = searched.filter(Searched::is_exhaustive);
-            let reachable = searched.unwrap_or_else(|| encoded.search(&[], Reduction::default(), limits));
+            let reachable = match searched {
+                Some(searched) if searched.is_exhaustive() => searched,
+                _ => further.insert(encoded.search(&[], Reduction::default(), limits)),
+            };
             totals.has_fault |= reachable.faulty > 0;
             let is_complete = open.iter().any(|query| !query.may_lack_runs)
                 && commands.is_ok_and(|Prepared { instance, system }| has_all_runs(instance, system, limits));
             for query in open {
                 query.may_lack_runs |= !is_complete;
-                query.tally.add(&reachable);
+                query.tally.add(reachable);
             }
         }
-        Ok(())
+        Ok(further)
     }
 
     /// Checks a temporal property under the weakest assumption that has sufficed so far.
