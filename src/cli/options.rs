@@ -382,7 +382,7 @@ impl RandomRuns {
 /// `--seed`.
 #[derive(Args)]
 pub(super) struct Seed {
-    /// The seed for random runs
+    /// The seed for random runs, and for the samples from which invariants are inferred
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = ENGINE)]
     pub seed: u64,
 }

@@ -32,7 +32,7 @@ pub struct Options<'a> {
     pub is_fault_free: bool,
     /// The number of random runs to examine instead of the whole state space.
     pub simulate: Option<u64>,
-    /// The seed for random runs.
+    /// The seed for random runs, and for the samples of the provers.
     pub seed: u64,
     /// The maximum number of threads. Verdicts do not depend on it.
     pub threads: usize,

@@ -210,7 +210,7 @@ impl RewritingModel {
     /// Like [`Self::stated_fairness`], for a result under `assumption`.
     pub(crate) fn level_of(&self, temporal: &Temporal, assumption: &Assumption) -> Option<Level> {
         match (temporal, assumption) {
-            (Temporal::Liveness(live), _) if live.form.is_possibility() => None,
+            _ if temporal.is_possibility() => None,
             (_, Assumption::PerAction(fairness)) => Some(level(strongest(fairness))),
             (_, Assumption::PerComponent(_)) => self.core.settings.fairness,
         }

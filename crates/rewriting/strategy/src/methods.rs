@@ -21,13 +21,14 @@ pub mod limits;
 pub(crate) mod mona;
 mod probe;
 pub mod ranking;
+mod relaxed;
 mod search;
 mod sets;
 mod smt;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 10] = [
+pub(crate) const TABLE: [Row; 11] = [
     Row { name: "search",    share: Some(3),  role: Search,    properties: All,      start: Joint(search::start) },
     Row { name: "bounds",    share: Some(15), role: Search,    properties: All,      start: Each(bounds::start) },
     Row { name: "mona",      share: None,     role: SetProver, properties: Safety,   start: Each(mona::start) },
@@ -37,6 +38,7 @@ pub(crate) const TABLE: [Row; 10] = [
     Row { name: "ranking",   share: Some(15), role: Prover,    properties: Liveness, start: Each(ranking::start) },
     Row { name: "equations", share: None,     role: Prover,    properties: All,      start: Joint(equations::start) },
     Row { name: "smt",       share: None,     role: Prover,    properties: Safety,   start: Joint(smt::start) },
+    Row { name: "relaxed",   share: None,     role: Prover,    properties: All,      start: Joint(relaxed::start) },
     Row { name: "probe",     share: Some(5),  role: Search,    properties: All,      start: Each(probe::start) },
 ];
 
@@ -83,7 +85,7 @@ impl Turn<'_> {
 pub(crate) struct Row {
     /// The name in `--verbose`, in JSON and in `--skip`.
     pub(crate) name: &'static str,
-    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and `equations` only runs other methods.
+    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and `equations` and `relaxed` only run other methods.
     pub(crate) share: Option<u64>,
     pub(crate) role: Role,
     pub(crate) properties: Properties,

@@ -78,9 +78,7 @@ pub fn solve<'s>(
         }
 
         for id in problem.requested.take() {
-            if scheduler.tasks.iter().all(|task| task.id != id) {
-                scheduler.tasks.push(Task::new(problem.subject, id));
-            }
+            scheduler.add(id);
         }
     }
 
@@ -226,6 +224,45 @@ impl<'p, 's> Scheduler<'p, 's> {
         }
         self.next_round = round + 1;
         Ok(())
+    }
+
+    /// Gives this scheduler, whose problem has all runs of another one, the `tasks` of that. It works only on those that
+    /// are open there, and on their liveness lemmas, which need a certificate for this problem.
+    pub(crate) fn mirror(&mut self, tasks: &[Task<'s>]) {
+        let lemmas = tasks.iter().flat_map(|task| self.problem.lemmas(task.id)).collect_vec();
+        for task in tasks {
+            let position = self.add(task.id);
+            let own = &mut self.tasks[position];
+            own.refuted_levels.clone_from(&task.refuted_levels);
+
+            let is_violated = matches!(task.decision, Some(Ok(Decision::Violated(_))));
+            if own.decision.is_none() && (is_violated || !lemmas.contains(&task.id)) {
+                own.decision.clone_from(&task.decision);
+            }
+        }
+    }
+
+    /// Returns the position of the task for a property, which is added if necessary.
+    pub(crate) fn add(&mut self, id: PropertyId) -> usize {
+        self.tasks.iter().position(|task| task.id == id).unwrap_or_else(|| {
+            self.tasks.push(Task::new(self.problem.subject, id));
+            self.tasks.len() - 1
+        })
+    }
+
+    /// Moves the log of the [mirror](Scheduler::mirror) of `task` to it, under the name of `method`. Returns the proof of
+    /// the mirror, or else the end of the turn.
+    pub(crate) fn transfer(&mut self, method: &str, task: &mut Task<'s>) -> Result<Box<Proof>, Ending> {
+        let position = self.add(task.id);
+        for record in self.tasks[position].log.drain(..) {
+            task.log.push(Record { method: format!("{method}/{}", record.method), ..record });
+        }
+
+        match self.tasks[position].decision.clone().transpose()? {
+            Some(Decision::Proved(proof)) => Ok(proof),
+            Some(Decision::Violated(_)) => Err(Ending::Exhausted),
+            None => Err(self.ending(position)),
+        }
     }
 
     /// Returns the end of a turn for the open task at `position`. A later round may bring further methods and lemmas.

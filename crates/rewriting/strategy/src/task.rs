@@ -13,6 +13,7 @@ use paramcheck_rewriting_automata::record::QueryRecord;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Extension};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
+use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis};
 use paramcheck_rewriting_clauses::{Outcome, Outcomes};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
@@ -107,6 +108,8 @@ pub enum Proof {
         /// The proof for the reduced model.
         proof: Box<Proof>,
     },
+    /// A proof about the model without some initial conditions.
+    Relaxed(Relaxation, Box<Proof>),
     /// Z3 has found the property to be inductive, together with the invariants that have these names.
     Smt(Vec<String>),
     /// A liveness proof by the recurrent sets of fair runs.
@@ -125,13 +128,21 @@ pub enum Proof {
 }
 
 impl Proof {
+    /// Returns the proof about the model that remains after all transformations.
+    pub fn innermost(&self) -> &Proof {
+        match self {
+            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) => proof.innermost(),
+            _ => self,
+        }
+    }
+
     /// Returns the fairness that the certificate of a liveness proof assumes.
     pub(crate) fn strength(&self) -> Option<Strength> {
         match self {
             Proof::Recurrence(RecurrenceProof { strength, .. }) | Proof::Ranking { strength, .. } => {
                 Some(*strength)
             }
-            Proof::Counters { proof, .. } => proof.strength(),
+            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) => proof.strength(),
             Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt(_) => None,
         }
     }
@@ -146,6 +157,16 @@ impl Proof {
                 obligations: obligations.clone(),
                 proof: proof.certificate()?.into(),
             }),
+            Proof::Relaxed(without, proof) => {
+                // The relaxed model may have a trivial expansion, which the proof is not about.
+                let proof = match proof.certificate()? {
+                    bare @ AnyProof::Liveness(_) => {
+                        AnyProof::Expansion { is_coarse: false, proof: bare.into() }
+                    }
+                    other => other,
+                };
+                Some(AnyProof::Relaxed { without: *without, proof: proof.into() })
+            }
             Proof::Invariant(proved, expansion) => {
                 let proof = match &proved.clauses {
                     Some(clauses) => {

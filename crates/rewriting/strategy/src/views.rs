@@ -6,18 +6,20 @@
 //! | a system without variables | the trivial expansion, or else an expansion for one property |
 //! | a theory | the translation of the model |
 //!
-//! Two changes of the model come before a view: `guides` add history variables and hints, and `reduced` replaces counters
-//! by counts.
+//! Three changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
+//! by counts, and `relaxed` omits initial conditions.
 
 pub mod counters;
 mod guides;
 mod reduced;
+mod relaxed;
 mod search;
 pub mod system;
 pub mod theory;
 
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
+pub(crate) use relaxed::RelaxedView;
 pub(crate) use search::{Probe, USUAL_COUNT};
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
@@ -67,9 +69,9 @@ impl<T> Lazy<T> {
 #[derive(Default)]
 pub struct Storage {
     reduced: Lazy<Box<reduced::Reduced>>,
+    relaxed: OnceCell<Vec<relaxed::Relaxed>>,
     orders: Lazy<Vec<Order>>,
     safety_with_sets: OnceCell<Vec<Guide>>,
-    safety_with_free_starts: OnceCell<Vec<Guide>>,
     safety_with_orders: OnceCell<Vec<Guide>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
 }
@@ -105,9 +107,9 @@ pub struct Problem<'s> {
     decider: Option<Rc<Decider<'s>>>,
     theory: Lazy<TheoryView<'s>>,
     theories_with_sets: Lazy<Vec<TheoryView<'s>>>,
-    theories_with_free_starts: Lazy<Vec<TheoryView<'s>>>,
     theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
+    relaxed: OnceCell<Vec<RelaxedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
     /// The lemmas that have been proved so far.
@@ -129,9 +131,9 @@ impl<'s> Problem<'s> {
             decider: subject.trivial.map(|expansion| Rc::new(Decider::new(&expansion.system))),
             theory: Lazy::default(),
             theories_with_sets: Lazy::default(),
-            theories_with_free_starts: Lazy::default(),
             theories_with_orders: Lazy::default(),
             reduced: OnceCell::new(),
+            relaxed: OnceCell::new(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
             established: RefCell::default(),

@@ -182,13 +182,7 @@ impl AllSizes<'_> {
 
 /// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
 fn is_ranking(proof: &Proof) -> bool {
-    match proof {
-        Proof::Ranking { .. } => true,
-        Proof::Counters { proof, .. } => is_ranking(proof),
-        Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt(_) | Proof::Recurrence(_) => {
-            false
-        }
-    }
+    matches!(proof.innermost(), Proof::Ranking { .. })
 }
 
 fn exhaustive<'a>(task: &'a Task<'_>) -> Option<&'a Exhaustive> {

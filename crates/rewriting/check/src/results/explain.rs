@@ -42,7 +42,7 @@ pub(crate) fn explain(
     if let Some((live, recurrent_set)) = &evidence.recurrent_set {
         return Ok(explainer.recurrent_set(live, recurrent_set));
     }
-    if let Some(Proof::Recurrence(proof)) = &evidence.proof {
+    if let Some(Proof::Recurrence(proof)) = evidence.proof.as_ref().map(Proof::innermost) {
         let remarks = [evidence.explanation.clone(), liveness_argument(&proof.certificate)].concat();
         return Ok(Explanation { remarks, ..Explanation::default() });
     }

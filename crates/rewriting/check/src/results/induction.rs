@@ -175,6 +175,7 @@ impl Reporter<'_> {
     fn reasons(&self, action: ActionId, is_relevant: impl Fn(&[i64]) -> bool) -> Result<Vec<String>, Stop> {
         let instance = self.interpreter.instance;
         let mut unmet = self.interpreter.unmet(action, self.state)?;
+        unmet.retain(|(_, reason)| *reason != Unmet::Link);
         let choices = unmet.len();
         unmet.retain(|(arguments, _)| is_relevant(arguments));
 
@@ -182,7 +183,7 @@ impl Reporter<'_> {
         for (position, (_, reason)) in unmet.iter().enumerate() {
             let need = match reason {
                 _ if unmet[..position].iter().any(|(_, earlier)| earlier == reason) => continue,
-                Unmet::Source | Unmet::Nothing => continue,
+                Unmet::Source | Unmet::Link | Unmet::Nothing => continue,
                 Unmet::Conjunct(span) => self.quoted(*span),
             };
             let alike = unmet.iter().filter(|(_, other)| other == reason).collect_vec();
@@ -208,7 +209,8 @@ impl Reporter<'_> {
         let reasons: Vec<_> =
             instance.protocol.actions.indices().map(|action| self.reasons(action, |_| true)).try_collect()?;
         let mut texts = reasons.concat();
-        if reasons.iter().any(Vec::is_empty) {
+        let mut actions = instance.protocol.actions.iter().zip(&reasons);
+        if actions.any(|(action, reasons)| action.arrow.is_some() && reasons.is_empty()) {
             texts.push("the other steps begin in states that no component is in".to_owned());
         }
         for interaction in instance.interactions.indices() {
@@ -368,8 +370,11 @@ pub(crate) fn explain(
     diagnosis: &Diagnosis,
     budget: &Budget,
 ) -> Explained {
-    let (Diagnosis::NotInductive(Counterexample { property, .. })
-    | Diagnosis::GaveUp(Impasse { property, .. })) = diagnosis;
+    let property = match diagnosis {
+        Diagnosis::NotInductive(Counterexample { property, .. })
+        | Diagnosis::GaveUp(Impasse { property, .. }) => property,
+        Diagnosis::NoSmallDeadlock => &position,
+    };
     let claim = &claims[*property];
     let mut remarks = Vec::new();
     if *property != position {
@@ -380,6 +385,10 @@ pub(crate) fn explain(
     match diagnosis {
         Diagnosis::NotInductive(found) => {
             details.extend(detail(model, translation.protocol, claim.into(), found, &budget.for_evidence()))
+        }
+        Diagnosis::NoSmallDeadlock => {
+            remarks.push("the inferred invariants exclude every deadlock that was tried in small instances, but no argument for all sizes was found".to_owned());
+            remarks.extend(abstractions(translation));
         }
         Diagnosis::GaveUp(impasse) => {
             remarks.extend(abstractions(translation));
@@ -396,6 +405,10 @@ pub(crate) fn advice(diagnosis: &Diagnosis) -> &'static str {
         }
         Diagnosis::NotInductive(_) => {
             "add an invariant that is false in this state; with `exists`, it can say which component can move"
+        }
+        Diagnosis::NoSmallDeadlock => {
+            "name a set whose first or last member can always move, as in `error stuck = deadlock by held;`, \
+             or add an invariant that says which component can (docs/guides/deadlocks.md)"
         }
         Diagnosis::GaveUp(Impasse { moment: Moment::Start, .. }) => {
             "add an `init` condition that says directly why the invariant holds at the start"

@@ -58,6 +58,9 @@ pub(crate) fn result(
             result
         }
 
+        task::Proof::Relaxed(_, relaxed) => {
+            result(model, problem, task, (**relaxed).clone(), evidence, budget)
+        }
         task::Proof::Smt(lemmas) => {
             evidence.explanation.push(smt::explanation(lemmas));
             new(smt::proof())
@@ -164,7 +167,9 @@ pub(crate) fn by_types() -> Proof {
 pub(crate) fn certified(proof: &AnyProof) -> Proof {
     match proof {
         AnyProof::Types => Proof::new(BY_TYPES, CheckedBy::Certificate),
-        AnyProof::Extended { proof, .. } | AnyProof::Expansion { proof, .. } => certified(proof),
+        AnyProof::Extended { proof, .. }
+        | AnyProof::Relaxed { proof, .. }
+        | AnyProof::Expansion { proof, .. } => certified(proof),
         AnyProof::Counters { proof, .. } => counters::method(certified(proof)),
         AnyProof::Assuming { lemmas, proof } => with_lemmas(certified(proof), lemmas),
         AnyProof::Sets(sets) => {

@@ -31,9 +31,10 @@ pub(crate) fn refuted(
     let interpreter = Interpreter::new(instance, &budget.for_evidence());
     let mut remarks = Vec::from_iter(starvation(instance, temporal, &refutation));
     let Refutation { lasso, component, stops } = refutation;
-    let is_possibility = matches!(temporal, Temporal::Liveness(live) if live.form.is_possibility());
     let mut blames_declaration = false;
-    if !is_possibility && let Assumption::PerAction(fairness) = model.subject().assumption(temporal) {
+    if !temporal.is_possibility()
+        && let Assumption::PerAction(fairness) = model.subject().assumption(temporal)
+    {
         let last = lasso.run.last();
         if let Some(cycle) = Cycle::new(&interpreter, &lasso) {
             if let Some(step) = without_unfair(model).and_then(|fairness| cycle.neglected_step(fairness)) {
@@ -118,7 +119,16 @@ fn fault_remark(interpreter: &Interpreter<'_>, temporal: &Temporal, lasso: &Lass
 /// A sentence that explains how a run violates a liveness property.
 fn starvation(instance: &Instance<'_>, temporal: &Temporal, refutation: &Refutation) -> Option<String> {
     let name = refutation.component.map(|id| &instance.net.components()[id].name);
-    let Temporal::Liveness(live) = temporal else { return Some(format!("{} starves", name?)) };
+    let live = match (temporal, name) {
+        (Temporal::Liveness(live), _) => live,
+        (_, Some(name)) if temporal.is_possibility() => {
+            return Some(format!("{name} cannot reach the goal from the last state"));
+        }
+        _ if temporal.is_possibility() => {
+            return Some("no run reaches the goal from the last state".to_owned());
+        }
+        _ => return Some(format!("{} starves", name?)),
+    };
     let begin = waits_from(instance, &live.form, refutation)?;
     let since = if begin == 0 { "from the start".to_owned() } else { format!("after step {begin}") };
     let end = if refutation.stops { ", and the run can end here" } else { "" };

@@ -213,11 +213,7 @@ impl Subject<'_> {
                 if !extension.lemmas.is_empty() || extension.induction.is_some() {
                     return Err(wrong_kind(name));
                 }
-                let mut extended =
-                    with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
-                if extension.forgets_large_starts {
-                    extended.forget_large_starts();
-                }
+                let extended = with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
                 Subject { protocol: &extended, ..*self }.check_safety(name, violation, proof, budget)
             }
 
@@ -228,6 +224,8 @@ impl Subject<'_> {
                     .check_safety(name, &violation, proof, budget)
             }
 
+            AnyProof::Relaxed { without, proof } => Subject { protocol: &without.apply(protocol), ..*self }
+                .check_safety(name, violation, proof, budget),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
         }
     }
@@ -322,7 +320,7 @@ impl Subject<'_> {
                 return ranking::check(protocol, goal, &self.granted(), rankings, budget);
             }
             AnyProof::Extended { extension, proof } => {
-                let (AnyProof::Ranking(rankings), false) = (&**proof, extension.forgets_large_starts) else {
+                let AnyProof::Ranking(rankings) = &**proof else {
                     return Err(wrong_kind(name));
                 };
                 for lemma in &extension.lemmas {
@@ -352,16 +350,17 @@ impl Subject<'_> {
                 let reduced = Subject { protocol: &reduction.protocol, properties: &properties, ..*self };
                 return reduced.check_liveness(name, &temporal, proof, budget);
             }
-            AnyProof::Liveness(recurrence) => (LiveExpansion::new(protocol, goal, budget), recurrence),
-            AnyProof::Expansion { is_coarse: true, proof } => {
-                let AnyProof::Liveness(recurrence) = &**proof else { return Err(wrong_kind(name)) };
-                (LiveExpansion::control(protocol, goal, budget), recurrence)
+            AnyProof::Relaxed { without, proof } => {
+                let relaxed = Subject { protocol: &without.apply(protocol), ..*self };
+                return relaxed.check_liveness(name, temporal, proof, budget);
             }
-            AnyProof::Types
-            | AnyProof::Sets(_)
-            | AnyProof::Clauses(_)
-            | AnyProof::Assuming { .. }
-            | AnyProof::Expansion { .. } => {
+            AnyProof::Liveness(recurrence) => (LiveExpansion::new(protocol, goal, budget), recurrence),
+            AnyProof::Expansion { is_coarse, proof } => {
+                let AnyProof::Liveness(recurrence) = &**proof else { return Err(wrong_kind(name)) };
+                let expand = if *is_coarse { LiveExpansion::control } else { LiveExpansion::new };
+                (expand(protocol, goal, budget), recurrence)
+            }
+            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Assuming { .. } => {
                 return Err(wrong_kind(name));
             }
         };

@@ -38,5 +38,6 @@ mod claim;
 pub mod data;
 pub mod premise;
 pub mod program;
+pub mod relaxation;
 
 pub use claim::{Claim, NoClaim, Subject, certify, claimed_property};

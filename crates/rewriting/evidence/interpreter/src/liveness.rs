@@ -45,6 +45,12 @@ impl<'a> Scope<'a, '_> {
             let to = unless_fault(self.holds_named(text(to)))?;
             return Ok([(Vec::new(), Requirement::leads_to(from, to))].into());
         }
+        if let (Form::PossibleEach, [States::Named(None, to)]) = (live.form, &live.to[..])
+            && !declarations.is_state(text(to))
+        {
+            let to = unless_fault(self.holds_named(text(to)))?;
+            return Ok([(Vec::new(), Requirement::Possible(to == Some(true)))].into());
+        }
         Ok(self.over_states(live))
     }
 
@@ -54,6 +60,7 @@ impl<'a> Scope<'a, '_> {
             let to = unless_fault(scope.holds(&response.to))?;
             let requirement = match &response.from {
                 Some(from) => Requirement::leads_to(unless_fault(scope.holds(from))?, to),
+                None if response.is_possibility => Requirement::Possible(to == Some(true)),
                 None => Requirement::Eventually(to == Some(true)),
             };
             let values = scope.bindings.iter().map(|binding| binding.value.clone());

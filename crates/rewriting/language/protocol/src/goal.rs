@@ -33,6 +33,9 @@ impl<'a> LiveGoal<'a> {
 
     /// Whether the property is of the form `possible`, to which fairness does not apply.
     pub fn is_possibility(self) -> bool {
-        matches!(self, LiveGoal::States(live) if live.is_possibility())
+        match self {
+            LiveGoal::States(live) => live.is_possibility(),
+            LiveGoal::Response(response) => response.is_possibility,
+        }
     }
 }

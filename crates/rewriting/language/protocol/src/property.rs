@@ -141,6 +141,11 @@ impl Temporal {
         }
     }
 
+    /// Whether the property is of the form `possible`.
+    pub fn is_possibility(&self) -> bool {
+        self.goal().is_some_and(LiveGoal::is_possibility)
+    }
+
     /// Returns the formula on one line.
     pub fn text(&self) -> &str {
         match self {

@@ -3,6 +3,8 @@
 //! Both `live` and LTL properties become [`Obligation`]s of an instance. Declared fairness applies to
 //! actions, like WF and SF in TLA+. In a model without declarations, LTL can be fair to components instead.
 
+use std::convert::Infallible;
+
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
@@ -303,14 +305,23 @@ impl Instance<'_> {
                     let both = Expr::all(vec![is_chosen, body], span);
                     body = Expr::quantified(Quantifier::Exists, local.clone(), both, span);
                 }
-                Formula::Atom(Atom::Condition(body))
+                body
             };
-            let to = bound(response.to.clone().negated()).negated();
+            let atom = |condition| Formula::Atom(Atom::Condition(bound(condition)));
+            let to = atom(response.to.clone().negated()).negated();
             let first = response.locals.first().filter(|local| self.protocol.is_actor(&local.ty));
             Obligation {
                 component: first.and_then(|_| component(values[0])),
                 demand: match &response.from {
-                    Some(from) => leads_to(bound(from.clone()), to),
+                    _ if response.is_possibility => {
+                        // A state in which the goal has a fault does not reach it.
+                        let Ok(is_defined) = self.protocol.is_defined(&response.to, &mut Ok::<_, Infallible>);
+                        Demand::Possible(bound(Expr::all(
+                            vec![is_defined, response.to.clone()],
+                            response.to.span,
+                        )))
+                    }
+                    Some(from) => leads_to(atom(from.clone()), to),
                     None => Demand::Formula(to.finally()),
                 },
             }

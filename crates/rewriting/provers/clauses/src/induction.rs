@@ -19,6 +19,7 @@ mod infer;
 mod instances;
 mod least;
 mod links;
+mod stuck;
 mod topology;
 mod views;
 mod written;
@@ -33,6 +34,7 @@ use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::{
     Induction, Inference, Justification, Lemma, Proof, Provenance, Refutation,
@@ -62,6 +64,18 @@ enum Source {
     Property(usize),
     /// No reachable state is in the cube.
     Candidate(Cube, Box<Pattern>),
+    /// The lemmas exclude one case of a deadlock. Only the obligation that has been split assumes it.
+    Case(Case),
+}
+
+/// One of the two cases of a split on a least member.
+struct Case {
+    /// The position of the property.
+    property: usize,
+    /// The set that has a least member; `None` in the other case.
+    least: Option<Least>,
+    /// The sets that are empty.
+    empty: Vec<Least>,
 }
 
 /// The kind of an obligation.
@@ -174,7 +188,8 @@ impl Claim {
 
     /// Returns the refutation of the derivation, if there is one.
     fn derived_by(&self) -> Option<&Refutation> {
-        self.obligations[self.derivation()?].1.as_ref()
+        let position = if self.is_case() { 0 } else { self.derivation()? };
+        self.obligations[position].1.as_ref()
     }
 
     /// Returns the positions of the obligations that its proof needs.
@@ -199,15 +214,20 @@ impl Claim {
     }
 
     fn property(&self) -> Option<usize> {
-        if let Source::Error(position) | Source::Property(position) = self.source {
-            Some(position)
-        } else {
-            None
+        match self.source {
+            Source::Error(property) | Source::Property(property) | Source::Case(Case { property, .. }) => {
+                Some(property)
+            }
+            Source::Candidate(..) => None,
         }
     }
 
     fn is_lemma(&self) -> bool {
-        !matches!(self.source, Source::Error(_))
+        matches!(self.source, Source::Property(_) | Source::Candidate(..))
+    }
+
+    fn is_case(&self) -> bool {
+        matches!(self.source, Source::Case(_))
     }
 }
 
@@ -284,7 +304,7 @@ impl Claims {
 
     /// Returns the claims about errors that have not failed.
     fn roots(&self) -> impl Iterator<Item = usize> {
-        self.all.iter().positions(|claim| !claim.is_lemma() && !claim.is_dropped)
+        self.all.iter().positions(|claim| matches!(claim.source, Source::Error(_)) && !claim.is_dropped)
     }
 
     /// Returns `roots` and the claims that they rely on, in ascending order.
@@ -316,7 +336,7 @@ impl Claims {
 
     /// Gives up a claim, with the others of its property, and reopens the obligations that have assumed them.
     fn drop(&mut self, dropped: usize) {
-        let property = self.all[dropped].property();
+        let property = self.all[dropped].property().filter(|_| !self.all[dropped].is_case());
         let is_related = |claim: &Claim| property.is_some() && claim.property() == property;
         let dropped = self.all.iter().positions(is_related).chain([dropped]).collect_vec();
         for (position, claim) in self.all.iter_mut().enumerate() {
@@ -384,7 +404,7 @@ impl Claims {
         match self.kind(task) {
             ObligationKind::Start => Obligation::start(theory, lemma),
             ObligationKind::Step(step) => Obligation::step(theory, lemma, &theory.steps[*step]),
-            ObligationKind::Error(..) if self.all[task.claim].is_lemma() => {
+            ObligationKind::Error(..) if !matches!(self.all[task.claim].source, Source::Error(_)) => {
                 Obligation::violation(theory, lemma)
             }
             ObligationKind::Error(position, case) => {
@@ -510,6 +530,10 @@ impl Claims {
         let exported = lemmas.iter().map(|claim| &self.all[*claim]).map(|claim| {
             let provenance = match &claim.source {
                 Source::Candidate(cube, _) => Provenance::Clause(cube.export()),
+                Source::Case(Case { least: Some(least), .. }) => {
+                    Provenance::LeastMember(least.clone().into())
+                }
+                Source::Case(_) => Provenance::NoMember,
                 Source::Error(position) | Source::Property(position) => Provenance::Property(*position),
             };
             let mut steps = refutations(claim);

@@ -7,6 +7,7 @@ mod counts;
 mod decoding;
 mod numbers;
 mod optional;
+mod splits;
 mod state;
 
 use std::ops::RangeFrom;
@@ -126,7 +127,7 @@ impl<'a> Printer<'a> {
     pub fn proof(&self, proof: &Proof, numbers: &mut RangeFrom<usize>) -> Vec<String> {
         let inferred = proof.lemmas().iter().filter_map(|lemma| match &lemma.provenance {
             Provenance::Clause(cube) => Some(cube),
-            Provenance::Property(_) => None,
+            Provenance::Property(_) | Provenance::LeastMember(_) | Provenance::NoMember => None,
         });
         let (clauses, mut shapes): (Vec<_>, Vec<_>) =
             proof.clauses.iter().chain(inferred).partition(|cube| self.has_variable(cube));
@@ -143,6 +144,7 @@ impl<'a> Printer<'a> {
             )
         }));
         lines.extend(self.links(proof));
+        lines.extend(self.splits(proof));
         if lines.is_empty() && proof.lemmas().is_empty() {
             let uses_axiom = proof
                 .induction
@@ -547,7 +549,13 @@ impl<'a> Printer<'a> {
             // These tests come first, since they protect the reads in the others.
             let used = self.cells_are_used(cube, places, &names).into_iter().map(|text| text.holds);
             let premises = premises.into_iter().map(|text| text.holds);
-            let premises = used.chain(tests).chain(premises).unique().join(" & ");
+            let premises = used.chain(tests).chain(premises).unique().collect_vec();
+
+            // A clause about the placeholders in unused cells becomes a tautology.
+            if rest.iter().any(|text| premises.contains(&text.fails)) {
+                continue;
+            }
+            let premises = premises.join(" & ");
             let premises = (!premises.is_empty()).then(|| premises + " => ");
             let head =
                 [self.quantifiers("forall", &cube.sorts, &names, 0)].into_iter().chain(premises).collect();

@@ -185,9 +185,10 @@ impl<'a> Prover<'a> {
         if method == Method::Backward {
             return !self.backward.is_finished();
         }
+        let protocol = self.search.samples.translation.protocol;
         let has_work = match self.depth {
             Depth::Written => false,
-            Depth::Broad if self.search.samples.translation.protocol.histories.is_empty() => {
+            Depth::Broad if protocol.histories.is_empty() && protocol.hinted_sets.is_empty() => {
                 self.inference_work < BROAD_WORK
             }
             Depth::Broad => self.inference_work < HISTORY_WORK,
@@ -260,7 +261,7 @@ impl<'a> Prover<'a> {
         for diagnosis in &mut self.diagnoses {
             diagnosis.take_if(|diagnosis| match diagnosis {
                 Diagnosis::NotInductive(found) => !Ending::is_open(self.endings[found.property].as_ref()),
-                Diagnosis::GaveUp(_) => false,
+                Diagnosis::GaveUp(_) | Diagnosis::NoSmallDeadlock => false,
             });
         }
     }

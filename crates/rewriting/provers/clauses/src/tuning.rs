@@ -263,6 +263,8 @@ pub(crate) mod profiles {
         [5, 2, 2],
         [7, 2, 2],
     ];
+    /// The size of one ordered type in an instance with three components of each counted type.
+    pub(crate) const MANY_ROUNDS: usize = 5;
     /// The sizes of the types of quorums and of their members, the ordered types and the others.
     pub(crate) const QUORUM_PROFILES: [[usize; 3]; 7] =
         [[1, 2, 2], [2, 2, 2], [1, 4, 2], [1, 5, 3], [3, 2, 2], [2, 4, 2], [3, 3, 2]];
@@ -306,8 +308,10 @@ pub(crate) mod screening {
 /// Without atoms, `inference/best-bid.rws` is not proved. Without their penalty, `quorums/paxos-no-lemma.rws`
 /// takes over 3 times as long.
 pub(crate) mod atoms {
-    /// The work of one round in the first pass. If that ends a round, there is another pass with twice as much.
+    /// The work of one round in the first pass, apart from successful refutations. If that ends a round, there is another pass with twice as much.
     pub(crate) const ROUND_WORK: u64 = 150_000_000;
+    /// The ratio of the work on other properties to that on deadlocks, for which they then serve as lemmas.
+    pub(crate) const INVARIANTS_SHARE: u64 = 2;
     /// The maximum number of variants of counts.
     pub(crate) const MAX_COUNTS: usize = 12;
     /// The maximum number of atoms from one source.
@@ -380,4 +384,14 @@ pub(crate) mod links {
     pub(crate) const MAX_CHECKS: u64 = 300;
     /// The work after which a formula gets no further abstraction.
     pub(crate) const FORMULA_WORK: u64 = 10_000_000;
+}
+
+/// The splits of a deadlock on a least member. Without them, `examples/deadlocks/ordered-locks.rws` is not proved.
+pub(crate) mod splits {
+    /// The number of the largest instances whose samples rank the splits.
+    pub(crate) const MAX_INSTANCES: usize = 6;
+    /// The number of splits of one deadlock that are tried in a round.
+    pub(crate) const MAX_CHOICES: usize = 2;
+    /// The number of sets that a case may assume to be empty.
+    pub(crate) const MAX_NESTING: usize = 2;
 }

@@ -69,16 +69,11 @@ impl<'p, 's> Searches<'p, 's> {
     fn new(problem: &'p Problem<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
         let plain = Search::new(problem, problem.theory(wanted, budget)?, wanted);
         let hinted = problem.theories_with_sets(wanted, budget)?;
-        let with_free_starts = problem.theories_with_free_starts(wanted, budget)?;
         Ok(Searches {
             problem,
             wanted: wanted.iter().copied().collect(),
             plain: Some(plain),
-            guided: with_free_starts
-                .iter()
-                .chain(hinted)
-                .map(|view| Search::new(problem, view, wanted))
-                .collect(),
+            guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
             lacks_orders: !problem.tuning.skips("clauses/orders") && !problem.tuning.has_conjectures,
         })
     }
@@ -198,9 +193,7 @@ impl<'p, 's> Search<'p, 's> {
         if needs_diagnosis && (turn.is_last() || self.prover.is_exhausted()) {
             searched = self.prover.diagnose(turn.budget)?;
         }
-        if !self.view.guide.is_some_and(|guide| guide.extension.forgets_large_starts) {
-            self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
-        }
+        self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
 
         let Searched { outcomes, mut certificates } = searched;
         let outcomes = Rc::new(outcomes);
@@ -235,7 +228,6 @@ impl<'p, 's> Search<'p, 's> {
             let input = match self.view.guide {
                 None => "",
                 Some(guide) if guide.order.is_some() => "orders/",
-                Some(guide) if guide.extension.forgets_large_starts => "free-starts/",
                 Some(_) => "hints/",
             };
             let method = format!("clauses/{input}{}", attempt.name);

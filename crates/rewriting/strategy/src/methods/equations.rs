@@ -8,7 +8,7 @@ use paramcheck_rewriting_certificate::data::document::AnyProof;
 
 use crate::methods::{JointMethod, Turn};
 use crate::schedule::Scheduler;
-use crate::task::{Attempt, CounterGap, Decision, Ending, Obstacle, Proof, Record, Task, require};
+use crate::task::{Attempt, CounterGap, Decision, Ending, Obstacle, Proof, Task, require};
 use crate::views::counters::candidates;
 use crate::views::{Problem, ReducedView};
 use crate::work::{SAMPLES, metered};
@@ -64,21 +64,7 @@ impl<'p, 's> Search<'p, 's> {
             }
         };
 
-        // `sets` may have asked for further lemmas since the last turn.
-        for task in &tasks[self.properties.tasks.len()..] {
-            self.properties.tasks.push(Task::new(self.view.properties.subject, task.id));
-        }
-
-        // Both models have the same runs, so what is known of one holds of the other. But a liveness lemma needs a
-        // certificate for the reduced model.
-        let lemmas = tasks.iter().flat_map(|task| self.view.properties.lemmas(task.id)).collect_vec();
-        for (reduced, task) in self.properties.tasks.iter_mut().zip(&*tasks) {
-            reduced.refuted_levels.clone_from(&task.refuted_levels);
-            let is_violated = matches!(task.decision, Some(Ok(Decision::Violated(_))));
-            if reduced.decision.is_none() && (is_violated || !lemmas.contains(&task.id)) {
-                reduced.decision.clone_from(&task.decision);
-            }
-        }
+        self.properties.mirror(tasks);
         self.properties.advance(&METHODS, turn.round, turn.budget)?;
         Ok(due.iter().map(|&position| self.conclude(&mut tasks[position], position, &obligations)).collect())
     }
@@ -122,22 +108,19 @@ impl<'p, 's> Search<'p, 's> {
     fn conclude(&mut self, task: &mut Task<'s>, position: usize, obligations: &[AnyProof]) -> Attempt {
         let reduced = &mut self.properties.tasks[position];
         task.suspects.append(&mut reduced.suspects);
-        for record in reduced.log.drain(..) {
-            task.log.push(Record { method: format!("equations/{}", record.method), ..record });
+        task.note(Obstacle::Counters(CounterGap::Property(reduced.obstacles.clone())));
+
+        // A trace lacks the counters, so the searches have to find it again.
+        if let Some(Ok(Decision::Violated(violated))) = &reduced.decision {
+            task.suspects.push(violated.net.tree().clone());
         }
 
-        task.note(Obstacle::Counters(CounterGap::Property(reduced.obstacles.clone())));
-        match reduced.decision.clone().transpose()? {
-            Some(Decision::Proved(proof)) => {
-                let equations = self.view.invariants.to_vec();
-                Ok(Proof::Counters { equations, obligations: obligations.to_vec(), proof }.into())
-            }
-            // The trace lacks the counters, so the searches have to find it again.
-            Some(Decision::Violated(violated)) => {
-                task.suspects.push(violated.net.tree().clone());
-                Err(Ending::Exhausted)
-            }
-            None => Err(self.properties.ending(position)),
+        let proof = self.properties.transfer("equations", task)?;
+        Ok(Proof::Counters {
+            equations: self.view.invariants.to_vec(),
+            obligations: obligations.to_vec(),
+            proof,
         }
+        .into())
     }
 }

@@ -101,7 +101,7 @@ impl<'s> Search<'s> {
         let is_explained = self.guide.is_written;
         budget.progress.enter(Phase::Proving);
         while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
-            let prover = self.prover.get_or_insert_with(|| RankingProver::new(monitor));
+            let prover = self.prover.get_or_insert_with(|| RankingProver::new(monitor, problem.tuning.seed));
             let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
             if let Some(tree) = prover.samples.faulty() {
                 problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());

@@ -6,26 +6,22 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
-use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_protocol::lower::hints::hinted_set;
 use paramcheck_rewriting_protocol::lower::history::{unrecorded, with_definitions};
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::hints::Hints;
-use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
+use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind, is_same};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 
 use super::{Problem, TheoryView};
+use crate::subject::Subject;
 use crate::task::{Decision, Ending, Obstacle, Task, require};
 use crate::work::{SAMPLES, metered};
-
-/// The greatest size of the smallest instance with which one that has three more components can be sampled.
-const MAX_SMALLEST: u64 = MAX_ELEMENTS as u64 - 3;
 
 /// The model with the additions for one attempt at a liveness property, or at some safety properties.
 pub(crate) struct Guide {
@@ -79,10 +75,18 @@ impl Guide {
 }
 
 impl<'s> Problem<'s> {
-    /// Returns the hints of a property.
+    /// Returns the hints of a property, or else those of one with the same error condition. That is how the built-in
+    /// `deadlock` gets hints.
     pub(crate) fn hints(&self, id: PropertyId) -> Option<&'s Hints> {
-        let subject = self.subject;
-        subject.protocol.hints.get(&subject.properties[id.index()].name)
+        let Subject { protocol, properties, goals, .. } = self.subject;
+        let mut names = vec![&properties[id.index()].name];
+        if let Goal::Safety(Violation::Condition(error)) = &goals[id.index()]
+            && !protocol.hints.is_empty()
+        {
+            let repeated = protocol.properties.iter().filter(|other| is_same(&other.error, error, &[]));
+            names.extend(repeated.map(|other| &other.name));
+        }
+        names.into_iter().find_map(|name| protocol.hints.get(name))
     }
 
     /// Returns the other liveness properties that a property names after `by`.
@@ -195,29 +199,6 @@ impl<'s> Problem<'s> {
         Ok(self.theories_with_sets.get(|| TheoryView::of_guides(self.subject, guides, &hinted, budget))?)
     }
 
-    /// Returns the theory of the model without its large initial values, if these leave too few instances to sample.
-    pub(crate) fn theories_with_free_starts(
-        &self,
-        wanted: &[PropertyId],
-        budget: &Budget,
-    ) -> Result<&[TheoryView<'s>], Ending> {
-        let protocol = self.subject.protocol;
-        if protocol.value_sorts.small_architecture.is_none()
-            || smallest_size(&protocol.architecture) <= MAX_SMALLEST
-        {
-            return Ok(&[]);
-        }
-
-        let extension = Extension { forgets_large_starts: true, ..Extension::default() };
-        let guides = self
-            .storage
-            .safety_with_free_starts
-            .get_or_init(|| Vec::from_iter(self.extend(wanted, extension, None)));
-        Ok(self
-            .theories_with_free_starts
-            .get(|| TheoryView::of_guides(self.subject, guides, wanted, budget))?)
-    }
-
     /// Like [`Problem::theories_with_sets`], but with one theory for each order from history that the samples suggest.
     pub(crate) fn theories_with_orders(
         &self,
@@ -254,9 +235,6 @@ impl<'s> Problem<'s> {
         extension.definitions.extend(order.map(|order| order.definition.clone()));
 
         let mut protocol = with_definitions(original, &extension.definitions).map_err(declined)?;
-        if extension.forgets_large_starts {
-            protocol.forget_large_starts();
-        }
         protocol.hinted_sets = sets.into_iter().filter_map(|name| hinted_set(&protocol, name)).collect();
         if let Some(Order { name, lemmas, .. }) = order {
             for (lemma, number) in lemmas.iter().zip(1..) {

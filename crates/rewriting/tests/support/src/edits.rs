@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
@@ -25,11 +26,14 @@ pub enum Edit {
     Store,
     /// The guards choose these parameters with `exists`, if a quantifier can range over their type.
     Quantify,
+    /// An assumption excludes the instances with fewer than three components. Unlike the other edits, it may remove
+    /// all counterexamples.
+    Assume,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 8] = [
+    pub const ALL: [Edit; 9] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -38,6 +42,7 @@ impl Edit {
         Edit::Rename,
         Edit::Store,
         Edit::Quantify,
+        Edit::Assume,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
@@ -49,12 +54,25 @@ impl Edit {
             Edit::Repeat => repeated(model),
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
+            Edit::Assume => assumed(text, &model),
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
             Edit::Rename => Some(renamed(text, &model)).filter(|edited| parse(edited).diagnostics.is_empty()),
         }
     }
+}
+
+/// Assumes three components of the first type that allows it.
+fn assumed(text: &str, model: &Model) -> Option<String> {
+    for item in &model.items {
+        let Item::Component(component) = item else { continue };
+        let edited = format!("{text}\nassume #{} >= 3;\n", component.name.text);
+        if lower::load(&edited).protocol.is_some() {
+            return Some(edited);
+        }
+    }
+    None
 }
 
 /// Adds a Boolean to the first step: a variable of the component for a transition, and a shared one for an action.

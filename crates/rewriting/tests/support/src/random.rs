@@ -20,6 +20,7 @@ pub mod combination;
 pub mod idioms;
 pub mod links;
 pub mod live;
+pub mod locks;
 pub mod optional;
 pub mod protocol;
 pub mod quantified_interaction;

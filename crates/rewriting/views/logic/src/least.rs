@@ -29,9 +29,7 @@ impl Least {
         assert!(theory.is_component(self.sort), "only a component type is finite");
         let [x, y, z] = [0, 1, 2].map(Name::Witness);
 
-        let is_empty = self.some_member(x, Formula::constant(true)).negated();
-        let has_minimum = self.some_member(x, self.some_member(y, self.precedes(y, x)).negated());
-        let mut cases = vec![is_empty, has_minimum];
+        let mut cases = vec![self.is_empty(), self.has_minimum()];
 
         // `left of` and `right of` are known to be strict orders.
         let by_position = [[0, 1], [1, 0]].map(|pair| Atom::new(theory.left, pair.map(element)).within(TRUE));
@@ -42,6 +40,17 @@ impl Least {
             cases.push(self.some_member(x, self.some_member(y, self.some_member(z, has_gap))));
         }
         theory.normalized(&Formula::any(cases), &[])
+    }
+
+    /// Returns the formula that the set has no member.
+    pub fn is_empty(&self) -> Formula {
+        self.some_member(Name::Witness(0), Formula::constant(true)).negated()
+    }
+
+    /// Returns the formula that no member precedes some member.
+    pub fn has_minimum(&self) -> Formula {
+        let [x, y] = [0, 1].map(Name::Witness);
+        self.some_member(x, self.some_member(y, self.precedes(y, x)).negated())
     }
 
     /// Returns the formula that some member, called `name`, satisfies `body`.

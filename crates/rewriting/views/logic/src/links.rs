@@ -63,7 +63,9 @@ impl Abstraction {
     /// `focus` is not well-formed.
     pub fn new(theory: &Theory, formula: &Formula, axiom: &Formula, focus: &Focus) -> Option<Abstraction> {
         let sorts = focus.pivots.iter().map(|pivot| pivot.sort(theory)).collect::<Option<Vec<_>>>()?;
-        if !sorts.iter().all_unique() || focus.parent.is_some_and(|parent| !theory.is_link(parent.link)) {
+        if !sorts.iter().all_unique()
+            || focus.parent.is_some_and(|parent| !theory.is_binary_link(parent.link))
+        {
             return None;
         }
 
@@ -188,7 +190,7 @@ impl Theory {
     }
 
     /// Whether a field is a link or an interaction between two components.
-    pub fn is_link(&self, field: FieldId) -> bool {
+    pub fn is_binary_link(&self, field: FieldId) -> bool {
         matches!(self.fields[field].meaning, Meaning::Bound(_)) && self.fields[field].arguments.len() == 2
     }
 }

@@ -61,6 +61,10 @@ pub enum Provenance {
     Property(usize),
     /// It was inferred, and excludes this cube.
     Clause(Cube),
+    /// It excludes the deadlocks in which this set has a least member, and those of the enclosing cases are empty.
+    LeastMember(Box<Least>),
+    /// It excludes the deadlocks in which these sets are all empty.
+    NoMember,
 }
 
 /// Inferences whose results contradict an [obligation](super::obligation::Obligation).

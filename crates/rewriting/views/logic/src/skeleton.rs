@@ -274,21 +274,36 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Translates a [`Meaning::Bound`] relation. The result is exact for a binary one.
+    /// Translates a [`Meaning::Bound`] relation. The result is exact for a binary one, and for one with a key.
     fn bound(&mut self, field: FieldId, arguments: &[Variable], truth: bool) -> SubformulaId {
         match (self.skeleton.ports.get(&field), arguments) {
             (None, &[x, ..]) if self.skeleton.local.contains(&field) => {
                 self.member(x, truth, |_, relations| relations.contains(&field))
             }
-            (Some(ports), _) if truth || ports.len() == 2 => {
+            (Some(ports), _) if truth || ports.len() == 2 || self.has_key(field) => {
                 let pairs = arguments.iter().zip(ports).array_combinations();
                 let meets =
                     pairs.map(|[(x, p), (y, q)]| Atom::Related(*x, Relation::Meets(Some(*p), Some(*q)), *y));
                 let parts = meets.map(|atom| self.literal(atom, truth)).collect();
-                self.junction(true, parts)
+                self.junction(truth, parts)
             }
             _ => self.constant(true),
         }
+    }
+
+    /// Whether no two tuples of a relation agree at some position, because the rule of each creates the component
+    /// there. Components that meet pairwise then belong to one tuple.
+    fn has_key(&self, field: FieldId) -> bool {
+        let declared = &self.theory.fields[field];
+        let Meaning::Bound(uses) = &declared.meaning else { unreachable!("the relation has ports") };
+        let rules = &self.theory.architecture.rules;
+        let is_key = |position: usize| {
+            let mut keys = uses.iter().map(|(rule, variables)| (*rule, variables[position]));
+            keys.clone().all_unique()
+                && keys.all(|(rule, key)| rules[rule].instance_atoms().any(|atom| atom.variable == key))
+        };
+        uses.iter().all(|(_, variables)| variables.iter().all_unique())
+            && (0..declared.arguments.len()).any(is_key)
     }
 
     /// Translates a transitive closure: every set that contains the successors of x and of its own members contains y.

@@ -9,7 +9,8 @@
 //! 4. `errors` turns the cases of an error condition into counts and patterns.
 //! 5. `live` does the same for a liveness property, and carries the fairness assumptions over.
 //!
-//! `projection` lets an expansion omit variables that steps read. If the steps have no guards or assignments, there
+//! `projection` lets an expansion omit variables that steps read, and `start` omits initial conditions.
+//! If the steps have no guards or assignments, there
 //! is nothing to multiply out, and `trivial` copies them.
 //!
 //! `docs/internals/expansion.md` describes the construction and the finite fragment, for which it exists.
@@ -23,6 +24,7 @@ mod layout;
 mod live;
 mod projection;
 mod rules;
+mod start;
 mod trivial;
 pub mod valuations;
 
@@ -45,7 +47,7 @@ use paramcheck_rewriting_protocol::model::{Expr, Protocol, Reads};
 /// The variables that an expansion keeps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Variables {
-    /// All variables.
+    /// All variables. Such an expansion is for exports, and keeps all initial conditions too.
     All,
     /// The cone of influence: those on which a guard, a fault, an `init` condition or a goal depends.
     Cone,
@@ -100,6 +102,22 @@ impl Expansion {
     /// # Errors
     /// The protocol or a goal is not in the finite fragment, the expansion is too large, or the budget is exhausted.
     pub fn new(
+        protocol: &Protocol,
+        goals: &[(&str, SafetyGoal<'_>)],
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<Expansion, NoExpansion> {
+        match Expansion::with_all_conditions(protocol, goals, variables, budget) {
+            Err(reason) if variables != Variables::All => {
+                let weakened = start::weakened(protocol, reason, budget)?;
+                let expansion = Expansion::with_all_conditions(&weakened, goals, variables, budget)?;
+                Ok(Expansion { is_exact: false, ..expansion })
+            }
+            result => result,
+        }
+    }
+
+    fn with_all_conditions(
         protocol: &Protocol,
         goals: &[(&str, SafetyGoal<'_>)],
         variables: Variables,

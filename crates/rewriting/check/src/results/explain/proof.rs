@@ -27,10 +27,7 @@ pub(crate) struct SetProof<'a> {
 impl<'a> SetProof<'a> {
     /// Returns the proof of a result, if it is of this kind.
     pub(crate) fn of(model: &'a RewritingModel, result: &'a CheckResult) -> Option<Self> {
-        let mut proof = Evidence::of(result)?.proof.as_ref()?;
-        if let Proof::Counters { proof: reduced, .. } = proof {
-            proof = reduced;
-        }
+        let proof = Evidence::of(result)?.proof.as_ref()?.innermost();
         let Proof::Invariant(proved, expansion) = proof else { return None };
         if proved.clauses.is_some() {
             return None;

@@ -571,3 +571,30 @@ fn z3_finds_the_obligations_that_fail_as_written() {
         invariant recent = forall n in Node: clock <= n.seen + 1;";
     assert_eq!(open_for_z3(numbers, "recent"), ["tick preserves recent"]);
 }
+
+#[test]
+fn the_split_of_a_deadlock_needs_both_cases() {
+    let model = load(&std::sync::Arc::new(corpus::read("tests/cases/rewriting/deadlocks/ordered-forks.rws")));
+    let deadlock = paramcheck_driver::defaults(&*model)[0];
+    let result =
+        paramcheck_driver::check_one(&*model, deadlock, &Default::default(), &Budget::unlimited()).unwrap();
+    let certificate: serde_json::Value =
+        serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap();
+    let is_accepted = |file: &serde_json::Value| {
+        matches!(super::expansion::certify(&*model, &file.to_string()), Certified::Accepted(_))
+    };
+    assert!(is_accepted(&certificate));
+
+    const LEMMAS: &str = "/proof/induction/lemmas";
+    let lemmas = certificate.pointer(LEMMAS).unwrap().as_array().unwrap();
+    let cases = lemmas.iter().positions(|lemma| lemma["derivation"].is_array()).collect_vec();
+    assert_eq!(cases.len(), 2);
+    for case in cases {
+        let mut without_claim = certificate.clone();
+        without_claim.pointer_mut(LEMMAS).unwrap()[case] =
+            serde_json::json!({ "formula": { "and": [] }, "start": [], "steps": [] });
+        let mut without_proof = certificate.clone();
+        without_proof.pointer_mut(LEMMAS).unwrap()[case]["derivation"] = serde_json::json!([]);
+        assert!(!is_accepted(&without_claim) && !is_accepted(&without_proof));
+    }
+}

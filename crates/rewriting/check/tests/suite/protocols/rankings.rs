@@ -54,7 +54,7 @@ impl<'a> Subject<'a> {
         let fairness = &self.protocol.fairness;
         let mut rankings = Vec::new();
         for monitor in &Monitor::all(&self.protocol, self.goal()).ok()? {
-            let mut prover = RankingProver::new(monitor);
+            let mut prover = RankingProver::new(monitor, 0);
             let proved = match argument {
                 Some(argument) => prover.discharge(argument, fairness, Depth::Broad, budget),
                 None => prover.prove(fairness, Depth::Broad, budget),
@@ -131,7 +131,7 @@ fn a_proof_needs_its_ranking_and_its_fairness() {
 fn a_search_that_lacks_work_says_so_and_can_go_on() {
     let subject = Subject::new(STEPS, "it");
     let monitors = Monitor::all(&subject.protocol, subject.goal()).unwrap();
-    let mut prover = RankingProver::new(&monitors[0]);
+    let mut prover = RankingProver::new(&monitors[0], 0);
     let mut work = 1;
     let ranking = loop {
         match prover.prove(&subject.protocol.fairness, Depth::Broad, &Budget::unlimited().with_work(work)) {

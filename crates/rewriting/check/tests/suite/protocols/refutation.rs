@@ -126,6 +126,36 @@ fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
 }
 
 #[test]
+fn no_proof_of_deadlock_freedom_is_refuted() {
+    const SEARCH: Search = Search { sizes: 2..=5, max_states: 5_000, work: 5_000 };
+    let row = Row {
+        cases: generate(seeds(20, 980), random::locks::text),
+        prover: |case| provers::certified(case, &["deadlock"], SEARCHES, 3_000),
+        oracles: &[("false", |case, names| SEARCH.each_size(case, names))],
+        confirm: oracles::replays,
+        minimums: &[("proofs", OneIn(4)), ("least element", OneIn(20)), ("false", OneIn(10))],
+    };
+    row.run();
+}
+
+#[test]
+fn no_proof_of_a_possible_condition_is_refuted() {
+    const SEARCH: Search = Search { sizes: 2..=4, max_states: 2_000, work: 5_000 };
+    let row = Row {
+        cases: generate(seeds(15, 200), random::locks::text),
+        prover: |case| provers::certified(case, &["free"], SEARCHES, 500),
+        oracles: &[("false", |case, _| {
+            let violated = SEARCH.each_property(case, &["free", "back", "returns"]);
+            assert_eq!(violated.contains("back"), violated.contains("returns"));
+            violated
+        })],
+        confirm: oracles::replays,
+        minimums: &[("false", OneIn(10))],
+    };
+    row.run();
+}
+
+#[test]
 fn no_proof_along_links_has_a_counterexample() {
     const SEARCH: Search = Search { sizes: 2..=4, max_states: 1_000, work: 1_000 };
     let row = Row {

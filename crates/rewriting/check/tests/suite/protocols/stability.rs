@@ -16,14 +16,22 @@ use super::{emit, load, source};
 
 /// Returns the verdicts for `properties`, or for the default ones.
 fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
+    seeded_verdicts(text, properties, 0)
+}
+
+fn seeded_verdicts(text: &str, properties: &[&str], seed: u64) -> BTreeMap<String, Verdict> {
     let mut model = load(&source(text));
     let requests =
         properties.iter().map(|name| Request { text: (*name).to_owned(), kind: None }).collect_vec();
     let selected = paramcheck_driver::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}", selected.problems);
 
-    let results =
-        check_with_defaults(&*model, &selected.properties, &Options::default(), &Budget::unlimited());
+    let results = check_with_defaults(
+        &*model,
+        &selected.properties,
+        &Options { seed, ..Options::default() },
+        &Budget::unlimited(),
+    );
     results.unwrap().iter().map(|result| (result.property.name.clone(), result.verdict())).collect()
 }
 
@@ -41,8 +49,11 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
     let decided = expected.keys().map(String::as_str).collect_vec();
 
     let mut variants = Vec::new();
-    for edit in Edit::ALL.into_iter().filter(|_| !decided.is_empty()) {
-        variants.extend(edit.apply(&text).map(|edited| (format!("{edit:?}"), verdicts(&edited, &decided))));
+    for edit in Edit::ALL {
+        let mut kept = decided.clone();
+        kept.retain(|name| edit != Edit::Assume || expected[*name] == Verdict::Proved);
+        let edited = edit.apply(&text).filter(|_| !kept.is_empty());
+        variants.extend(edited.map(|edited| (format!("{edit:?}"), verdicts(&edited, &kept))));
     }
     for name in decided.iter().filter(|_| decided.len() > 1) {
         variants.push((format!("-p {name}"), verdicts(&text, &[name])));
@@ -138,6 +149,29 @@ fn slow_proofs_along_links_survive_a_harmless_edit() {
         ("collect", "drains"),
     ] {
         lost.extend(lost_verdicts(&format!("examples/variables/{name}.rws"), &[property]));
+    }
+    assert_eq!(lost, [""; 0]);
+}
+
+#[test]
+#[ignore = "it repeats six proofs of a few seconds for each edit and seed"]
+fn slow_inferred_proofs_survive_a_harmless_edit_and_another_seed() {
+    let mut lost = Vec::new();
+    for (name, property) in [
+        ("deadlocks/ordered-locks", "deadlock"),
+        ("deadlocks/hand-over-hand", "deadlock"),
+        ("deadlocks/wormhole", "deadlock"),
+        ("variables/paxos", "agreement"),
+        ("variables/alternating-bit", "in_order"),
+        ("variables/lamport-mutex", "mutex"),
+    ] {
+        let path = format!("examples/{name}.rws");
+        lost.extend(lost_verdicts(&path, &[property]));
+        for seed in 0..5 {
+            if seeded_verdicts(&read(&path), &[property], seed)[property] != Verdict::Proved {
+                lost.push(format!("{path}, seed {seed}"));
+            }
+        }
     }
     assert_eq!(lost, [""; 0]);
 }

@@ -6,6 +6,7 @@ use super::Certificate;
 use super::clauses::ClauseCertificate;
 use super::live::LivenessCertificate;
 use super::ranking::RankingCertificate;
+use crate::relaxation::Relaxation;
 
 /// The value of [`Document::format`].
 pub const FORMAT: &str = "paramcheck-certificate";
@@ -49,7 +50,7 @@ pub enum AnyProof {
         /// Whether that is the control expansion, rather than the one over the cone of influence.
         #[serde(rename = "coarse")]
         is_coarse: bool,
-        /// The proof, by sets of states. For the control expansion, it may also be by recurrent sets.
+        /// The proof, by sets of states or by recurrent sets.
         proof: Box<AnyProof>,
     },
     /// A safety proof that assumes other safety properties of the model.
@@ -66,6 +67,13 @@ pub enum AnyProof {
         /// One safety proof for each obligation of the reduction, in their order.
         obligations: Vec<AnyProof>,
         /// The proof of the property in the reduced model.
+        proof: Box<AnyProof>,
+    },
+    /// A proof about the model without some conditions on its instances and its initial states.
+    Relaxed {
+        /// The omitted conditions.
+        without: Relaxation,
+        /// The proof.
         proof: Box<AnyProof>,
     },
     /// A liveness proof by the recurrent sets of fair runs.
@@ -94,9 +102,6 @@ pub struct Extension {
     /// The side of the first subject on which the property itself is assumed, as the last lemma.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub induction: Option<Side>,
-    /// Whether the variables that start with a large number may start with any. This is only for safety properties.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub forgets_large_starts: bool,
 }
 
 impl Extension {

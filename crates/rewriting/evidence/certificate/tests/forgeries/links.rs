@@ -61,7 +61,7 @@ fn forge(Problem { theory, goal }: &Problem) -> Option<Value> {
     let formula = Obligation::error(theory, goal, &goal.condition).given([]);
     let mut focuses = vec![Focus::default()];
     for (link, is_first) in
-        iproduct!(theory.fields.indices().filter(|field| theory.is_link(*field)), [true, false])
+        iproduct!(theory.fields.indices().filter(|field| theory.is_binary_link(*field)), [true, false])
     {
         focuses.push(Focus { pivots: Vec::new(), parent: Some(Parent { link, is_first }) });
     }
@@ -188,4 +188,15 @@ fn the_inference_is_well_formed() {
     let lemma = json!({ "formula": { "or": [] }, "start": [{ "lemma": 0 }, proof], "steps": [] });
     let circular = json!({ "induction": { "lemmas": [lemma], "error": [[{ "lemma": 0 }]] } });
     assert_rejected(problem.check(&circular), "cannot be assumed");
+}
+
+#[test]
+fn components_that_meet_pairwise_need_not_share_a_link() {
+    let with = |links: &str| {
+        let rules = format!(
+            "link tri(x, y, z); S() <- new a, b, c, d . <{links}> (P[first = true](a), P[first = true](b), P[first = true](c), P(d));"
+        );
+        problem(&rules, "forall p, q, o in P: p.first & q.first & o.first => !tri(p, q, o)")
+    };
+    assert_separated(&with("tri(a, b, c)"), &with("tri(a, b, d) + tri(a, d, c) + tri(d, b, c)"));
 }

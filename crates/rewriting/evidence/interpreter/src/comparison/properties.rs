@@ -96,6 +96,7 @@ impl<'a> Pair<'a> {
         for values in limited(ranges.multi_cartesian_product())? {
             let to = self.lowered.holds_for(&response.to, &values, state)?.ok();
             let requirement = match &response.from {
+                _ if response.is_possibility => Requirement::Possible(to == Some(true)),
                 Some(from) => Requirement::leads_to(self.lowered.holds_for(from, &values, state)?.ok(), to),
                 None => Requirement::Eventually(to == Some(true)),
             };

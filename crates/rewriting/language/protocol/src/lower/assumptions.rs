@@ -148,6 +148,32 @@ pub(super) fn allow_all_sizes(protocol: &Protocol) -> bool {
     })
 }
 
+impl Protocol {
+    /// Omits the assumptions that have an inequality for which `is_omitted` holds. That only adds initial states.
+    pub fn omit_assumptions(&mut self, is_omitted: impl Fn(&Inequality) -> bool) {
+        let builder = Rows { protocol: self };
+        let mut conditions = Vec::new();
+        let mut omitted = Vec::new();
+        for conjunct in self.initial[..self.parameters.conditions].iter().flat_map(Expr::conjuncts) {
+            let mut rows = Vec::new();
+            if builder.add(conjunct, &mut rows).is_ok() && rows.iter().any(&is_omitted) {
+                omitted.extend(rows);
+            } else {
+                conditions.push(conjunct.clone());
+            }
+        }
+
+        // The same inequality may also hold without any assumption.
+        for row in omitted {
+            if let Some(position) = self.parameters.assumptions.iter().rposition(|known| *known == row) {
+                self.parameters.assumptions.remove(position);
+            }
+        }
+        let replaced = std::mem::replace(&mut self.parameters.conditions, conditions.len());
+        self.initial.splice(..replaced, conditions);
+    }
+}
+
 /// Whether every instance has a component of type `ty`.
 pub(super) fn always_occurs(system: &System, ty: TypeId) -> bool {
     let mut can_avoid: IndexVec<_, bool> = system.predicates.iter().map(|_| false).collect();

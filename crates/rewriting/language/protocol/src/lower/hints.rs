@@ -110,7 +110,7 @@ fn check_lemma(name: &Ident, lemma: &Item, user: &Item) -> Lowering<()> {
     };
     let is_about_fair_runs = match user {
         Item::Liveness(live) => !matches!(live.form, Form::PossibleEach | Form::PossibleSome),
-        _ => matches!(user, Item::Response(_)),
+        _ => matches!(user, Item::Response(response) if !response.is_possibility),
     };
 
     if !is_about_fair_runs {

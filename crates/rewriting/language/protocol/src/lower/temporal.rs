@@ -28,7 +28,7 @@ use super::{did_you_mean, encoding, items, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{ActionId, Arrow, Expr, Local, Protocol, Reads, Response};
+use crate::model::{ActionId, Arrow, Expr, Local, Protocol, Reads, Response, build};
 use crate::temporal::{Atom, Ltl, Selector};
 
 /// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
@@ -227,9 +227,14 @@ pub(super) fn ideal_response(
             None => to = Expr::any(vec![guard.negated(), to], definition.span),
         }
     }
+    let is_possibility = definition.is_possibility;
+    if is_possibility {
+        from = Some(build::truth(true));
+    }
+
     let name = definition.name.text.clone();
     let text = print::response(definition);
-    Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
+    Ok((Response { name, text, locals, from, to, is_possibility, span: None }, scope.warnings))
 }
 
 /// Rejects a side of a liveness property that joins states with `|`.
@@ -250,12 +255,13 @@ fn check_alternatives(scope: &Scope<'_>, side: &Expression) -> Lowering<()> {
     Err(error.help("separate alternative states with commas: `s ~> t, u`"))
 }
 
-/// Rejects `eventually` before a state, or for the members of a set that can change. `guards` test the membership.
+/// Rejects `eventually` or `possible` before a state, or for the members of a set that can change. `guards` test the membership.
 fn check_eventuality(
     protocol: &Protocol,
     definition: &ResponseDefinition,
     guards: &[Option<Expr>],
 ) -> Lowering<()> {
+    let word = if definition.is_possibility { "possible" } else { "eventually" };
     let mut states = protocol.architecture.types.iter().flat_map(|ty| ty.states.iter());
     if let Some(state) = states.find(|state| definition.to.is_word(&state.name)) {
         let error = Diagnostic::new(
@@ -265,7 +271,7 @@ fn check_eventuality(
             "",
         );
         return Err(error.help(format!(
-            "write `eventually some {0}`, or `forall c in T: eventually c.state == {0}`",
+            "write `{word} some {0}`, or `forall c in T: {word} c.state == {0}`",
             state.name
         )));
     }
@@ -275,11 +281,13 @@ fn check_eventuality(
     {
         let error = Diagnostic::new(
             &MISPLACED,
-            "the quantifier before `eventually` cannot range over a set",
+            format!("the quantifier before `{word}` cannot range over a set"),
             binder.domain.span(),
             "",
         );
-        return Err(error.help("write `forall x in T: x in s ~> CONDITION`"));
+        let body =
+            if definition.is_possibility { "possible x in s => CONDITION" } else { "x in s ~> CONDITION" };
+        return Err(error.help(format!("write `forall x in T: {body}`")));
     }
     Ok(())
 }

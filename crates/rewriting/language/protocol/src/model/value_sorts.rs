@@ -159,7 +159,7 @@ impl Protocol {
     }
 
     /// Lets the variables that start with a large number start with any. That only adds instances and initial states, so
-    /// a proof of safety carries over. The new instances are small enough for a prover to sample.
+    /// a proof carries over. The new instances are small enough for a prover to sample.
     pub fn forget_large_starts(&mut self) {
         let Some(architecture) = self.value_sorts.small_architecture.take() else { return };
         let original = self.clone();

@@ -6,13 +6,15 @@ use paramcheck_text::source::Span;
 
 use super::Interpreter;
 use crate::instance::State;
-use crate::model::{ActionId, Expr, ExprKind};
+use crate::model::{ActionId, Expr, ExprKind, Relation};
 
 /// The first requirement of an action that is not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unmet {
     /// The component is not in a source state of the transition.
     Source,
+    /// The arguments are not linked as the guard requires, so the step is disabled in every state.
+    Link,
     /// This conjunct of the guard is false.
     Conjunct(Span),
     /// The guard holds.
@@ -26,6 +28,10 @@ fn conjuncts(guard: &Expr) -> Vec<&Expr> {
         ExprKind::And(parts) if parts.iter().all(is_inside) => parts.iter().flat_map(conjuncts).collect(),
         _ => vec![guard],
     }
+}
+
+fn is_link_of_arguments(conjunct: &Expr) -> bool {
+    matches!(conjunct.kind, ExprKind::Related(Relation::Link(_), _)) && !conjunct.mentions(|_| true)
 }
 
 impl Interpreter<'_> {
@@ -48,6 +54,11 @@ impl Interpreter<'_> {
                     let is_source = position == 0 && action.arrow.is_some();
                     unmet = if is_source { Unmet::Source } else { Unmet::Conjunct(conjunct.span) };
                     break;
+                }
+            }
+            for conjunct in conjuncts.iter().filter(|conjunct| is_link_of_arguments(conjunct)) {
+                if self.holds_for(conjunct, arguments, state)? != Ok(true) {
+                    unmet = Unmet::Link;
                 }
             }
             disabled.push((arguments.to_vec(), unmet));

@@ -25,17 +25,23 @@ pub struct LivenessDefinition {
 }
 
 impl LivenessDefinition {
-    /// Reads `a ~> b` or `a.x ~> b.y` as a property about conditions, if `is_condition` accepts `a` or `b`.
+    /// Reads `a ~> b`, `a.x ~> b.y` or `possible b` as a property about conditions, if `is_condition` accepts `a` or `b`.
     pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
-        let ([from], [to]) = (&self.from[..], &self.to[..]) else { return None };
-        let from = from.as_expression()?;
+        let from = match (self.form, &self.from[..]) {
+            (Form::Response, [from]) => Some(from.as_expression()?),
+            (Form::PossibleEach, []) => None,
+            _ => return None,
+        };
+        let [to] = &self.to[..] else { return None };
         let to = to.as_expression()?;
-        let mut names = from.names().into_iter().chain(to.names());
-        let applies = self.form == Form::Response && names.any(|name| is_condition(&name.text));
+
+        let applies =
+            from.iter().chain([&to]).flat_map(Expression::names).any(|name| is_condition(&name.text));
         applies.then(|| ResponseDefinition {
             name: self.name.clone(),
             binder: None,
-            from: Some(from),
+            is_possibility: from.is_none(),
+            from,
             to,
             hints: self.hints.clone(),
             span: self.span,
@@ -54,6 +60,8 @@ pub struct ResponseDefinition {
     pub from: Option<Expression>,
     /// The condition with which it ends.
     pub to: Expression,
+    /// Whether the property is `possible B`: some run from every reachable state reaches `B`. It then has no `from`.
+    pub is_possibility: bool,
     /// The names after `by`, which guide the search for a proof.
     pub hints: Vec<Ident>,
     /// The span of the item, excluding the `;`.

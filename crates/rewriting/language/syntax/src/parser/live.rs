@@ -82,10 +82,10 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, ()) = equals("a liveness property").parse(input)?;
     if let Some(diagnostic) = nested_arrow(input) {
         return input.fail(diagnostic);
-    } else if is_eventuality(input) || begins_quantifier(input) && has_arrow(input) {
+    } else if has_modality(input) || begins_quantifier(input) && has_arrow(input) {
         return response(start, name, input);
     } else if begins_quantifier(input) {
-        let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
+        let help = "a quantifier needs `~>`, `eventually` or `possible`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
         return input.fail(no_form(input, help));
     }
 
@@ -137,8 +137,15 @@ fn leads_to(start: Span, name: Ident, input: Input<'_>) -> ParseResult<'_, Item>
         let error = Diagnostic::new(&codes::MALFORMED_LIVE, message, rest.span_from(input.peek().span), "");
         return rest.fail(error.help("write both sides as conditions, as in `#s + #t >= 1 ~> a | b`"));
     };
-    let response =
-        ResponseDefinition { name, binder: None, from: Some(from.clone()), to: to.clone(), hints, span };
+    let response = ResponseDefinition {
+        name,
+        binder: None,
+        from: Some(from.clone()),
+        to: to.clone(),
+        is_possibility: false,
+        hints,
+        span,
+    };
     Ok((rest, Item::Response(response)))
 }
 
@@ -198,28 +205,36 @@ fn begins_some(input: Input<'_>) -> bool {
     input.word() == "some" && input.peek_at(1).kind == TokenKind::Name
 }
 
-/// Whether `eventually CONDITION` comes next, possibly after a `forall`.
-fn is_eventuality(input: Input<'_>) -> bool {
+/// Whether `eventually CONDITION` or `possible CONDITION` comes next, possibly after a `forall`.
+fn has_modality(input: Input<'_>) -> bool {
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = input.skip_to(|input| matches!(input.word(), ":" | ";") || begins_item(input));
-        return begins_eventually(colon.advance());
+        return begins_modality(colon.advance());
     }
+    // `possible` also takes a list of states, unless an operator follows it.
+    if input.at_word("possible") {
+        let is_list = list(input.advance(), states).is_ok_and(|(rest, _)| {
+            rest.is_at_end() || matches!(rest.word(), ";" | "~>") || begins_hints(rest) || begins_item(rest)
+        });
+        return begins_modality(input) && !is_list && expression(input.advance()).is_ok();
+    }
+
     // Only states are listed with commas.
-    begins_eventually(input) && !input.is_ahead(2, Symbol::Comma)
+    begins_modality(input) && !input.is_ahead(2, Symbol::Comma)
 }
 
-/// Whether `eventually` comes next, and is followed by a condition.
-fn begins_eventually(input: Input<'_>) -> bool {
+/// Whether `eventually` or `possible` comes next, and is followed by a condition.
+fn begins_modality(input: Input<'_>) -> bool {
     let operand = input.advance();
     let is_operand = matches!(operand.kind(), TokenKind::Name | TokenKind::Number)
         || matches!(operand.word(), "#" | "(" | "!" | "{");
-    input.at_word("eventually")
+    matches!(input.word(), "eventually" | "possible")
         && is_operand
         && !matches!(operand.word(), "some" | "always" | "all" | "every" | "each")
 }
 
-/// Parses `forall c in T: A ~> B` or `forall c in T: eventually B`. Without parentheses, the quantifier extends over
-/// both sides.
+/// Parses `forall c in T: A ~> B`, or the same with `eventually B` or `possible B`. Without parentheses, the quantifier
+/// extends over both sides.
 fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, Item> {
     let mut bound = None;
     if input.at_word("forall") && begins_quantifier(input) {
@@ -234,7 +249,8 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T, r in U:`, can apply to both sides"));
     }
 
-    let (input, from) = match begins_eventually(input) {
+    let is_possibility = begins_modality(input) && input.at_word("possible");
+    let (input, from) = match begins_modality(input) {
         true => (input.advance(), None),
         false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
     };
@@ -251,6 +267,7 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
             binder: bound,
             from,
             to,
+            is_possibility,
             hints,
             span: input.span_from(start),
         }),

@@ -313,7 +313,7 @@ impl<'a> Printer<'a> {
     /// Lays out `forall c in T: A ~> B`.
     pub(super) fn leads_to(
         &mut self,
-        ResponseDefinition { binder, from, to, .. }: &ResponseDefinition,
+        ResponseDefinition { binder, from, to, is_possibility, .. }: &ResponseDefinition,
     ) -> Doc {
         let mut parts = Vec::new();
         if let Some(binder) = binder {
@@ -327,6 +327,7 @@ impl<'a> Printer<'a> {
             Some(from) => {
                 parts.extend([self.expression(from, 0), self.line(to.span.start), self.operand("~> ", to, 1)])
             }
+            None if *is_possibility => parts.push(self.operand("possible ", to, 1)),
             None => parts.push(self.operand("eventually ", to, 1)),
         }
         Doc::group(parts)

@@ -13,10 +13,10 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, 
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use super::comparisons::{self, Comparison};
-use super::guards::{self, Part, Scope, hiding, is_rigid};
+use super::guards::{self, Part, Scope, Set, hiding, is_rigid};
 use super::views::{Derived, Polarity};
 use crate::cover::Cover;
-use crate::cube::{Cube, Literal, Pattern, Place};
+use crate::cube::{Cube, Literal, Pattern, Place, is_link};
 use crate::defined::{conjuncts, define, definition, free_names, sort_in};
 use crate::samples::Among;
 use crate::search::Search;
@@ -26,10 +26,14 @@ use crate::witnesses;
 
 /// Growing sets of derived fields, for successive rounds. A needless field invites candidates that are hard to prove.
 pub(super) struct Atoms {
+    /// The atom `i < #s` for each sequence. Without it, an unused cell looks like an element.
+    pub(super) used_cells: Vec<FieldId>,
     /// The counts, the quorums, the premises of the properties, and the atoms about identifiers.
     pub(super) first: Vec<Derived>,
     /// These, and the simplest claims that some component exists.
     pub(super) existential: Vec<Derived>,
+    /// These and, for a deadlock, the claims that some component passes a test of a guard.
+    pub(super) tests: Vec<Derived>,
     pub(super) all: Vec<Derived>,
 }
 
@@ -49,6 +53,7 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     let translation = search.samples.translation;
     let model = &translation.theory;
     let counts = model.fields.indices().filter(|field| model.fields[*field].is_threshold()).collect_vec();
+    let has_links = search.relations.iter().any(|field| is_link(model, *field));
     let steps = &guards::normal_steps(model, &search.properties);
     let mut generator =
         Generator { model, steps, theory: &mut search.theory, found: counts.clone(), taken: 0 };
@@ -72,6 +77,13 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     first.iter().for_each(|atom| generator.vary_quorum(atom.field));
     first.extend(generator.take(MAX_ATOMS, Polarity::Denied));
 
+    for (field, source) in translation.sources.iter().sorted_by_key(|(field, _)| **field) {
+        if translation.protocol.cells(source.variable).is_some() {
+            generator.used_cell(*field);
+        }
+    }
+    let used_cells = generator.take(MAX_ATOMS, Polarity::Both).iter().map(|atom| atom.field).collect();
+
     // These only abbreviate clauses with more elements.
     let positions = ordered.iter().map(|sort| Comparison::by_position(model, *sort)).collect_vec();
     let orders = positions.iter().cloned().chain(comparisons::tested(model)).unique().collect_vec();
@@ -91,8 +103,21 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     }
     existential.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
 
+    let mut tests = existential.clone();
+    if search.properties.iter().any(|property| property.goal.is_deadlock) {
+        for Set { sort, condition } in guards::component_tests(model, steps) {
+            generator.holders(sort, &condition);
+        }
+
+        // The ends of a line differ from the other components, since they lack a neighbor.
+        for sort in model.sorts.indices().filter(|sort| has_links && guards::is_actor(model, *sort)) {
+            generator.ends(&Comparison::by_position(model, sort));
+        }
+    }
+    tests.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
+
     // At last, the first atoms may have either value, and any quantified part of the model counts.
-    let mut all = existential.clone();
+    let mut all = tests.clone();
     all[..first.len()].iter_mut().for_each(|atom| atom.polarity = Polarity::Both);
     for Part { formula, scope, hidden } in parts {
         generator.add(&hiding(&hidden, formula), &scope);
@@ -101,7 +126,7 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     model.fields.indices().for_each(|field| generator.projections(field, true));
     steps.iter().for_each(|step| generator.guard_projections(step));
     all.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
-    Atoms { first, existential, all }
+    Atoms { used_cells, first, existential, tests, all }
 }
 
 /// Generalizes a candidate about the cells of wide arrays: it hides each index that makes no difference to the
@@ -216,6 +241,16 @@ impl Generator<'_> {
                 && comparisons::is_constant(self.model, atom.field)
                 && !self.model.fields[atom.field].arguments.iter().all_equal()
         })
+    }
+
+    /// Adds the claim that a position is below the `length` of a sequence.
+    fn used_cell(&mut self, length: FieldId) {
+        let field = &self.model.fields[length];
+        let scope = elements(field.arguments.iter().flatten().copied().chain(field.range.sort()));
+        let arity = field.arguments.len();
+        let end = Name::Witness(0);
+        let is_used = Atom::new(self.model.left, [element(arity), end]).within(TRUE);
+        self.add(&Formula::target(end, Atom::new(length, (0..arity).map(element)), is_used), &scope);
     }
 
     /// If a field gives each component an identifier or an epoch that `order` compares, applies the order and the Boolean

@@ -27,8 +27,14 @@ const MAX_TRIES: usize = 8;
 const MAX_CONFLICTS: usize = 300;
 /// The work for the search with candidates of one width.
 const WORK: u64 = 4_000_000;
+/// The same for a deadlock, which has only one such search.
+const DEADLOCK_WORK: u64 = 5 * WORK;
+
 /// The size up to which all instances are tried, rather than those that were sampled.
 const MAX_SIZE: usize = 6;
+
+/// The width that stands for all candidates, even those with defined atoms.
+const ALL_CANDIDATES: usize = usize::MAX;
 
 /// A state that satisfies the invariants, although it or its successor violates a property. It may be unreachable.
 #[derive(Clone, Debug)]
@@ -50,6 +56,8 @@ pub enum Diagnosis {
     NotInductive(Counterexample),
     /// None was found, but an obligation was not refuted.
     GaveUp(Impasse),
+    /// No deadlock of a small instance was found that satisfies the invariants and the candidates.
+    NoSmallDeadlock,
 }
 
 /// An obligation on which the prover has given up.
@@ -91,7 +99,14 @@ impl Prover<'_, '_> {
             self.search.effort.unless_spent(grown)?;
             found = self.any_counterexample(position, template)?.or(found);
         }
-        Ok(found.map(Diagnosis::NotInductive))
+        let has_tested = self.is_deadlock(position) && !self.encoded.is_empty();
+        Ok(found.map(Diagnosis::NotInductive).or(has_tested.then_some(Diagnosis::NoSmallDeadlock)))
+    }
+
+    /// Whether the property at `position` is a deadlock that the user has asked about.
+    fn is_deadlock(&self, position: usize) -> bool {
+        let property = &self.search.properties[position];
+        property.goal.is_deadlock && !property.is_obligation
     }
 
     /// Opens the instances up to a size.
@@ -107,6 +122,14 @@ impl Prover<'_, '_> {
         position: usize,
         template: &Template,
     ) -> Result<Option<Counterexample>, Stop> {
+        // A deadlock that some candidate excludes is not the reason why the proof has failed.
+        if self.is_deadlock(position) {
+            *self.views = Views::new(template.clone());
+            self.search.effort.allow(DEADLOCK_WORK);
+            let found = self.nearest_counterexample(position, Some(ALL_CANDIDATES));
+            return Ok(self.search.effort.unless_spent(found)?.flatten());
+        }
+
         // Candidates can hide a counterexample, such as a long cycle. An obligation has no other diagnosis.
         let without_candidates = self.search.properties[position].is_obligation.then_some(None);
         for width in (0..=template.max_elements).rev().map(Some).chain(without_candidates) {
@@ -131,8 +154,9 @@ impl Prover<'_, '_> {
         let mut next = 0;
         while let Some(&property) = suspects.get(next) {
             let is_invariant = self.search.properties[property].is_invariant();
-            let is_own =
-                |claim: &Claim| claim.property() == Some(property) && claim.is_lemma() == is_invariant;
+            let is_own = |claim: &Claim| {
+                claim.property() == Some(property) && claim.is_lemma() == is_invariant && !claim.is_case()
+            };
             let claims = self.claims.all.iter().positions(is_own).collect_vec();
             for (encoded, claim) in (0..self.encoded.len()).cartesian_product(claims) {
                 if let Some(found) = self.counterexample(encoded, property, claim, width, &mut suspects)? {
@@ -152,9 +176,10 @@ impl Prover<'_, '_> {
                 let mut fields = cube.literals.iter().map(|literal| literal.place.field());
                 width.is_some_and(|width| cube.sorts.len() <= width)
                     && !claim.is_dropped
-                    && fields.all(|field| !is_defined(&self.search.theory, field))
+                    && (width == Some(ALL_CANDIDATES)
+                        || fields.all(|field| !is_defined(&self.search.theory, field)))
             }
-            Source::Error(_) => false,
+            Source::Error(_) | Source::Case(_) => false,
         });
         lemmas.collect()
     }

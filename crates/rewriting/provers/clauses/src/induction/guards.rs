@@ -10,6 +10,7 @@ use paramcheck_rewriting_logic::theory::{Dependence, FieldId, SortId, Step, Theo
 use rustc_hash::FxHashSet;
 
 use crate::Property;
+use crate::cube::is_value_sort;
 use crate::defined::{conjuncts, free_names};
 
 /// Names with their sorts.
@@ -22,6 +23,52 @@ pub(super) struct Part {
     pub(super) scope: Vec<(Name, SortId)>,
     /// Those on which the effect of the step does not depend.
     pub(super) hidden: Vec<(Name, SortId)>,
+}
+
+/// A set of components, as a formula in normal form about element 0.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Set {
+    pub(super) sort: SortId,
+    pub(super) condition: Formula,
+}
+
+/// Returns the tests of single components in the guards, if steps change their results. If a conjunct is about
+/// one further parameter, that is quantified.
+pub(super) fn component_tests(model: &Theory, steps: &[Step]) -> Vec<Set> {
+    let mut sets = Vec::new();
+    for step in steps {
+        for &(name, sort) in step.parameters.iter().filter(|(_, sort)| is_actor(model, *sort)) {
+            let mut tests = Vec::new();
+            add_tests(&step.guard, name, &mut tests);
+            for part in conjuncts(&step.guard).iter().filter(|part| free_names(part).len() == 2) {
+                let others =
+                    step.parameters.iter().filter(|(other, sort)| *other != name && is_actor(model, *sort));
+                tests.push(hiding(&others.copied().collect_vec(), part.clone()));
+            }
+
+            tests.retain(|test| {
+                free_names(test) == [name] && !is_rigid(model, test) && !model.has_threshold(test)
+            });
+            sets.extend(tests.iter().map(|test| Set { sort, condition: model.normalized(test, &[name]) }));
+        }
+    }
+    sets.into_iter().unique().collect()
+}
+
+/// Appends the operands of `condition` that are only about `name`, both together and one by one. The translation has
+/// flattened the groups in which the model has them.
+fn add_tests(condition: &Formula, name: Name, tests: &mut Vec<Formula>) {
+    let (Formula::And(parts) | Formula::Or(parts)) = condition else { return tests.push(condition.clone()) };
+    let (own, others): (Vec<_>, Vec<_>) = parts.iter().cloned().partition(|part| free_names(part) == [name]);
+
+    tests.extend_from_slice(&own);
+    tests.push(Formula::junction(matches!(condition, Formula::And(_)), own));
+    others.iter().for_each(|part| add_tests(part, name, tests));
+}
+
+/// Whether the elements of a sort are the user's components.
+pub(super) fn is_actor(theory: &Theory, sort: SortId) -> bool {
+    theory.is_component(sort) && !is_value_sort(theory, sort)
 }
 
 /// Whether no step changes the value of a formula.

@@ -4,13 +4,14 @@
 
 mod chains;
 mod rounds;
+mod splits;
 mod testing;
 
 use std::collections::VecDeque;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_rewriting_logic::proof::Refutation;
+use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::threshold::Time;
 use rounds::Course;
 pub(crate) use rounds::Inferrer;
@@ -19,7 +20,7 @@ use super::finite::Finite;
 use super::links::{AlongLinks, Tried};
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
-use super::{Claims, Endings, Failure, ObligationKind, Source, Task, atoms};
+use super::{Case, Claims, Endings, Failure, ObligationKind, Source, Task, atoms};
 use crate::cube::{Cube, Pattern};
 use crate::defined;
 use crate::refute::{Directed, Instantiator};
@@ -55,6 +56,8 @@ enum Stage {
     Test(Test),
     Directed,
     Links,
+    /// The split of a deadlock on a least member.
+    Split,
     /// Plans the attempts with least elements. If this chance `is_last`, an error gets them whatever has been wasted.
     Chain {
         is_last: bool,
@@ -64,7 +67,10 @@ enum Stage {
     /// The candidate that the brief refutation has suggested, if any.
     Candidate(Refuted),
     Walk,
+    /// The derivation of a stated lemma from the others, in a single state.
+    Derive,
     Long,
+    GiveUp,
 }
 
 /// The search for a counterexample in one instance after another.
@@ -81,6 +87,7 @@ struct Test {
 /// The remaining attempts at an obligation.
 struct Agenda {
     task: Task,
+    is_for_deadlock: bool,
     stages: VecDeque<Stage>,
     /// The work of the earlier attempts.
     work: u64,
@@ -143,8 +150,10 @@ impl Prover<'_, '_> {
         match stage {
             Stage::Brief => Ok(self.screen(task)? || self.refute_briefly(agenda)?),
             Stage::Test(test) => self.test(agenda, test),
-            Stage::Directed => self.refute_directed(task),
+            Stage::Directed => self.refute_directed(task, LONG.work / 2),
             Stage::Links => self.along_links(agenda),
+            Stage::Split => self.split(task),
+            Stage::Derive => self.derive(task),
             Stage::Chain { is_last } => {
                 self.plan_chain(agenda, is_last);
                 Ok(false)
@@ -161,9 +170,10 @@ impl Prover<'_, '_> {
             }
             Stage::Long => {
                 let long = self.refute(task, &LONG)?;
-                if !self.advance(task, long)? {
-                    self.reject(task.claim);
-                }
+                self.advance(task, long)
+            }
+            Stage::GiveUp => {
+                self.reject(task.claim);
                 Ok(true)
             }
         }
@@ -175,17 +185,39 @@ impl Prover<'_, '_> {
             return self.advance(agenda.task, brief);
         }
 
+        if self.refute_directed(agenda.task, BRIEF.work / 2)? {
+            return Ok(true);
+        }
+
         // A concrete state gives a better candidate than a structure, which has no derived fields.
         let test = |conflicts| Stage::Test(Test { conflicts, encoded: 0, start: None });
+        if matches!(self.claims.all[agenda.task.claim].source, Source::Case(Case { least: Some(_), .. })) {
+            // This case already has its least element, and rarely needs a second induction.
+            agenda.stages.extend([
+                test(CONFLICTS[1]),
+                Stage::Directed,
+                Stage::Candidate(brief),
+                Stage::Long,
+                Stage::Links,
+                Stage::Chain { is_last: true },
+                Stage::Walk,
+                Stage::GiveUp,
+            ]);
+            return Ok(false);
+        }
+
         agenda.stages.extend([
             test(CONFLICTS[1]),
             Stage::Links,
+            Stage::Split,
+            Stage::Derive,
             Stage::Chain { is_last: false },
             Stage::Candidate(brief),
             test(CONFLICTS[2]),
             Stage::Chain { is_last: true },
             Stage::Walk,
             Stage::Long,
+            Stage::GiveUp,
         ]);
         Ok(false)
     }
@@ -244,18 +276,35 @@ impl Prover<'_, '_> {
     }
 
     /// Runs goal-directed instantiation, and returns whether it has refuted the obligation.
-    fn refute_directed(&mut self, task: Task) -> Result<bool, Stop> {
+    fn refute_directed(&mut self, task: Task, work: u64) -> Result<bool, Stop> {
         let search = &*self.search;
         let obligation = self.claims.obligation(search, task);
         let premises = self.claims.premises(search, task, &obligation.formula);
         let instantiator =
             Instantiator::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
-        let Some(Ok(refutation)) =
-            search.effort.at_most(LONG.work / 2, || Directed::new(instantiator).run())?
-        else {
+        let Some(Ok(refutation)) = search.effort.at_most(work, || Directed::new(instantiator).run())? else {
             return Ok(false);
         };
         self.claims.record(task, refutation);
+        Ok(true)
+    }
+
+    /// Returns whether the lemma of `task` has been derived from the others.
+    fn derive(&mut self, task: Task) -> Result<bool, Stop> {
+        let search = &*self.search;
+        let Some(derivation) = self.claims.derivation(task) else { return Ok(false) };
+        let obligation = self.claims.obligation(search, derivation);
+        let mut premises = self.claims.premises(search, task, &obligation.formula);
+        premises.retain(|premise| !matches!(premise.inference, Inference::Lemma(lemma) if !self.claims.is_independent(lemma, task.claim)));
+
+        let mut instantiator =
+            Instantiator::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
+        let Some(Ok(refutation)) =
+            search.effort.at_most(BRIEF.work / 2, || instantiator.run(BRIEF.term_depth))?
+        else {
+            return Ok(false);
+        };
+        self.claims.record(derivation, refutation);
         Ok(true)
     }
 
@@ -284,6 +333,10 @@ impl Prover<'_, '_> {
         let mut instantiator =
             Instantiator::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
 
+        // The case of a split may be the only formula that mentions positions.
+        let order = self.claims.all[task.claim].is_case().then_some(search.theory.left);
+        let relations = self.course.relations.iter().copied().chain(order).unique().collect_vec();
+
         let mut last = None;
         let end = search.effort.spent() + limits.work;
         for term_depth in 0..=limits.term_depth {
@@ -300,8 +353,7 @@ impl Prover<'_, '_> {
             };
 
             if !self.course.relations.is_empty()
-                && let Some(shape) =
-                    impossible_shape(search, structure, &self.course.relations, &self.course.rejected)?
+                && let Some(shape) = impossible_shape(search, structure, &relations, &self.course.rejected)?
             {
                 return Ok(Refuted::Unless(shape));
             }

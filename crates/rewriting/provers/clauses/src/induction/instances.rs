@@ -15,7 +15,8 @@ use rustc_hash::FxBuildHasher;
 
 use crate::search::Search;
 use crate::tuning::profiles::{
-    MAX_CHOSEN, MAX_DIVISIONS, MAX_SIZE, MAX_TREES, MAX_TYPES, MIN_NUMBERS, PROFILES, QUORUM_PROFILES,
+    MANY_ROUNDS, MAX_CHOSEN, MAX_DIVISIONS, MAX_SIZE, MAX_TREES, MAX_TYPES, MIN_NUMBERS, PROFILES,
+    QUORUM_PROFILES,
 };
 
 /// The number of valuations of the parameters that are tried for some sizes.
@@ -76,6 +77,7 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
     let theory = &search.samples.translation.theory;
     let sorts = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
     let counted = sorts.iter().copied().filter(|sort| is_counted(theory, *sort)).collect_vec();
+    let has_counts = !counted.is_empty();
     let (voting, table) = if counted.is_empty() {
         (quorum_sorts(theory), &QUORUM_PROFILES[..])
     } else {
@@ -109,6 +111,16 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
             all.push(sizes.collect());
         }
         all.extend(unbalanced(sorts.len(), 2, 3));
+
+        // A minority must be able to lag several rounds behind. That is affordable for one ordered type at a time.
+        for long in ordered.iter().filter(|sort| has_counts && !voting.contains(sort)) {
+            let sizes = sorts.iter().map(|sort| match sort {
+                _ if sort == long => MANY_ROUNDS,
+                _ if ordered.contains(sort) && !voting.contains(sort) => 2,
+                _ => 3,
+            });
+            all.push(sizes.collect());
+        }
 
         // A clause about messages between the voters may name three of them, and needs a fourth to be tested.
         for sort in voting.iter().filter(|sort| is_paired(theory, **sort)) {

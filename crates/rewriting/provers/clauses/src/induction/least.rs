@@ -10,6 +10,7 @@ use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_translation::theory::HintedFormula;
 
 use super::comparisons;
+use super::guards::{self, Set};
 use super::instances::ordered_sorts;
 use crate::refute::Premise;
 use crate::search::Search;
@@ -22,13 +23,6 @@ const NODE_COST: usize = 100;
 /// The names of two members, before a formula about them is normalized.
 const PAIR: [Name; 2] = [Name::Witness(0), Name::Witness(1)];
 
-/// A set of components, as a formula in normal form about element 0.
-#[derive(Clone, PartialEq, Eq, Hash)]
-struct Set {
-    sort: SortId,
-    condition: Formula,
-}
-
 /// The components that can take a step as one of its parameters, unless others block them.
 struct Contenders<'a> {
     name: Name,
@@ -38,7 +32,7 @@ struct Contenders<'a> {
 }
 
 impl Set {
-    fn ordered_by(&self, order: Formula) -> Least {
+    pub(super) fn ordered_by(&self, order: Formula) -> Least {
         Least { sort: self.sort, set: self.condition.clone(), order }
     }
 }
@@ -175,7 +169,43 @@ pub(super) fn for_chains(search: &Search<'_>) -> Vec<Least> {
     all.into_iter().unique().take(MAX_TRIED).collect()
 }
 
-fn hinted_sets(search: &Search<'_>) -> Vec<Set> {
+/// Returns the sets on whose least member a deadlock may be split.
+pub(super) fn split_sets(search: &Search<'_>) -> Vec<Set> {
+    let model = &search.samples.translation.theory;
+    let mut tested = by_variable(model);
+    tested.retain(|set| guards::is_actor(model, set.sort) && !guards::is_rigid(model, &set.condition));
+    tested.extend(guards::component_tests(model, &guards::normal_steps(model, &search.properties)));
+
+    let mut sets = Vec::new();
+    for Set { sort, condition } in tested {
+        let complement = model.normalized(&condition.negated(), &[element(0)]);
+        sets.extend(
+            [condition, complement, Formula::constant(true)].map(|condition| Set { sort, condition }),
+        );
+    }
+    sets.into_iter().unique().collect()
+}
+
+/// Returns the orders for such a split: the hinted ones, by position if the architecture matters, and by each
+/// ordered variable.
+pub(super) fn split_orders(search: &Search<'_>, sort: SortId) -> Vec<Formula> {
+    let model = &search.samples.translation.theory;
+    let hinted = hinted_orders(search).into_iter().filter(|(ordered, _)| *ordered == sort);
+    let mut orders = hinted.map(|(_, order)| order).collect_vec();
+
+    let has_topology = search.relations.iter().any(|field| *field != model.left);
+    if has_topology || ordered_sorts(search).contains(&sort) {
+        orders.extend(by_relation(model.left));
+    }
+    for (id, field) in model.fields.enumerate() {
+        if field.range.sort().is_some_and(|range| !guards::is_actor(model, range)) {
+            orders.extend(by_value(model, sort, id).into_iter().flatten());
+        }
+    }
+    orders
+}
+
+pub(super) fn hinted_sets(search: &Search<'_>) -> Vec<Set> {
     let unary = search.samples.translation.hinted.iter().filter(|hinted| hinted.sorts.len() == 1);
     unary.map(|hinted| Set { sort: hinted.sorts[0], condition: hinted.formula.clone() }).collect()
 }

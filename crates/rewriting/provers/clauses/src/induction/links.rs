@@ -16,6 +16,7 @@ use paramcheck_rewriting_logic::threshold::Time;
 
 use super::finite::Finite;
 use super::{Claims, ObligationKind, Task};
+use crate::cube::is_link;
 use crate::search::Search;
 use crate::tuning::as_written::CONFLICTS;
 use crate::tuning::links::{FORMULA_WORK, MAX_FOCUSES, MAX_SETS, MODEL_WORK};
@@ -187,7 +188,7 @@ impl AlongLinks {
 fn link(theory: &Theory, field: FieldId) -> Option<FieldId> {
     match theory.fields.get(field)?.meaning {
         Meaning::Closure(link) => Some(link),
-        _ => theory.is_link(field).then_some(field),
+        _ => is_link(theory, field).then_some(field),
     }
 }
 
@@ -225,7 +226,7 @@ fn focuses(theory: &Theory, formula: &Formula, links: &[FieldId]) -> Vec<Focus> 
     }
 
     let mut all = vec![Focus::default()];
-    for &link in links.iter().filter(|_| relates_components) {
+    for &link in links.iter().filter(|link| relates_components && theory.is_binary_link(**link)) {
         all.extend(
             [true, false]
                 .map(|is_first| Focus { pivots: Vec::new(), parent: Some(Parent { link, is_first }) }),

@@ -11,7 +11,7 @@ use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Mask, TRUE};
+use paramcheck_rewriting_logic::formula::{Mask, NONE, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
@@ -55,6 +55,8 @@ struct Feature {
     polarity: Polarity,
     /// Whether it is a defined atom that alternates quantifiers. Two of them in one clause make refutations very long.
     is_alternating: bool,
+    /// Whether it compares two elements in a total order. Such a literal is free, since it only says which is which.
+    is_order: bool,
 }
 
 /// The identity of a [`Table`].
@@ -82,8 +84,9 @@ pub(super) struct Derived {
 /// The clauses that may be guessed.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Template {
-    /// The variables and the relations.
+    /// The variables, the relations, and the atoms that say which cells of a sequence are used.
     pub(super) fields: Vec<FieldId>,
+
     /// The counts and the defined atoms.
     pub(super) derived: Vec<Derived>,
     /// The component types whose document order matters.
@@ -260,6 +263,14 @@ impl Feature {
     }
 }
 
+/// Whether a field gives the successor or the predecessor of each number.
+fn is_successor(search: &Search<'_>, field: FieldId) -> bool {
+    let translation = search.samples.translation;
+    let source = translation.sources.get(&field);
+    !search.theory.fields[field].arguments.is_empty()
+        && source.is_some_and(|source| translation.protocol.is_arithmetic(source.variable))
+}
+
 /// Whether some instance has a further component of each of these types. Otherwise, a wrong candidate could not show.
 fn has_spare_components(search: &Search<'_>, sorts: &[SortId]) -> bool {
     let components =
@@ -316,10 +327,21 @@ impl Table {
         let mut features = Vec::new();
         for (field, polarity) in fields {
             let is_alternating = definition(theory, field).is_some_and(|formula| alternates(&formula));
+            let is_order = theory.fields[field].is_order();
+            let is_successor = is_successor(search, field);
             for place in blank.places(theory, field) {
                 search.effort.count(20);
-                let feature = Feature { place, compared: None, polarity, is_alternating };
-                if place.is_reference() {
+                let feature = Feature { place, compared: None, polarity, is_alternating, is_order };
+                if is_successor {
+                    // The order expresses the negation, and only a bound makes a successor `none`.
+                    let named =
+                        blank.values(theory, place).into_iter().skip(1).rev().filter(|mask| *mask != NONE);
+                    features.extend(named.map(|mask| Feature {
+                        compared: Some(mask),
+                        polarity: Polarity::Denied,
+                        ..feature
+                    }));
+                } else if place.is_reference() {
                     // The first value stands for the unnamed targets, and the last is `none`.
                     let named = blank.values(theory, place).into_iter().skip(1).rev();
                     features.extend(named.map(|mask| Feature { compared: Some(mask), ..feature }));
@@ -349,7 +371,9 @@ impl Table {
                     .enumerate()
                     .fold(Scope::default(), |scope, (at, constant)| scope.with(element(at), *constant));
                 let values = self.features.iter().map(|feature| {
-                    if structure.is_arbitrary(&feature.place.atom(), &scope) {
+                    if is_defined(theory, feature.place.field())
+                        || structure.is_arbitrary(&feature.place.atom(), &scope)
+                    {
                         return ARBITRARY;
                     }
                     let mask = structure.mask(&feature.place.atom(), &scope, image);
@@ -360,7 +384,7 @@ impl Table {
         })
     }
 
-    /// Returns a cube with at most `limit` literals that contains `view` and no sample.
+    /// Returns a cube with at most `limit` literals, apart from those about order, that contains `view` and no sample.
     fn separate(
         &mut self,
         search: &Search<'_>,
@@ -375,12 +399,19 @@ impl Table {
 
         effort.spend(self.views.len() * (3 + view.len() / 16))?;
         let distance = |other: &View| other.iter().zip(view).filter(|(left, right)| left != right).count();
-        let mut nearest =
-            (0..self.views.len()).sorted_by_cached_key(|known| distance(&self.views[*known])).collect_vec();
+        let orders =
+            (0..view.len()).filter(|at| self.features[*at].is_order && view[*at] != ARBITRARY).collect_vec();
+        let mut nearest = self
+            .views
+            .iter()
+            .positions(|other| agree(view, other, &orders))
+            .sorted_by_cached_key(|known| distance(&self.views[*known]))
+            .collect_vec();
 
         let mut choice = Choice { view, limit, effort, chosen: Vec::new(), barred: Vec::new() };
         while choice.hits(self, &nearest)? {
-            let chosen = std::mem::take(&mut choice.chosen);
+            let paid = std::mem::take(&mut choice.chosen);
+            let chosen = [&paid[..], &self.needed_orders(view, &paid, &orders, effort)].concat();
             let mut cube = self.blank.clone();
             for &position in &chosen {
                 cube.restrict(theory, self.features[position].literal(view[position]));
@@ -392,7 +423,7 @@ impl Table {
                 if is_admissible(search, &cube, rejected) {
                     return Ok(Some(cube));
                 }
-                choice.barred.push(chosen);
+                choice.barred.push(paid);
                 continue;
             };
 
@@ -404,11 +435,37 @@ impl Table {
             let new = self.view(search, Unwanted::Sample { instance: hit.instance, sample }, &hit.image)?;
 
             let rank = nearest.partition_point(|known| distance(&self.views[*known]) < distance(&new));
-            nearest.insert(rank, self.views.insert_full(new).0);
+            let has_same_order = agree(view, &new, &orders);
+            let (known, _) = self.views.insert_full(new);
+            if has_same_order {
+                nearest.insert(rank, known);
+            }
         }
-
         Ok(None)
     }
+
+    /// Returns a minimal subset of `orders` that distinguishes `view` from the known views, together with the `chosen` features.
+    fn needed_orders(&self, view: &[u8], chosen: &[usize], orders: &[usize], effort: &Effort) -> Vec<usize> {
+        if orders.is_empty() {
+            return Vec::new();
+        }
+
+        let alike = self.views.iter().filter(|other| agree(view, other, chosen)).collect_vec();
+        effort.count(self.views.len() + alike.len() * orders.len());
+        let mut needed = orders.to_vec();
+        for position in (0..needed.len()).rev() {
+            let removed = needed.remove(position);
+            if alike.iter().any(|other| agree(view, other, &needed)) {
+                needed.insert(position, removed);
+            }
+        }
+        needed
+    }
+}
+
+/// Whether two views have the same values for these features.
+fn agree(left: &[u8], right: &[u8], features: &[usize]) -> bool {
+    features.iter().all(|feature| left[*feature] == right[*feature])
 }
 
 /// The search for at most `limit` features that tell one view from others.

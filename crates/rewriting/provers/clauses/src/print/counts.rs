@@ -104,7 +104,7 @@ impl Printer<'_> {
     }
 
     /// Writes a formula in normal form.
-    fn formula(&self, formula: &Formula, names: &[String]) -> String {
+    pub(super) fn formula(&self, formula: &Formula, names: &[String]) -> String {
         match formula {
             Formula::And(parts) => joined(parts.iter().map(|part| self.operand(part, names)), " & ", "true"),
             Formula::Or(parts) => joined(self.disjuncts(parts, names).into_iter(), " | ", "false"),

@@ -298,7 +298,7 @@ pub(crate) fn stated_lemmas(
 ) -> Option<StatedLemmas> {
     let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
         Provenance::Property(position) => Some(claims[position].name.to_owned()),
-        Provenance::Clause(_) => None,
+        Provenance::Clause(_) | Provenance::LeastMember(_) | Provenance::NoMember => None,
     });
     let mut names = names.collect_vec();
     let are_inductive =

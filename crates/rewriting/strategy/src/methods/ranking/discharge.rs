@@ -84,7 +84,7 @@ impl Discharge {
         obligations: Obligations,
         protocol: &Protocol,
         generated: Vec<Expr>,
-        depth: Depth,
+        options: Options,
         budget: &Budget,
     ) -> Result<Self, NoTheory> {
         let mut deadlocks = Vec::new();
@@ -93,11 +93,12 @@ impl Discharge {
             deadlocks.push(all([Expr::condition(ExprKind::Deadlock, error.span), error]));
         }
 
+        let depth = options.depth;
         let sources = Sources { obligations, deadlocks, protocol: protocol.clone(), generated };
         let translated = Translated::try_new(sources, |sources| sources.translate(budget))?;
         let running = Running::new(translated, |translated| {
             let Input { translation, skeleton, claims } = translated.borrow_dependent();
-            ClauseProver::new(translation, skeleton, claims, Options { depth, ..Options::default() })
+            ClauseProver::new(translation, skeleton, claims, options)
         });
         Ok(Discharge { running, depth, spent: 0, next_restart: LONG_WORK })
     }

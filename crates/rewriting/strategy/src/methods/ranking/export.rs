@@ -30,7 +30,7 @@ impl Problem<'_> {
         let fairness = granted(self.subject.fairness, &self.subject.protocol.fairness);
         let mut scripts = Vec::new();
         for monitor in &guide.monitors {
-            match RankingProver::new(monitor).script(&fairness, budget) {
+            match RankingProver::new(monitor, 0).script(&fairness, budget) {
                 Ok(script) => scripts.push(script),
                 Err(NoRanking::Gap(gap)) => return Ok(Err(explain::gap(monitor, &gap))),
                 Err(NoRanking::Bug(bug)) => return Err(bug),

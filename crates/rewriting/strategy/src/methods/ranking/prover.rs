@@ -7,7 +7,7 @@ use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
-use paramcheck_rewriting_clauses::{Depth, Outcome};
+use paramcheck_rewriting_clauses::{Depth, Options, Outcome};
 use paramcheck_rewriting_ranking::tuning::arguments::{MAX_ARGUMENTS, MAX_BLOCKED};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture, explain, invariants};
 use paramcheck_rewriting_rules::live::Fairness;
@@ -74,15 +74,15 @@ struct Level {
 }
 
 impl<'a> RankingProver<'a> {
-    /// Creates a prover. It does no work yet.
-    pub fn new(monitor: &'a Monitor) -> Self {
+    /// Creates a prover, with the `seed` for the clause engine. It does no work yet.
+    pub fn new(monitor: &'a Monitor, seed: u64) -> Self {
         let samples = Samples::new(&monitor.protocol, monitor.signature());
         RankingProver {
             monitor,
             samples,
             invariants: Vec::new(),
             hints: Hints::default(),
-            restarts: Restarts::default(),
+            restarts: Restarts::new(seed),
             failed: Vec::new(),
             interrupted: None,
             blocked: 0,
@@ -192,7 +192,8 @@ impl<'a> RankingProver<'a> {
         };
 
         let mut discharge = self.begin(&argument, granted, Depth::Broad, budget)?;
-        let searched = discharge.resume(&mut Restarts::default(), budget).map_err(NoRanking::Bug)?;
+        let searched =
+            discharge.resume(&mut Restarts::new(self.restarts.seed), budget).map_err(NoRanking::Bug)?;
         budget.check()?;
         let lines = explain::argument(self.monitor, &argument);
         let queries = discharge.script(&searched, budget)?;
@@ -271,7 +272,8 @@ impl<'a> RankingProver<'a> {
         let generated = metered(budget, SAMPLES, |budget| {
             invariants::conjecture(self.monitor, &self.samples, argument, budget)
         })?;
-        Ok(Discharge::new(obligations, &self.monitor.protocol, generated, depth, budget)?)
+        let options = Options { depth, seed: self.restarts.seed, ..Options::default() };
+        Ok(Discharge::new(obligations, &self.monitor.protocol, generated, options, budget)?)
     }
 
     /// Adds the last state of each counterexample to the samples. Returns whether there was one.

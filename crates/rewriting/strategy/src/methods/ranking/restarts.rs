@@ -14,10 +14,11 @@ use crate::methods::clauses::prover::{Searched, search_with};
 use crate::views::theory::Claim;
 
 /// The restarts of one prover.
-#[derive(Default)]
 pub(super) struct Restarts {
     /// The number of restarts so far.
     count: u64,
+    /// The seed of the long search. Each restart takes the next one.
+    pub(super) seed: u64,
 }
 
 /// Whether the wanted claims are all proved, or one is violated.
@@ -29,6 +30,10 @@ pub(super) fn is_decided(claims: &[Claim<'_>], searched: &Searched) -> bool {
 }
 
 impl Restarts {
+    pub(super) fn new(seed: u64) -> Self {
+        Restarts { count: 0, seed }
+    }
+
     pub(super) fn are_exhausted(&self) -> bool {
         self.count == MAX_RESTARTS
     }
@@ -41,7 +46,7 @@ impl Restarts {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Searched, Bug> {
-        let options = Options { depth, seed: self.count + 1, ..Options::default() };
+        let options = Options { depth, seed: self.seed.wrapping_add(self.count + 1), ..Options::default() };
         self.count += u64::from(budget.work.left() >= RESTART_WORK);
         budget.bounded(RESTART_WORK, |budget| search_with(translation, claims, options, budget))
     }

@@ -16,14 +16,13 @@ use paramcheck_rewriting_rules::live::violation::{Exclusion, Violation, places};
 use paramcheck_rewriting_rules::live::{Fairness, Places, Strength};
 use paramcheck_rewriting_rules::system::System;
 
-use super::Encoding;
 use super::cases::{Case, Party, Splitter};
 use super::cone::Cone;
 use super::evaluate::{Purpose, SHARED};
 use super::layout::{Layout, compared_sort};
 use super::projection::{candidates, is_only_tested};
 use super::rules::{Builder, Origin, hidden};
-use super::{NoExpansion, Variables};
+use super::{Encoding, NoExpansion, Variables, start};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol, Response, VariableId};
@@ -126,6 +125,22 @@ impl LiveExpansion {
         omitted: &[VariableId],
         budget: &Budget,
     ) -> Result<LiveExpansion, NoExpansion> {
+        LiveExpansion::with_all_conditions(protocol, goal, omitted, budget).or_else(|reason| {
+            LiveExpansion::with_all_conditions(
+                &start::weakened(protocol, reason, budget)?,
+                goal,
+                omitted,
+                budget,
+            )
+        })
+    }
+
+    fn with_all_conditions(
+        protocol: &Protocol,
+        goal: LiveGoal<'_>,
+        omitted: &[VariableId],
+        budget: &Budget,
+    ) -> Result<LiveExpansion, NoExpansion> {
         let unsupported = |what: &str| Err(NoExpansion::Unsupported(what.to_owned()));
         let conditions = goal.conditions();
         if protocol.has_value_sorts() {
@@ -157,6 +172,7 @@ impl LiveExpansion {
             LiveGoal::Response(response) => builder.of_response(response)?,
         };
 
+        violation.is_exhaustive = goal.is_possibility();
         let running = builder.running();
         let early =
             builder.splitter.states(layout.shared).filter(|state| !running.contains(&(*state, *state)));

@@ -4,10 +4,12 @@
 use std::collections::VecDeque;
 
 use paramcheck_base::limits::Stop;
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
+use paramcheck_rewriting_logic::formula::{Formula, Update};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Step};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
+use super::splits::Splits;
 use super::{Agenda, Encoded, Prover, Stage};
 use crate::cube::{Pattern, is_link, is_value_sort};
 use crate::defined::is_defined;
@@ -17,7 +19,7 @@ use crate::induction::{Claims, Diagnosis, Endings, atoms, comparisons, instances
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
-use crate::tuning::atoms::ROUND_WORK;
+use crate::tuning::atoms::{INVARIANTS_SHARE, ROUND_WORK};
 use crate::tuning::inference_walks::PATIENCE;
 use crate::tuning::profiles::MAX_EARLY_COMMANDS;
 use crate::witnesses;
@@ -43,6 +45,14 @@ enum Phase {
     Finished,
 }
 
+/// The work on the deadlocks, or on all other properties. Hard properties of one kind must not starve those of the other.
+#[derive(Clone, Copy, Default)]
+struct Account {
+    spent: u64,
+    /// The work that is left in the current round.
+    left: u64,
+}
+
 /// The position of inference in its course, and its findings other than claims.
 #[derive(Default)]
 pub(super) struct Course {
@@ -50,9 +60,10 @@ pub(super) struct Course {
     /// The instances that remain to be opened.
     trees: VecDeque<RewritingTree>,
     templates: Vec<Template>,
-    /// The work that each round of this pass gets, and what is left of it for the current one.
+    /// The work that each round of this pass gets.
     round_work: u64,
-    work_left: u64,
+    deadlocks: Account,
+    invariants: Account,
     /// Whether a round of this pass has used up its work.
     needs_work: bool,
     /// The number of proofs by the backward search when the first round began.
@@ -66,11 +77,18 @@ pub(super) struct Course {
     agenda: Option<Agenda>,
     /// The attempts with least elements.
     pub(super) chains: Chains,
+    pub(super) splits: Splits,
     /// The candidates that were given up although no sample refutes them.
     pub(super) rejected: Vec<Pattern>,
     /// The relations that topology lemmas may use, and the same with their witness variables.
     pub(super) relations: Vec<FieldId>,
     pub(super) topology: Vec<FieldId>,
+}
+
+impl Course {
+    fn account(&mut self, is_deadlock: bool) -> &mut Account {
+        if is_deadlock { &mut self.deadlocks } else { &mut self.invariants }
+    }
 }
 
 /// The state of inference while it pauses.
@@ -194,7 +212,8 @@ impl<'a> Inferrer<'a> {
 
             prover.search.effort.allow(work);
             for position in prover.search.wanted(prover.endings).into_iter().take(MAX_DIAGNOSES) {
-                if diagnoses[position].is_none() {
+                // Almost any model has an unreachable deadlock that inference excludes.
+                if diagnoses[position].is_none() && !prover.search.properties[position].goal.is_deadlock {
                     diagnoses[position] =
                         prover.nearest_counterexample(position, None)?.map(Diagnosis::NotInductive);
                 }
@@ -247,9 +266,7 @@ impl Prover<'_, '_> {
             Phase::Beginning(round) => self.begin_round(round),
             Phase::Round(round) => {
                 self.course.phase = Phase::Beginning(round + 1);
-                if self.course.work_left == 0 {
-                    self.course.needs_work = true;
-                } else if self.take_obligation()? {
+                if self.take_obligation()? {
                     self.course.phase = Phase::Round(round);
                 }
                 Ok(())
@@ -286,14 +303,18 @@ impl Prover<'_, '_> {
             ordered.extend(model.sorts.indices());
         }
 
-        let mut fields: Vec<_> = model.fields.indices().collect();
-        fields
-            .retain(|field| matches!(model.fields[*field].meaning, Meaning::Variable { .. } | Meaning::Less));
+        let mut fields = Vec::new();
+        for (id, field) in model.fields.enumerate() {
+            if matches!(field.meaning, Meaning::Variable { .. } | Meaning::Less) && !self.is_unread(id) {
+                fields.push(id);
+            }
+        }
         let has_wide_array = fields.iter().any(|field| model.fields[*field].arguments.len() >= 4);
-        fields.extend(&self.search.relations);
+        let fields = [atoms.used_cells, fields, self.search.relations.clone()].concat();
 
         let first = Template {
             fields,
+
             derived: atoms.first,
             ordered,
             max_elements: if has_wide_array { 5 } else { 4 },
@@ -302,19 +323,31 @@ impl Prover<'_, '_> {
         let mut templates = vec![
             first.clone(),
             Template { derived: atoms.existential, ..first.clone() },
+            Template { derived: atoms.tests, ..first.clone() },
             Template { derived: atoms.all, ..first.clone() },
             Template { max_elements: 5, max_literals: 6, ..first },
         ];
 
-        // An identifier travels any distance. A candidate with a link is shorter than one about the whole path, but it only
-        // leads to another candidate about the next link. `examples/variables/chang-roberts-fifo.rws` needs this round.
-        if is_linear && !comparisons::of_components(model).is_empty() {
-            let mut unlinked = templates[0].clone();
-            unlinked.fields.retain(|field| !is_link(model, *field));
-            templates.insert(0, unlinked);
-        }
         templates.dedup();
         templates
+    }
+
+    /// Whether a field is a constant reference of each component, which no step and no property reads.
+    fn is_unread(&self, field: FieldId) -> bool {
+        let model = &self.search.samples.translation.theory;
+        let declared = &model.fields[field];
+        if !comparisons::is_constant(model, field)
+            || declared.range.sort().is_none()
+            || declared.arguments.is_empty()
+        {
+            return false;
+        }
+
+        let conditions = self.search.properties.iter().map(|property| &property.goal.condition);
+        let mut tested =
+            model.steps.iter().flat_map(Step::formulas).chain(conditions).flat_map(Formula::atoms);
+        let mut updates = model.steps.iter().flat_map(|step| step.updates.values()).flat_map(Update::parts);
+        !tested.any(|atom| atom.field == field) && !updates.any(|update| matches!(update, Update::Copy(atom) | Update::Target(_, atom, _) if atom.field == field))
     }
 
     /// Opens the next small instance, if there is one.
@@ -357,9 +390,11 @@ impl Prover<'_, '_> {
         // The properties get another chance. The candidates that have survived are kept.
         if let Some(template) = self.course.templates.get(round) {
             self.course.phase = Phase::Round(round);
-            self.course.work_left = self.course.round_work;
+            self.course.deadlocks.left = self.course.round_work;
+            self.course.invariants.left = self.course.round_work;
             self.search.samples.forget_abstract_samples();
             *self.views = Views::new(template.clone());
+            self.course.splits = Splits::default();
             for claim in self.claims.all.iter_mut().filter(|claim| claim.property().is_some()) {
                 claim.is_dropped = false;
             }
@@ -371,28 +406,52 @@ impl Prover<'_, '_> {
         self.find_violations()
     }
 
+    /// Returns the next open obligation, for the kind of properties that is behind its share.
+    fn next_agenda(&mut self) -> Option<Agenda> {
+        let are_deadlocks_behind =
+            INVARIANTS_SHARE * self.course.deadlocks.spent <= self.course.invariants.spent;
+        for is_for_deadlock in [are_deadlocks_behind, !are_deadlocks_behind] {
+            let is_of_kind =
+                |property: usize| self.search.properties[property].goal.is_deadlock == is_for_deadlock;
+            let roots =
+                self.claims.roots().filter(|root| self.claims.all[*root].property().is_some_and(is_of_kind));
+            let Some(task) = self.claims.task(&self.claims.support(roots)) else { continue };
+            if self.course.account(is_for_deadlock).left > 0 {
+                return Some(Agenda { task, is_for_deadlock, stages: [Stage::Brief].into(), work: 0 });
+            }
+            self.course.needs_work = true;
+        }
+        None
+    }
+
     /// Works on an obligation that a wanted property relies on. Returns whether there is one.
     fn take_obligation(&mut self) -> Result<bool, Stop> {
         let before = self.search.effort.spent();
         let mut agenda = match self.course.agenda.take() {
             Some(agenda) if !self.claims.all[agenda.task.claim].is_dropped => agenda,
             _ => {
-                let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) else {
+                let Some(agenda) = self.next_agenda() else {
                     return Ok(false);
                 };
                 self.search.effort.spend(100 * self.claims.all.len())?;
-                Agenda { task, stages: [Stage::Brief].into(), work: 0 }
+                agenda
             }
         };
 
         let has_progressed = self.work_on(&mut agenda)?;
+
         agenda.work += self.search.effort.spent() - before;
         if !has_progressed {
             self.course.agenda = Some(agenda);
             return Ok(true);
         }
 
-        self.course.work_left = self.course.work_left.saturating_sub(agenda.work);
+        // A round goes on while it refutes obligations.
+        let account = self.course.account(agenda.is_for_deadlock);
+        account.spent += agenda.work;
+        if self.claims.all[agenda.task.claim].is_open(agenda.task.position) {
+            account.left = account.left.saturating_sub(agenda.work);
+        }
         self.course.until_walk = self.course.until_walk.saturating_sub(agenda.work);
         if self.course.until_walk == 0 {
             self.walk()?;

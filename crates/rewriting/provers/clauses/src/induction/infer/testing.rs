@@ -84,7 +84,7 @@ impl Prover<'_, '_> {
                 let claim = &self.claims.all[position];
                 let is_open = |property: &usize| Ending::is_open(self.endings[*property].as_ref());
                 let Some(property) = claim.property().filter(is_open) else { continue };
-                if expensive.contains(&position) {
+                if claim.is_case() || expensive.contains(&position) {
                     continue;
                 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
+use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
 use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
@@ -12,7 +13,7 @@ use paramcheck_rewriting_protocol::semantics::{Interpreter, UNIT};
 use paramcheck_rewriting_translation::theory::Translation;
 
 use super::{Content, Parent, Sample, SampleId, Sampled};
-use crate::cube::{ElementSet, Literal, Place, SortedElement, bits, set_of};
+use crate::cube::{Element, ElementSet, Literal, Place, SortedElement, bits, set_of};
 use crate::effort::Effort;
 use crate::preimage::Scope;
 use crate::samples::Among;
@@ -128,6 +129,24 @@ impl Sampled {
             all.extend(bits(chosen.into()).map(|element| SortedElement { sort, element }));
         }
         all
+    }
+
+    /// Returns the reachable samples in which some `components` satisfy a formula in normal form, with one bit for each.
+    pub(crate) fn column(
+        &self,
+        theory: &Theory,
+        formula: &Formula,
+        components: &[Element],
+        effort: &Effort,
+    ) -> Vec<u64> {
+        let mut scope = Scope::default();
+        for (position, &component) in components.iter().enumerate() {
+            scope = scope.with(element(position), component);
+        }
+
+        let mut columns = Columns { setting: Setting { theory, instance: self, effort }, first: 0 };
+        let words = columns.formula(formula, &mut scope);
+        self.rows(Among::Reachable).iter().map(|row| row.bits & words[row.word]).collect()
     }
 
     /// Returns the reachable samples that satisfy a closed formula.

@@ -60,7 +60,7 @@ impl Abstractions {
         properties: &[Property<'_>],
         budget: &Budget,
     ) -> Result<Option<Self>, Stop> {
-        let links = theory.fields.indices().filter(|field| theory.is_link(*field));
+        let links = theory.fields.indices().filter(|field| theory.is_binary_link(*field));
         let parents =
             iproduct!(links, [true, false]).map(|(link, is_first)| Parent { link, is_first }).collect_vec();
         if parents.is_empty() {
