@@ -26,7 +26,7 @@ mod library;
 pub mod page;
 mod shell;
 
-pub use library::{Check, CheckResult, Diagnostic, Error, Report, Trace};
+pub use library::{Check, CheckResult, Diagnostic, Error, Report, Trace, default_options};
 pub use paramcheck_base::limits::{Budget, Stop};
 pub use paramcheck_interface::{
     self as interface, Bounds, Bug, Fairness, Options, Schedule, Selection, Settings, Verdict,

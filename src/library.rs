@@ -41,7 +41,7 @@ impl<'a> Check<'a> {
             instances: None,
             settings: Settings::default(),
             engines: Vec::new(),
-            options: Options::default(),
+            options: default_options(),
             budget: Budget::unlimited(),
         }
     }
@@ -62,7 +62,7 @@ impl<'a> Check<'a> {
         Check { settings, ..self }
     }
 
-    /// Selects an engine, like `--engine`. Each call adds one. External verifiers need [`Options::host`].
+    /// Selects an engine, like `--engine`. Each call adds one.
     pub fn engine(mut self, name: &'a str) -> Self {
         self.engines.push(name);
         self
@@ -71,7 +71,10 @@ impl<'a> Check<'a> {
     /// Sets the options of the searches and provers.
     pub fn options(self, options: Options<'a>) -> Self {
         // Only an engine may claim that there is no runtime error.
-        Check { options: Options { is_fault_free: false, ..options }, ..self }
+        Check {
+            options: Options { is_fault_free: false, host: options.host.or(self.options.host), ..options },
+            ..self
+        }
     }
 
     /// Sets the deadline, and the switch with which another thread can stop the check. By default, there is no deadline.
@@ -182,4 +185,13 @@ fn bug_of_panic(payload: &(dyn Any + Send)) -> Bug {
     let formatted = payload.downcast_ref::<String>().map(String::as_str);
     let literal = payload.downcast_ref::<&str>().copied();
     Bug::new(formatted.or(literal).unwrap_or("a thread has panicked"))
+}
+
+/// Returns the options from which every command and the library start. They allow the installed verifiers, except in a browser.
+pub fn default_options() -> Options<'static> {
+    Options {
+        #[cfg(not(target_family = "wasm"))]
+        host: Some(&crate::cli::Machine),
+        ..Options::default()
+    }
 }

@@ -20,7 +20,7 @@ use super::error::Error;
 use super::exit::Exit;
 use super::options::Limits;
 use super::session::Session;
-use super::supervisor::{self, lock};
+use super::supervisor::{self, leftovers, lock};
 use super::{Languages, files, gallery};
 use crate::page::api::{Call, TIME_LIMIT, parse};
 use crate::page::{self, CheckRequest, ModelRequest, Outcome, Rejection, StreamEvent};
@@ -188,5 +188,6 @@ fn print_line(line: &str) {
 }
 
 fn end(exit: Exit) -> ! {
+    let _nothing_new = leftovers::remove_all();
     std::process::exit(exit.code().into())
 }

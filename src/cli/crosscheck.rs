@@ -147,7 +147,7 @@ impl Engines {
     fn new(requested: &[String], model: &dyn Model, options: &Options<'_>) -> Result<Self, Failure> {
         let possible = [model.engines(), engine_names(), vec![ALL_ENGINES]].concat();
         if let Some(name) = requested.iter().find(|name| !possible.contains(&name.as_str())) {
-            let help = format!("possible values: {}", possible.join(", "));
+            let help = format!("possible values: {}", possible.iter().unique().join(", "));
             return Err(Failure::invalid(format!("this model has no engine `{name}`"), help));
         }
 

@@ -4,7 +4,7 @@ use clap::Args;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_driver as driver;
-use paramcheck_interface::{About, Failure, Info, Needs, Options, Output, PropertyId, Selection, Truth};
+use paramcheck_interface::{About, Failure, Info, Needs, Output, PropertyId, Selection, Truth};
 use paramcheck_picture::{ChartStyle, chart};
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 
@@ -19,6 +19,7 @@ use super::session::Session;
 use super::trace::Traced;
 use super::{png, supervisor};
 use crate::languages::TRANSITION_GRAPH;
+use crate::library::default_options;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace").without_verdict();
@@ -257,7 +258,7 @@ impl Arguments {
         let mut result = None;
         if let (Needs::CheckResult, &[id]) = (picture.needs, &properties[..]) {
             // The result holds for all sizes. The selected instance only illustrates it.
-            result = Some(driver::check_one(&*subject.model, id, &Options::default(), &budget)?);
+            result = Some(driver::check_one(&*subject.model, id, &default_options(), &budget)?);
             budget.check()?;
             subject = subject.narrow_to_state(&self.scope)?;
         }

@@ -16,8 +16,8 @@ use itertools::Itertools;
 use paramcheck_interface::{Bounds, Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
 pub(super) use self::values::{Denied, parse_count, parse_seconds};
-use super::host::Machine;
 use super::{Languages, supervisor};
+use crate::library::default_options;
 
 const MODEL: &str = "Model";
 /// The heading of the options that select properties.
@@ -339,8 +339,8 @@ impl SearchOptions {
             invariants: engines.and_then(|engines| engines.invariants.as_deref()),
             skip: engines.and_then(|engines| engines.skip.as_deref()),
             reduction: self.reduction.as_deref(),
-            host: Some(&Machine),
-            ..Options::default()
+
+            ..default_options()
         }
     }
 }

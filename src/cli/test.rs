@@ -36,6 +36,7 @@ use super::options::{Limits, Presentation};
 use super::outputs::Format;
 use super::session::Session;
 use super::{Languages, files, folders, supervisor};
+use crate::library::default_options;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("test", "Check a folder of models against its expected.toml");
@@ -182,8 +183,9 @@ impl Tester<'_> {
         session.describe(|file| file.parameters = case.configuration.settings.parameters.clone());
         let model = Arc::new(files::read(path, files::MODEL_BYTES)?);
         session.source = Some(Arc::clone(&model));
-        let Findings { diagnostics, results, facts } =
-            session.search(|session, budget| run(session.languages, case, Arc::clone(&model), budget))?;
+        let Findings { diagnostics, results, facts } = session.search(|session, budget| {
+            run(session.languages, case, Arc::clone(&model), default_options(), budget)
+        })?;
         let is_unexpected = case.configuration.facts.get(DIAGNOSTICS) != facts.get(DIAGNOSTICS);
         if is_unexpected {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&model)));
@@ -306,29 +308,42 @@ pub struct Findings {
 }
 
 /// Loads the model of a case from `text`, checks its properties, and counts its states if the case expects
-/// counts.
+/// counts. The case overrides some of the `options`.
 ///
 /// # Errors
 /// The model loads but cannot be checked, and the case expects no diagnostics; a limit is reached during
 /// loading; or an internal check fails.
-pub fn run(all: Languages, case: &Case, text: Arc<SourceFile>, budget: &Budget) -> Result<Findings, Failure> {
+pub fn run(
+    all: Languages,
+    case: &Case,
+    text: Arc<SourceFile>,
+    options: Options<'_>,
+    budget: &Budget,
+) -> Result<Findings, Failure> {
     let language = driver::language_of(all, &case.file, None)?;
     let loaded = driver::load(all, language, text, &case.configuration.settings, budget);
     let is_expected = case.configuration.facts.contains_key(DIAGNOSTICS);
-    let mut findings = match loaded.model.map(|mut model| check(&mut *model, language.info(), case, budget)) {
-        Some(Err(Failure::Input(error))) if is_expected => {
-            Findings { diagnostics: vec![error], ..Findings::default() }
-        }
-        Some(result) => result?,
-        None => budget.check().map(|()| Findings::default())?,
-    };
+    let mut findings =
+        match loaded.model.map(|mut model| check(&mut *model, language.info(), case, options, budget)) {
+            Some(Err(Failure::Input(error))) if is_expected => {
+                Findings { diagnostics: vec![error], ..Findings::default() }
+            }
+            Some(result) => result?,
+            None => budget.check().map(|()| Findings::default())?,
+        };
     findings.diagnostics.splice(..0, loaded.diagnostics);
     let codes = findings.diagnostics.iter().map(|diagnostic| diagnostic.code.id).join(", ");
     findings.facts.insert(DIAGNOSTICS.to_owned(), format!("[{codes}]"));
     Ok(findings)
 }
 
-fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Result<Findings, Failure> {
+fn check(
+    model: &mut dyn Model,
+    info: &Info,
+    case: &Case,
+    options: Options<'_>,
+    budget: &Budget,
+) -> Result<Findings, Failure> {
     let configuration = &case.configuration;
     for text in &configuration.properties {
         let problems = driver::select(model, &[Request { text: text.clone(), kind: None }]).problems;
@@ -353,7 +368,7 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
         invariants: configuration.invariants.as_deref().filter(|_| !info.invariants.is_empty()),
         threads: std::thread::available_parallelism().map_or(1, usize::from),
         memory: supervisor::memory_left(),
-        ..Options::default()
+        ..options
     };
     let results = driver::check_with_defaults(model, &properties, &options, budget)?;
     let mut spaces = Vec::new();

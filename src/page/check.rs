@@ -17,13 +17,14 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress, STACK_BYTES};
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Detail, End, Explanation, Extent, Failure, Kind, Model, Options, PropertyId,
-    Selection, Settings, Status, Trace, Verdict,
+    CheckResult, CheckedBy, Detail, End, Explanation, Extent, Failure, Kind, Model, PropertyId, Selection,
+    Settings, Status, Trace, Verdict,
 };
 use serde::{Deserialize, Serialize};
 
 use super::subject::{InstanceChoice, LoadResult, Subject};
 use super::{Languages, ModelText, Overview, Run};
+use crate::library::default_options;
 use crate::shell::format_command;
 
 /// The interval between two progress events.
@@ -301,7 +302,7 @@ impl CheckJob<'_> {
             }
         };
         let has_advice = plan.with_advice && model.family().is_some();
-        driver::check(model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
+        driver::check(model, properties, &plan, &default_options(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
             CheckEvent::Interim(result) if result.details.is_empty() => {}
             CheckEvent::Interim(CheckResult { property, details, .. }) => {

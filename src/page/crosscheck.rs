@@ -5,12 +5,13 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, ReplayError};
-use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
+use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
 use serde::Deserialize;
 
 use super::subject::Subject;
 use super::{Languages, ModelText, at_most};
+use crate::library::default_options;
 
 /// The default of [`CrosscheckRequest::max_size`].
 const DEFAULT_MAX_SIZE: usize = 8;
@@ -40,7 +41,7 @@ pub fn crosscheck(
     // A hard property must leave time for the comparison.
     let model = &*subject.model;
     let half = driver::share(budget, 2);
-    let results = driver::check_with_defaults(model, &driver::defaults(model), &Options::default(), &half)?;
+    let results = driver::check_with_defaults(model, &driver::defaults(model), &default_options(), &half)?;
     subject.compare(&results, request.max_size, budget)
 }
 
@@ -61,7 +62,7 @@ impl Subject {
             results,
             max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest),
             &[],
-            &Options::default(),
+            &default_options(),
             budget,
         ))
     }

@@ -2,13 +2,14 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, text};
-use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Options, Picture};
+use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Picture};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
 
 use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};
+use crate::library::default_options;
 
 /// The request of the calls `explain` and `formula`.
 #[derive(Clone, Debug, Deserialize)]
@@ -40,7 +41,7 @@ pub fn explain(
     subject.with_system(&shown, budget, |system| {
         at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")
     })?;
-    let result = driver::check_one(&*subject.model, id, &Options::default(), budget)?;
+    let result = driver::check_one(&*subject.model, id, &default_options(), budget)?;
     // An interrupted search may have found different invariants from the ones already on the page.
     budget.check()?;
     family.explain(&result, &shown, true, budget)

@@ -54,9 +54,14 @@ fn test_of(folder: &str, case: Case) -> Test {
     let tier = corpus::tier(&case);
     let needs_upstream = upstream::contains(&path);
 
-    let test = Test::new(name.clone(), tier, move || {
-        conforms(&name, &Entry { source: Arc::new(corpus::read(&path)), case });
-    });
+    let needs_z3 = corpus::needs_z3(&case);
+    let label = name.clone();
+    let body = move || conforms(&label, &Entry { source: Arc::new(corpus::read(&path)), case });
+    let test = match tier {
+        _ if !needs_z3 => Test::new(name, tier, body),
+        Tier::Nightly => Test::ignored(format!("slow_{name}"), body),
+        Tier::Quick | Tier::Thorough => Test::ignored(name, body),
+    };
     test.with_upstream(needs_upstream)
 }
 
@@ -85,7 +90,9 @@ pub(super) fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings)
 }
 
 pub(super) fn run(entry: &Entry) -> Findings {
-    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), &Budget::unlimited());
+    let options =
+        if corpus::needs_z3(&entry.case) { paramcheck::default_options() } else { Default::default() };
+    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), options, &Budget::unlimited());
     findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
 }
 
@@ -147,6 +154,10 @@ fn conforms(name: &str, entry: &Entry) {
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
 
+    // The work depends on the version of Z3.
+    if corpus::needs_z3(case) {
+        return;
+    }
     work::compare_with_record(name, &results);
     results.iter().for_each(|result| work::check_turns(name, result));
 

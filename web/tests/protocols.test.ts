@@ -381,3 +381,9 @@ scenario("an inferred invariant can be pasted into the model", async (page) => {
   await append(page, declaration);
   await property(page, declaration.split(" ")[1]!, "proved").waitFor();
 });
+
+scenario("the server uses an installed Z3", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "bank.rws", read("examples/variables/bank.rws"));
+  await property(page, "safe", "proved").waitFor();
+});

@@ -66,7 +66,7 @@ pub(in crate::cli) fn register<T>(
 
 /// Removes all resources in reverse order of creation, so a child is killed before its folder is deleted.
 /// Nothing can be registered while the returned lock is held.
-pub(super) fn remove_all() -> MutexGuard<'static, Vec<Leftover>> {
+pub(in crate::cli) fn remove_all() -> MutexGuard<'static, Vec<Leftover>> {
     let all = lock(&ALL);
     all.iter().rev().for_each(Leftover::remove);
     all

@@ -35,7 +35,11 @@ struct Served {
 
 impl Served {
     fn start(arguments: &[&str]) -> Self {
-        let mut child = command(&[&["serve"], arguments].concat()).spawn_watched().unwrap();
+        Served::spawn(&mut command(&[&["serve"], arguments].concat()))
+    }
+
+    fn spawn(command: &mut std::process::Command) -> Self {
+        let mut child = command.spawn_watched().unwrap();
         let address = BufReader::new(child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
         Served { child, client: Client::new(&address) }
     }
@@ -189,6 +193,20 @@ fn work_ends_when_its_connection_closes() {
         drop(stream);
         wait_for_end(&worker);
     }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_canceled_check_leaves_no_solver() {
+    let tools = super::backends::fake("z3", "echo $$ > \"${0%/*}/pid\"; exec sleep 3600");
+    let served =
+        Served::spawn(command(&["serve", "--time-limit", "3600"]).env("PARAMCHECK_TOOLS", tools.path()));
+    let model = "var x, y: nat = 0; action raise() { x += 1; y += 2; } invariant double = y == 2 * x;";
+    let stream = served.call("check", &about("m.rws", model));
+    let solver: u32 = eventually(|| fs::read_to_string(tools.path().join("pid")).ok()?.trim().parse().ok());
+
+    drop(stream);
+    wait_for_end(&std::path::PathBuf::from(format!("/proc/{solver}")));
 }
 
 #[test]

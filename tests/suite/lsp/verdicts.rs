@@ -109,6 +109,15 @@ fn an_edit_cancels_running_jobs() {
 }
 
 #[test]
+#[ignore = "runs Z3"]
+fn an_installed_z3_is_used() {
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
+    editor.open("bank.rws", &text("examples/variables/bank.rws"));
+    assert_eq!(verdicts(&mut editor, "bank.rws")["safe"], "proved");
+    editor.end();
+}
+
+#[test]
 fn a_property_out_of_time_is_unknown() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     editor.open("ring.rws", &text(RING));

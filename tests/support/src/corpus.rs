@@ -89,7 +89,12 @@ pub fn expectations(folder: &str) -> Expectations {
 /// The entries of a folder, without its subfolders.
 pub fn entries(folder: &str) -> Vec<Entry> {
     let entry = |case: Case| Entry { source: Arc::new(read(&format!("{folder}/{}", case.file))), case };
-    expectations(folder).cases.into_iter().map(entry).collect()
+    expectations(folder).cases.into_iter().filter(|case| !needs_z3(case)).map(entry).collect()
+}
+
+/// Whether the expected results of a case need Z3. Such a case is not among the [`entries`].
+pub fn needs_z3(case: &Case) -> bool {
+    case.configuration.notes["needs"] == "z3"
 }
 
 /// The entries of `examples/` that also belong to a folder of `tests/cases`, by the note `case-of`.

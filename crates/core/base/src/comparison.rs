@@ -30,6 +30,19 @@ impl Comparison {
         }
     }
 
+    /// Returns the comparison that holds exactly if this one does not.
+    #[must_use]
+    pub fn negated(self) -> Comparison {
+        match self {
+            Comparison::AtLeast => Comparison::Less,
+            Comparison::AtMost => Comparison::Greater,
+            Comparison::Greater => Comparison::AtMost,
+            Comparison::Less => Comparison::AtLeast,
+            Comparison::Equal => Comparison::NotEqual,
+            Comparison::NotEqual => Comparison::Equal,
+        }
+    }
+
     /// Whether the comparison holds with `value` on the left and `bound` on the right.
     pub fn holds(self, value: u64, bound: u64) -> bool {
         match self {

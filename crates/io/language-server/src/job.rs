@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Language, Verdict};
@@ -121,23 +121,35 @@ pub(crate) fn trial(request: &Value, configuration: &Configuration) -> Result<()
     pipes.run(request, TRIAL_TIME_LIMIT).map(drop)
 }
 
-/// A child process that is killed on drop.
-pub(crate) struct Process(Child);
+/// A child process that ends on drop.
+pub(crate) struct Process {
+    child: Child,
+    /// Holds the child's standard input once the request has been written.
+    input: Option<mpsc::Receiver<ChildStdin>>,
+}
 
 impl Process {
     /// Starts a child, which waits for its job.
     pub(crate) fn start(mut command: Command) -> io::Result<(Process, Pipes)> {
-        let mut process = Process(command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?);
+        let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+        let (owner, receiver) = mpsc::channel();
+        let mut process = Process { child, input: Some(receiver) };
         let (input, output) =
-            process.0.stdin.take().zip(process.0.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
-        Ok((process, Pipes { input, output }))
+            process.child.stdin.take().zip(process.child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        Ok((process, Pipes { input, output, owner }))
     }
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
+        // A child ends its solver when its input is closed, but not when it is killed.
+        let has_job = self.input.take().is_some_and(|input| input.try_recv().is_ok());
+        let begin = Instant::now();
+        while has_job && begin.elapsed() < GRACE && matches!(self.child.try_wait(), Ok(None)) {
+            thread::sleep(Duration::from_millis(1));
+        }
+        let _ = self.child.kill();
+        let _ = self.child.wait();
     }
 }
 
@@ -145,6 +157,7 @@ impl Drop for Process {
 pub(crate) struct Pipes {
     input: ChildStdin,
     output: ChildStdout,
+    owner: mpsc::Sender<ChildStdin>,
 }
 
 impl Pipes {
@@ -164,6 +177,7 @@ impl Pipes {
     fn exchange(mut self, request: &str) -> Result<Vec<Report>, String> {
         // Ignore write errors: a child that was stopped before reading the whole job still prints the reason.
         let _ = self.input.write_all(request.as_bytes());
+        let _ = self.owner.send(self.input);
 
         let output = BufReader::new(self.output.take(MAX_REPLY_BYTES));
         let mut reports = Vec::new();

@@ -28,7 +28,7 @@ const CRASHED_HELP: &str = "see the output of `paramcheck serve` for the cause";
 struct Running {
     child: Child,
     output: BufReader<ChildStdout>,
-    /// The child's standard input. The child reads end-of-file when the server exits, for whatever reason.
+    /// The child's standard input. The child ends when it is closed. If it were killed instead, its solver would go on.
     _input: ChildStdin,
     _permit: OwnedSemaphorePermit,
     connection: Connection,
@@ -66,7 +66,7 @@ impl Running {
         calls: Arc<Semaphore>,
     ) -> io::Result<Self> {
         let permit = calls.acquire_owned().await.map_err(io::Error::other)?;
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()?;
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
         let (mut input, output) =
             child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         // The request must be a single line. In JSON, a tab is allowed exactly where a line break is.

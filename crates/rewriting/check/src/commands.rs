@@ -21,7 +21,7 @@ use crate::engines::all_sizes::AllSizes;
 use crate::engines::bounded::Bounded;
 use crate::engines::fixed_sizes::FixedSizes;
 use crate::engines::foreign::Foreign;
-use crate::engines::{DIRECT, MONA, tuning};
+use crate::engines::{DIRECT, MONA, Z3, tuning};
 use crate::model::RewritingModel;
 use crate::model::instance::{self, Selected, parse_marking};
 use crate::model::title::title;
@@ -69,7 +69,7 @@ impl Model for RewritingModel {
         if self.selected.is_some() {
             return engine_names();
         }
-        vec![DIRECT, MONA]
+        vec![DIRECT, MONA, Z3]
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {

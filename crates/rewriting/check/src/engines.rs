@@ -19,6 +19,7 @@ use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
 
 pub(crate) const DIRECT: &str = "direct";
 pub(crate) const MONA: &str = "mona";
+pub(crate) const Z3: &str = "z3";
 
 /// Whether [`mona_worker`] has been called, which shows that this executable can be MONA's worker.
 static HAS_MONA_WORKER: AtomicBool = AtomicBool::new(false);
@@ -40,8 +41,16 @@ pub fn mona_worker() -> Option<ExitCode> {
 
 /// Configures the engine with this name.
 pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {
+    let others: &[&str] = if engine == Z3 { &["clauses", "sets", "equations"] } else { &[] };
     let engine = match engine {
-        DIRECT => EngineChoice::Direct,
+        Z3 if options.host.and_then(|host| host.find(&[Z3])).is_none() => {
+            return Err(Failure::input(
+                &MISSING_BACKEND,
+                "the program `z3` was not found",
+                "install it with `apt install z3` or `pip install z3-solver`",
+            ));
+        }
+        DIRECT | Z3 => EngineChoice::Direct,
         MONA if mona::IS_BUILT => EngineChoice::Mona(linked_mona(options)?),
         MONA if options.host.is_none() => {
             return Err(Failure::input(&MISSING_BACKEND, "the engine mona cannot be started here", NO_HOST));
@@ -53,7 +62,8 @@ pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Fail
         }
     };
 
-    let tuning = Tuning { engine, ..Tuning::new(options)? };
+    let mut tuning = Tuning { engine, ..Tuning::new(options)? };
+    tuning.skipped.extend(others.iter().map(|method| (*method).to_owned()));
     if let Some(name) = tuning.skipped.iter().find(|name| !method_names().contains(name)) {
         let help = format!("possible values: {}", method_names().join(", "));
         return Err(Failure::invalid(format!("there is no method `{name}`"), help));

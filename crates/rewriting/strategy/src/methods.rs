@@ -3,6 +3,7 @@
 //! A method is a module in this folder and a row of [`TABLE`]. It asks the [`Problem`] for a view, works until the budget
 //! of its [`Turn`] is exhausted, and keeps what it has learned for its next turn. It returns only checked evidence.
 
+use Role::{LastResort, Prover, Search, SetProver};
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::property::Goal;
 
@@ -11,12 +12,12 @@ use crate::tuning::rounds::ROUNDS;
 use crate::views::Problem;
 use crate::work::with_part;
 use Properties::{All, Liveness, Safety};
-use Role::{Prover, Search, SetProver};
 use Start::{Each, Joint};
 
 mod bounds;
 pub mod clauses;
 mod equations;
+mod lemmas;
 pub mod limits;
 pub(crate) mod mona;
 mod probe;
@@ -24,22 +25,25 @@ pub mod ranking;
 mod relaxed;
 mod search;
 mod sets;
-mod smt;
+pub(crate) mod smt;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 11] = [
-    Row { name: "search",    share: Some(3),  role: Search,    properties: All,      start: Joint(search::start) },
-    Row { name: "bounds",    share: Some(15), role: Search,    properties: All,      start: Each(bounds::start) },
-    Row { name: "mona",      share: None,     role: SetProver, properties: Safety,   start: Each(mona::start) },
-    Row { name: "clauses",   share: Some(15), role: Prover,    properties: Safety,   start: Joint(clauses::start) },
-    Row { name: "sets",      share: Some(8),  role: SetProver, properties: Safety,   start: Each(sets::start) },
-    Row { name: "limits",    share: Some(6),  role: Prover,    properties: Liveness, start: Each(limits::start) },
-    Row { name: "ranking",   share: Some(15), role: Prover,    properties: Liveness, start: Each(ranking::start) },
-    Row { name: "equations", share: None,     role: Prover,    properties: All,      start: Joint(equations::start) },
-    Row { name: "smt",       share: None,     role: Prover,    properties: Safety,   start: Joint(smt::start) },
-    Row { name: "relaxed",   share: None,     role: Prover,    properties: All,      start: Joint(relaxed::start) },
-    Row { name: "probe",     share: Some(5),  role: Search,    properties: All,      start: Each(probe::start) },
+pub(crate) const TABLE: [Row; 14] = [
+    Row { name: "search",    share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
+    Row { name: "bounds",    share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
+    Row { name: "mona",      share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
+    Row { name: "clauses",   share: Some(15), role: Prover,     properties: Safety,   start: Joint(clauses::start) },
+    Row { name: "sets",      share: Some(8),  role: SetProver,  properties: Safety,   start: Each(sets::start) },
+    Row { name: "limits",    share: Some(6),  role: Prover,     properties: Liveness, start: Each(limits::start) },
+    Row { name: "ranking",   share: Some(15), role: Prover,     properties: Liveness, start: Each(ranking::start) },
+    Row { name: "equations", share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
+    Row { name: "relaxed",   share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
+    Row { name: "lemmas",    share: None,     role: Prover,     properties: All,      start: Joint(lemmas::unselected) },
+    Row { name: "smt",       share: None,     role: Prover,     properties: Safety,   start: Joint(smt::for_arithmetic) },
+    Row { name: "smt",       share: None,     role: LastResort, properties: All,      start: Joint(smt::for_all) },
+    Row { name: "lemmas",    share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
+    Row { name: "probe",     share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
@@ -85,7 +89,7 @@ impl Turn<'_> {
 pub(crate) struct Row {
     /// The name in `--verbose`, in JSON and in `--skip`.
     pub(crate) name: &'static str,
-    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and `equations` and `relaxed` only run other methods.
+    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and some methods only run others.
     pub(crate) share: Option<u64>,
     pub(crate) role: Role,
     pub(crate) properties: Properties,
@@ -99,6 +103,8 @@ pub(crate) enum Role {
     Prover,
     /// It searches for proofs by sets of states, so it comes first for a property of the architecture.
     SetProver,
+    /// Its proofs have no certificate, so it gets a property only if no prover is paused on it, or in the last round.
+    LastResort,
     /// It searches instances, and `--max-states` sets its own limit.
     Search,
 }

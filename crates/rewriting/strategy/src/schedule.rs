@@ -15,7 +15,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
 use crate::subject::Invalid;
 use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
-use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, ROUNDS, USUAL_SIZE};
+use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, ROUNDS, SMT_ROUND, USUAL_SIZE};
 use crate::views::Problem;
 
 /// A number of rounds that no run completes.
@@ -30,20 +30,32 @@ pub fn method_names() -> Vec<String> {
     let attempts = paramcheck_rewriting_clauses::ATTEMPTS.iter().map(|name| format!("clauses/{name}"));
     let choice = crate::InvariantChoice::default();
     let kinds = choice.kinds().into_iter().chain(choice.last_resort).map(|kind| format!("sets/{kind}"));
-    TABLE.iter().map(|row| row.name).chain(PARTS).map(str::to_owned).chain(attempts).chain(kinds).collect()
+    TABLE
+        .iter()
+        .map(|row| row.name)
+        .unique()
+        .chain(PARTS)
+        .map(str::to_owned)
+        .chain(attempts)
+        .chain(kinds)
+        .collect()
 }
 
 /// Decides the properties `ids` for all sizes, and returns one task for each. If `budget` is exhausted, these have the
-/// results so far.
+/// results so far. A `premise` is a further property, which matters only if one of them is proved. Its task comes last.
 ///
 /// # Errors
 /// See [`Invalid`].
 pub fn solve<'s>(
     problem: &Problem<'s>,
     ids: &[PropertyId],
+    premise: Option<PropertyId>,
     budget: &Budget,
     report: Report<'_, 's>,
 ) -> Result<Vec<Task<'s>>, Invalid> {
+    let selected = ids.len();
+    let ids = &ids.iter().copied().chain(premise).collect_vec();
+
     // The lemmas that are not selected get further tasks, of which the caller learns nothing.
     let lemmas = reachable(ids.iter().copied(), |id| problem.lemmas(id).into_iter());
     let hidden = lemmas.into_iter().filter(|id| !ids.contains(id)).sorted();
@@ -64,7 +76,9 @@ pub fn solve<'s>(
 
     let mut typed = scheduler.tasks.iter().positions(|task| task.decision.is_some()).collect_vec();
     for slot in (0..MAX_ROUNDS).flat_map(slots) {
-        if scheduler.tasks[..ids.len()].iter().all(|task| task.decision.is_some()) || is_spent(budget) {
+        let needed =
+            if scheduler.tasks[..selected].iter().any(Task::is_proved) { ids.len() } else { selected };
+        if scheduler.tasks[..needed].iter().all(|task| task.decision.is_some()) || is_spent(budget) {
             break;
         }
 
@@ -89,11 +103,6 @@ pub fn solve<'s>(
 
     for position in typed {
         announce(&scheduler.tasks, position)?;
-    }
-    for (row, state) in TABLE.iter().zip(&scheduler.states) {
-        for &position in state.paused.iter().filter(|_| row.role != Role::Search) {
-            scheduler.tasks[position].is_cut_short = true;
-        }
     }
     scheduler.tasks.truncate(ids.len());
     Ok(scheduler.tasks)
@@ -146,7 +155,7 @@ impl Allowance {
                     return Allowance::Unlimited;
                 }
                 Role::Search if tuning.uses_all_time => {}
-                Role::Prover | Role::SetProver if tuning.is_lifted() => {}
+                Role::Prover | Role::SetProver | Role::LastResort if tuning.is_lifted() => {}
                 _ => return Allowance::NOTHING,
             }
         }
@@ -222,7 +231,7 @@ impl<'p, 's> Scheduler<'p, 's> {
                 self.take(slot, budget, &mut |_, _| Ok(()))?;
             }
         }
-        self.next_round = round + 1;
+        self.next_round = self.next_round.max(round + 1);
         Ok(())
     }
 
@@ -327,6 +336,7 @@ impl<'p, 's> Scheduler<'p, 's> {
             if !is_open
                 || !row.applies_to(task.goal)
                 || skips_liveness && matches!(task.goal, Goal::Temporal(_))
+                || row.role == Role::LastResort && !is_last_resort_due(task, slot.round)
                 || slot.is_early && !self.problem.is_architectural(task.goal)
             {
                 continue;
@@ -355,7 +365,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         announce: Announce<'_, 's>,
     ) -> Result<(), Invalid> {
         let task = &mut self.tasks[position];
-        task.elapsed += cost.time;
+
         if let Some(outcome) = outcome(&attempt, cost) {
             task.log.push(Record {
                 method: TABLE[row].name.to_owned(),
@@ -383,6 +393,9 @@ impl<'p, 's> Scheduler<'p, 's> {
             }
         }
 
+        let mut provers = TABLE.iter().zip(&self.states).filter(|(row, _)| row.role != Role::Search);
+        task.is_cut_short = provers.any(|(_, state)| state.paused.contains(&position));
+
         if task.decision.is_some() {
             self.problem.establish(task);
             for state in &mut self.states {
@@ -394,6 +407,11 @@ impl<'p, 's> Scheduler<'p, 's> {
         }
         Ok(())
     }
+}
+
+/// Whether a proof without a certificate is welcome. The searches have had time for an easy counterexample by then.
+fn is_last_resort_due(task: &Task<'_>, round: usize) -> bool {
+    round + 1 >= ROUNDS || round >= SMT_ROUND && !task.is_cut_short
 }
 
 /// Calls a method within the allowance of its turn.

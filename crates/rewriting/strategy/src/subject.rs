@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Fairness as Level, Property};
+use paramcheck_interface::{Fairness as Level, Property, PropertyId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_rewriting_protocol::model::Initial;
@@ -58,6 +59,19 @@ impl<'a> Subject<'a> {
     /// Returns a safety property as an error condition of the trivial expansion, if there is one that can express it.
     pub fn net_error(self, property: &Property, violation: &Violation) -> Option<NamedError> {
         self.trivial?.error(&property.name, violation.goal())
+    }
+
+    /// Returns the safety properties that can serve as lemmas, each with its error condition.
+    pub(crate) fn invariants(self) -> Vec<(PropertyId, &'a Expr)> {
+        let mut invariants = Vec::new();
+        for (position, goal) in self.goals.iter().enumerate() {
+            if let Goal::Safety(Violation::Condition(error)) = goal
+                && !error.reads_guards()
+            {
+                invariants.push((PropertyId::new(position), error));
+            }
+        }
+        invariants
     }
 
     /// Returns the safety properties and the built-in lemmas for the export to SMT-LIB, none of them as proved.

@@ -65,8 +65,6 @@ pub struct Task<'a> {
     pub queries: Vec<QueryRecord>,
     /// The turns so far.
     pub log: Vec<Record>,
-    /// The time of these turns.
-    pub elapsed: Duration,
 }
 
 /// A verdict other than *unknown*, with its evidence.
@@ -110,8 +108,15 @@ pub enum Proof {
     },
     /// A proof about the model without some initial conditions.
     Relaxed(Relaxation, Box<Proof>),
-    /// Z3 has found the property to be inductive, together with the invariants that have these names.
-    Smt(Vec<String>),
+    /// Z3 has found the property to be inductive, together with some invariants.
+    Smt {
+        /// The names of those in the model.
+        stated: Vec<String>,
+        /// The formulas of the others.
+        inferred: Vec<String>,
+    },
+    /// A proof that assumes the invariants with these names, which Z3 has proved.
+    GivenSmt(Vec<String>, Box<Proof>),
     /// A liveness proof by the recurrent sets of fair runs.
     Recurrence(RecurrenceProof),
     /// A liveness proof by rankings.
@@ -131,7 +136,9 @@ impl Proof {
     /// Returns the proof about the model that remains after all transformations.
     pub fn innermost(&self) -> &Proof {
         match self {
-            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) => proof.innermost(),
+            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) | Proof::GivenSmt(_, proof) => {
+                proof.innermost()
+            }
             _ => self,
         }
     }
@@ -142,8 +149,10 @@ impl Proof {
             Proof::Recurrence(RecurrenceProof { strength, .. }) | Proof::Ranking { strength, .. } => {
                 Some(*strength)
             }
-            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) => proof.strength(),
-            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt(_) => None,
+            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) | Proof::GivenSmt(_, proof) => {
+                proof.strength()
+            }
+            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt { .. } => None,
         }
     }
 
@@ -151,7 +160,7 @@ impl Proof {
     pub fn certificate(&self) -> Option<AnyProof> {
         match self {
             Proof::Types => Some(AnyProof::Types),
-            Proof::Exhaustive(_) | Proof::Smt(_) => None,
+            Proof::Exhaustive(_) | Proof::Smt { .. } | Proof::GivenSmt(..) => None,
             Proof::Counters { equations, obligations, proof } => Some(AnyProof::Counters {
                 equations: equations.clone(),
                 obligations: obligations.clone(),
@@ -264,6 +273,8 @@ pub enum Obstacle {
 pub enum SmtGap {
     /// The program is not installed.
     NotInstalled,
+    /// No other program can be started, as in a browser.
+    NoHost,
     /// The model or the property cannot be exported.
     NoExport(smt::NoExport),
     /// The program has misbehaved. The text is a predicate.
@@ -317,7 +328,6 @@ impl<'a> Task<'a> {
             refuted_levels: BTreeMap::new(),
             queries: Vec::new(),
             log: Vec::new(),
-            elapsed: Duration::ZERO,
         }
     }
 
@@ -331,6 +341,11 @@ impl<'a> Task<'a> {
     pub(crate) fn live_goal(&self) -> LiveGoal<'a> {
         let goal = if let Goal::Temporal(temporal) = self.goal { temporal.goal() } else { None };
         goal.expect("the method is for liveness properties")
+    }
+
+    /// Whether the property has a proof.
+    pub fn is_proved(&self) -> bool {
+        matches!(self.decision, Some(Ok(Decision::Proved(_))))
     }
 
     /// Returns the proof, if it is an inductive invariant.

@@ -26,8 +26,12 @@ pub(crate) mod rounds {
     pub(crate) const ORDERS_ROUND: usize = 2;
     /// The number of rounds for a liveness property of a model in which a runtime error is known to be reachable.
     pub(crate) const FAULTY_ROUNDS: usize = 3;
-    /// The round after which Z3 gets a model with arithmetic. Until then, a prover may find a proof with a certificate.
+    /// The first round in which Z3 may run.
     pub(crate) const SMT_ROUND: usize = 1;
+    /// The round in which the invariants that are not selected get their own proofs, unless they are needed before.
+    pub(crate) const LEMMAS_ROUND: usize = 4;
+    /// The number of rounds by which that work then lags behind.
+    pub(crate) const LEMMAS_LAG: usize = 2;
 }
 
 /// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws`.

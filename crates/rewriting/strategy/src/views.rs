@@ -6,15 +6,17 @@
 //! | a system without variables | the trivial expansion, or else an expansion for one property |
 //! | a theory | the translation of the model |
 //!
-//! Three changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
-//! by counts, and `relaxed` omits initial conditions.
+//! Four changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
+//! by counts, `relaxed` omits initial conditions, and `lemmas` assumes what Z3 has proved.
 
 pub mod counters;
 mod guides;
+mod lemmas;
 mod reduced;
 mod relaxed;
 mod search;
 pub mod system;
+pub(crate) mod terms;
 pub mod theory;
 
 pub(crate) use guides::Guide;
@@ -40,6 +42,7 @@ use self::system::decider::Decider;
 use crate::Tuning;
 use crate::instances::sizes::{largest_size, searched_sizes};
 use crate::instances::sweep::Observations;
+use crate::methods::smt::Solved;
 use crate::subject::Subject;
 use crate::task::Ending;
 
@@ -70,6 +73,8 @@ impl<T> Lazy<T> {
 pub struct Storage {
     reduced: Lazy<Box<reduced::Reduced>>,
     relaxed: OnceCell<Vec<relaxed::Relaxed>>,
+    whole: OnceCell<Box<Storage>>,
+    restricted: [OnceCell<Box<lemmas::Restricted>>; lemmas::MAX_VERSIONS],
     orders: Lazy<Vec<Order>>,
     safety_with_sets: OnceCell<Vec<Guide>>,
     safety_with_orders: OnceCell<Vec<Guide>>,
@@ -110,6 +115,10 @@ pub struct Problem<'s> {
     theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
     relaxed: OnceCell<Vec<RelaxedView<'s>>>,
+    whole: OnceCell<Box<Problem<'s>>>,
+    restricted: [OnceCell<Box<Problem<'s>>>; lemmas::MAX_VERSIONS],
+    /// The results of Z3.
+    pub(crate) solved: RefCell<Solved>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
     /// The lemmas that have been proved so far.
@@ -134,6 +143,9 @@ impl<'s> Problem<'s> {
             theories_with_orders: Lazy::default(),
             reduced: OnceCell::new(),
             relaxed: OnceCell::new(),
+            whole: OnceCell::new(),
+            restricted: Default::default(),
+            solved: RefCell::default(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
             established: RefCell::default(),

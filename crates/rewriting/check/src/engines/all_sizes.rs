@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::text::grouped;
 use paramcheck_interface::{
     Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Reason, Unknown,
 };
+use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
@@ -32,6 +33,10 @@ pub(crate) struct AllSizes<'a> {
 }
 
 impl Engine for AllSizes<'_> {
+    fn includes_fault(&self) -> bool {
+        true
+    }
+
     fn decide(
         &self,
         properties: &[PropertyId],
@@ -42,14 +47,20 @@ impl Engine for AllSizes<'_> {
         let model = self.model;
         let max_grace_period = model.trivial.as_ref().map(|_| EVIDENCE_TIME).or(budget.max_grace_period);
         let budget = &Budget { max_grace_period, ..budget.clone() };
+        let begin = Instant::now();
+        let premise = model.find(FAULT).filter(|fault| model.can_fault && !properties.contains(fault));
         let storage = Storage::default();
         let problem = &Problem::new(model.subject(), &self.tuning, &storage);
 
         // A result is shown early only if another remains to carry the warnings of later turns.
         let mut results = BTreeMap::new();
-        let solved = solve(problem, properties, budget, &mut |tasks, position| {
+        let mut shown = Vec::new();
+        let solved = solve(problem, properties, premise, budget, &mut |tasks, position| {
             let task = &tasks[position];
-            if task.decision.is_none() {
+            let tasks = &tasks[..properties.len()];
+            if task.decision.is_none() && Some(task.id) == premise {
+                return;
+            } else if task.decision.is_none() {
                 let provisional =
                     Provisional::new(self.interim(problem, task, budget), self.support(problem, task));
                 return report(Early { id: task.id, provisional, timing: Timing::Interim });
@@ -58,13 +69,25 @@ impl Engine for AllSizes<'_> {
             let remains =
                 |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
             if let Ok(result) = results.entry(task.id).or_insert(self.result(problem, task, budget)) {
+                result.elapsed = begin.elapsed();
                 let provisional = Provisional::new(result.clone(), self.support(problem, task));
                 let may_be_shown = tasks.iter().any(remains) && !problem.lacks_start();
                 let timing = if may_be_shown { Timing::Now } else { Timing::Later };
+                shown.extend(may_be_shown.then_some(task.id));
                 report(Early { id: task.id, provisional, timing });
             }
         });
-        let tasks = solved.map_err(|invalid| model.failure(invalid))?;
+        let mut tasks = solved.map_err(|invalid| model.failure(invalid))?;
+        if let Some(fault) = tasks.split_off(properties.len()).first()
+            && tasks.iter().any(Task::is_proved)
+        {
+            let result = results.remove(&fault.id).unwrap_or_else(|| self.result(problem, fault, budget))?;
+            report(Early {
+                id: fault.id,
+                provisional: Provisional::new(result, self.support(problem, fault)),
+                timing: Timing::Later,
+            });
+        }
         if problem.lacks_start() && tasks.iter().any(|task| exhaustive(task).is_some()) {
             return Err(
                 model.no_initial_state(&crate::model::sizes::of_range(&model.core.system, &problem.sizes()))
@@ -78,8 +101,9 @@ impl Engine for AllSizes<'_> {
         for task in &tasks {
             let result = results.remove(&task.id).unwrap_or_else(|| self.result(problem, task, budget));
             provisional.push(result.map(|result| {
+                let elapsed = if shown.contains(&task.id) { result.elapsed } else { begin.elapsed() };
                 Provisional::new(
-                    CheckResult { warnings: warnings.clone(), ..result },
+                    CheckResult { warnings: warnings.clone(), elapsed, ..result },
                     self.support(problem, task),
                 )
             }));
@@ -124,7 +148,7 @@ impl AllSizes<'_> {
             result.details.extend(formulas);
         }
         result.details.extend(attempts(task));
-        Ok(CheckResult { evidence: Some(Arc::new(evidence)), elapsed: task.elapsed, ..result })
+        Ok(CheckResult { evidence: Some(Arc::new(evidence)), ..result })
     }
 
     /// Describes the counterexample to induction of an open task.
@@ -164,9 +188,7 @@ impl AllSizes<'_> {
     fn warnings(&self, problem: &Problem<'_>, tasks: &[Task<'_>], budget: &Budget) -> Vec<Diagnostic> {
         let seen = &problem.seen.borrow();
         let mut warnings = Vec::new();
-        if problem.lacks_start()
-            || tasks.iter().any(|task| matches!(task.decision, Some(Ok(Decision::Proved(_)))))
-        {
+        if problem.lacks_start() || tasks.iter().any(Task::is_proved) {
             warnings.extend(warnings::vacuous_instance(self.model, &seen.starts));
         }
 

@@ -4,8 +4,10 @@
 //! initial state. So an [`Engine`] returns only [`Provisional`] results. [`conclude`] is the only function that unwraps
 //! one, and [`Concluder`], which calls it, is the only [`Checker`] of rewriting systems.
 
+use std::time::Duration;
+
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::{Budget, Outcome};
+use paramcheck_base::limits::{Budget, Instant, Outcome};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text;
 use paramcheck_interface::{
@@ -63,7 +65,8 @@ impl Support {
         let has_seen_all = coverage == Coverage::All
             && model.free_parameters().next().is_none()
             && !protocol.numbers.are_approximated();
-        let all_start = starts.vacuous.is_empty()
+        let all_start = (starts.vacuous.is_empty()
+            || !has_seen_all && !protocol.value_sorts.computed_starts.is_empty())
             && (has_seen_all || *model.every_instance_starts.get_or_init(|| every_instance_starts(protocol)));
         Support {
             start: starts.start(protocol),
@@ -191,7 +194,11 @@ fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult)
         ];
         result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));
     }
-    result.advice.extend(fault.advice.iter().filter(|advice| advice.text == super::smt::INSTALL).cloned());
+    if fault.verdict() == Verdict::Unknown {
+        result.remarks.clone_from(&fault.remarks);
+        result.details.extend(fault.details.iter().filter(|detail| !detail.is_verbose).cloned());
+        result.advice.extend(fault.advice.iter().filter(|advice| advice.command.is_empty()).cloned());
+    }
     let mut command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
     command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
     result.advice.push(Advice { text: hint.to_owned(), command });
@@ -234,6 +241,11 @@ pub(crate) trait Engine {
         budget: &Budget,
         report: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure>;
+
+    /// Whether [`Engine::decide`] also reports `fault` if a proof needs it.
+    fn includes_fault(&self) -> bool {
+        false
+    }
 
     /// Decides one property that the user has not asked for.
     fn decide_premise(&self, id: PropertyId, budget: &Budget) -> Result<Provisional, Failure> {
@@ -284,8 +296,8 @@ impl Checker for Concluder<'_> {
             if model.is_fault(&early.provisional.result.property) {
                 call.fault = Some(early.provisional.clone());
             }
-            waiting.push(early);
-            let is_due = fault_position.is_none() || call.fault.is_some();
+            waiting.extend(Some(early).filter(|early| properties.contains(&early.id)));
+            let is_due = fault_position.is_none() && !self.engine.includes_fault() || call.fault.is_some();
             for early in waiting.extract_if(.., |early| is_due || !early.provisional.needs_fault(model)) {
                 // A failure recurs when the same result is concluded below.
                 if let Ok(result) = call.finish(early.id, early.provisional)
@@ -321,8 +333,8 @@ struct Call<'a> {
     fault: Option<Provisional>,
     /// The result of [`default_bounds::hidden_step`], once it is needed.
     hidden_step: Option<Option<Unknown>>,
-    /// The warnings about each proof so far. A result can be concluded more than once.
-    warnings: FxHashMap<PropertyId, Vec<Diagnostic>>,
+    /// The warnings about each proof so far, with the time that they took. A result can be concluded more than once.
+    warnings: FxHashMap<PropertyId, (Vec<Diagnostic>, Duration)>,
 }
 
 impl Call<'_> {
@@ -421,8 +433,14 @@ impl Call<'_> {
         if result.scope.assumption.is_none() && progress.outcome(&result.property.name).is_none() {
             progress.record(&result.property.name, Outcome::Proved);
         }
-        let warnings =
-            self.warnings.entry(id).or_insert_with(|| vacuous_proof(model, id, &result, self.budget));
+        let begin = Instant::now();
+        let (warnings, time) = self
+            .warnings
+            .entry(id)
+            .or_insert_with(|| (vacuous_proof(model, id, &result, self.budget), begin.elapsed()));
+        if model.selected.is_none() {
+            result.elapsed += *time;
+        }
         result.warnings.extend_from_slice(warnings);
         Ok(result)
     }

@@ -61,8 +61,20 @@ pub(crate) fn result(
         task::Proof::Relaxed(_, relaxed) => {
             result(model, problem, task, (**relaxed).clone(), evidence, budget)
         }
-        task::Proof::Smt(lemmas) => {
-            evidence.explanation.push(smt::explanation(lemmas));
+        task::Proof::GivenSmt(lemmas, given) => {
+            let mut result = result(model, problem, task, (**given).clone(), evidence, budget);
+            if let Status::Proved { proof } = &mut result.status {
+                *proof = smt::given(proof, lemmas);
+            }
+            let premises = format!(
+                "the proof assumes {}, which Z3 has proved; there is no certificate",
+                smt::quoted(lemmas)
+            );
+            evidence.explanation.insert(0, premises);
+            result
+        }
+        task::Proof::Smt { stated, inferred } => {
+            evidence.explanation = smt::explanation(model, stated, inferred);
             new(smt::proof())
         }
         task::Proof::Exhaustive(proof) => {

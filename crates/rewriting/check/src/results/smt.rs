@@ -13,20 +13,39 @@ use crate::model::{RewritingModel, words};
 const STEPS: usize = 12;
 
 /// The advice for a machine without Z3.
-pub(crate) const INSTALL: &str =
-    "Z3 may prove this: install it with `apt install z3` or `pip install z3-solver`";
+const INSTALL: &str = "Z3 may prove this: install it with `apt install z3` or `pip install z3-solver`";
+
+/// The advice where no program can be started.
+const NO_HOST: &str = "a proof may need Z3, which cannot run here; use the command line, with Z3 installed";
 
 /// The method of a proof by Z3.
 pub(crate) fn proof() -> Proof {
     Proof::new("induction, by Z3", CheckedBy::OtherVerifier)
 }
 
-/// Explains a proof that assumes these `lemmas`.
-pub(crate) fn explanation(lemmas: &[String]) -> String {
-    let quoted = Vec::from_iter(lemmas.iter().map(|name| format!("`{name}`")));
-    let premises =
-        if lemmas.is_empty() { String::new() } else { format!(", together with {}", words::listed(&quoted)) };
-    format!("Z3 has found the property to be inductive as it is written{premises}; there is no certificate")
+/// Returns the method of a proof that assumes these `lemmas`, which Z3 has proved.
+pub(crate) fn given(proof: &Proof, lemmas: &[String]) -> Proof {
+    let method = format!("{}; {} by Z3", proof.method, quoted(lemmas));
+    Proof { method, checked_by: CheckedBy::OtherVerifier, ..proof.clone() }
+}
+
+pub(super) fn quoted(names: &[String]) -> String {
+    words::listed(&Vec::from_iter(names.iter().map(|name| format!("`{name}`"))))
+}
+
+/// Explains a proof that assumes the `stated` invariants of the model, and some `inferred` formulas.
+pub(crate) fn explanation(model: &RewritingModel, stated: &[String], inferred: &[String]) -> Vec<String> {
+    let names = (1..).map(|number| format!("lemma{number}")).filter(|name| model.find(name).is_none());
+    let mut lines =
+        Vec::from_iter(names.zip(inferred).map(|(name, formula)| format!("invariant {name} = {formula};")));
+    let premises = match (stated.is_empty(), inferred.is_empty()) {
+        (true, true) => "as it is written".to_owned(),
+        (true, false) => "from these lemmas".to_owned(),
+        (false, true) => format!("together with {}", quoted(stated)),
+        (false, false) => format!("from these lemmas, together with {}", quoted(stated)),
+    };
+    lines.push(format!("// Z3 has proved the property {premises}; there is no certificate"));
+    lines
 }
 
 /// Adds to `result` why Z3 has not proved it, and what the user can do.
@@ -35,6 +54,7 @@ pub(crate) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckRe
         SmtGap::NotInstalled => {
             result.advice.push(Advice { text: INSTALL.to_owned(), command: Vec::new() });
         }
+        SmtGap::NoHost => result.advice.push(Advice { text: NO_HOST.to_owned(), command: Vec::new() }),
         SmtGap::NoExport(reason) => {
             result.details.push(Detail::new("smt", format!("Z3 was not tried, because {reason}")))
         }
@@ -52,8 +72,10 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
     let property = gap.property;
     let declared = model.subject().smt_properties().into_iter().find(|property| property.name == name);
     let diagnosis = match (gap.counterexample.clone(), declared) {
-        (Some(smt::Counterexample { tree, state, step }), Some(smt::Property { goal, .. })) => {
-            let found = Counterexample { property, tree, state, step: Some(step) };
+        (Some(smt::Counterexample { tree, state, step }), Some(smt::Property { goal, .. }))
+            if gap.moment != smt::Moment::Start =>
+        {
+            let found = Counterexample { property, tree, state, step };
             let claim = NamedGoal { name, goal };
             result.details.extend(induction::detail(
                 model,
@@ -67,6 +89,7 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
         _ => {
             let moment = match gap.moment {
                 smt::Moment::Start => Moment::Start,
+                smt::Moment::State => Moment::Error,
                 smt::Moment::Step(action) => Moment::Step(model.protocol.actions[action].name.clone()),
             };
             let impasse = Impasse { property, moment, arguments: Vec::new(), state: Vec::new() };

@@ -6,6 +6,8 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::RecurrentSet;
+use paramcheck_rewriting_clauses::Outcome;
+use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, balanced_counts, counts_of, is_within};
@@ -208,13 +210,30 @@ fn telling_obstacles<'t>(
     // One diagnosis suffices. A counterexample is the best, and the impasse of a prover that cannot compute the worst.
     let is_approximated = is_approximated(problem);
     match task.smt_gap() {
+        Some(SmtGap::NotInstalled | SmtGap::NoHost)
+            if is_approximated && task.counterexample_to_induction().is_some() =>
+        {
+            [others, of_z3].concat()
+        }
         _ if task.counterexample_to_induction().is_some() => others,
         None | Some(SmtGap::NoExport(_)) if !is_approximated => others,
         None | Some(SmtGap::NoExport(_)) => [others, of_z3].concat(),
-        Some(_) if is_approximated || task.is_diagnosed() || others.is_empty() => of_z3,
+        Some(_)
+            if is_approximated
+                || task.is_diagnosed() && !others.iter().any(excludes_small_deadlocks)
+                || others.is_empty() =>
+        {
+            others.retain(|obstacle| matches!(obstacle, Obstacle::NoTheory(_)));
+            [others, of_z3].concat()
+        }
         Some(SmtGap::Open(..)) => others,
-        Some(SmtGap::NotInstalled | SmtGap::Failed(_)) => [others, of_z3].concat(),
+        Some(SmtGap::NotInstalled | SmtGap::NoHost | SmtGap::Failed(_)) => [others, of_z3].concat(),
     }
+}
+
+fn excludes_small_deadlocks(obstacle: &&Obstacle) -> bool {
+    let Obstacle::Clauses(found, position) = obstacle else { return false };
+    matches!(found.outcomes[*position], Outcome::Unknown(_, Some(Diagnosis::NoSmallDeadlock)))
 }
 
 /// Returns the advice to check the next instances. If the types are independent, it also adds their sizes to `result`.

@@ -24,7 +24,6 @@ use paramcheck_rewriting_strategy::instances::sizes::Counts;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
 use paramcheck_rewriting_strategy::schedule::solve;
-use paramcheck_rewriting_strategy::task::Decision;
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{Tuning, Vacuous};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -103,12 +102,10 @@ fn are_unreachable(
         let totals = sweep.pass(instances, None, &mut queries, &mut Observations::default(), budget);
         totals.map(|_| queries.iter().map(Query::is_open).collect())
     } else {
-        let tuning = &Tuning { has_conjectures: true, ..tuning.clone() };
+        let tuning = &Tuning { has_conjectures: true, budget: budget.clone(), ..tuning.clone() };
         let storage = Storage::default();
-        let tasks = solve(&Problem::new(subject, tuning, &storage), &ids, budget, &mut |_, _| {});
-        tasks.map(|tasks| {
-            tasks.iter().map(|task| matches!(task.decision, Some(Ok(Decision::Proved(_))))).collect()
-        })
+        let tasks = solve(&Problem::new(subject, tuning, &storage), &ids, None, budget, &mut |_, _| {});
+        tasks.map(|tasks| tasks.iter().map(|task| task.is_proved()).collect())
     };
     results.unwrap_or_else(|_| vec![false; ids.len()])
 }

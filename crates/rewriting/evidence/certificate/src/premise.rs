@@ -27,9 +27,10 @@ impl Start {
     /// Returns the evidence for a protocol without `init` and `assume`, whose declared values are an initial state of
     /// every instance.
     pub fn declared(protocol: &Protocol) -> Option<Start> {
-        // The condition on a history variable only defines its value.
-        let is_unconstrained =
-            protocol.initial.iter().all(|condition| condition.mentions(|id| protocol.is_history(id)));
+        // The condition on a history variable or a computed number only defines its value.
+        let is_unconstrained = protocol.initial.iter().all(|condition| {
+            condition.mentions(|id| protocol.is_history(id)) || protocol.started_by(condition).is_some()
+        });
         (is_unconstrained && every_instance_starts(protocol)).then_some(Start { state: None })
     }
 

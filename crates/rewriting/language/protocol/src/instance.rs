@@ -38,6 +38,9 @@ const MAX_SLOTS: usize = 1 << 17;
 /// The maximum number of participants in all interactions of an instance together.
 const MAX_PARTICIPANTS: usize = 1 << 22;
 
+/// The usual value of [`Instance::max_cases`].
+pub const MAX_CASES: usize = 8_000_000;
+
 /// A value for each slot.
 pub type State = IndexVec<SlotId, i64>;
 
@@ -118,6 +121,8 @@ pub struct Instance<'a> {
     pub interactions: IndexVec<InteractionId, Interaction>,
     /// The tuples of components for which each link holds.
     pub links: IndexVec<LinkId, FxHashSet<Vec<ComponentId>>>,
+    /// The maximum number of subexpressions that grounding may build.
+    pub max_cases: usize,
     /// The components of each type, as references in ascending order.
     members: IndexVec<TypeId, Vec<i64>>,
     /// The type of each variable. That of a parameter or a counter is narrowed by the sizes.
@@ -186,6 +191,7 @@ impl<'a> Instance<'a> {
             slots: IndexVec::new(),
             interactions: IndexVec::new(),
             links: system.links.iter().map(|_| FxHashSet::default()).collect(),
+            max_cases: MAX_CASES,
             members,
             types: protocol.variables.iter().map(|variable| variable.ty.clone()).collect(),
             first: FxHashMap::default(),
@@ -228,7 +234,7 @@ impl<'a> Instance<'a> {
     fn read_rules(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
         let system = &self.protocol.architecture;
         let mut brackets: IndexVec<_, Vec<_>> = system.rules.iter().map(|_| Vec::new()).collect();
-        for Override { atoms, values } in &self.protocol.overrides {
+        for Override { atoms, values, .. } in &self.protocol.overrides {
             for &(rule, created) in atoms {
                 brackets[rule].push((created, values));
             }

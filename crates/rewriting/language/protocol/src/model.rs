@@ -19,6 +19,7 @@ use std::sync::Arc;
 pub use expression::{
     Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement, is_same,
 };
+use itertools::Itertools;
 use paramcheck_base::define_index;
 use paramcheck_base::index::IndexVec;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
@@ -27,6 +28,7 @@ use paramcheck_rewriting_rules::live::Fairness;
 pub use paramcheck_rewriting_rules::rule::LinkId;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_syntax::ast::data::Part;
 pub use paramcheck_rewriting_syntax::ast::data::Topology;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_text::source::Span;
@@ -97,6 +99,9 @@ pub struct Protocol {
     pub hints: BTreeMap<String, hints::Hints>,
     /// The sets that the search for a proof tries first. Only a copy of the protocol for one property has any.
     pub hinted_sets: Vec<hints::HintedSet>,
+    /// Error conditions that have been proved unreachable without a certificate. The theory may assume that. Only a copy
+    /// of the protocol for a further proof has any, and `certify` never sees one.
+    pub excluded: Vec<Expr>,
     /// The history variables. Lowering adds only those that a declared property reads.
     pub histories: Vec<hints::History>,
     /// The fairness declarations.
@@ -181,6 +186,21 @@ pub struct Override {
     pub atoms: Vec<(RuleId, rule::VariableId)>,
     /// The variables and their initial values.
     pub values: Vec<(VariableId, Initial)>,
+    /// The position of the atom.
+    pub span: Span,
+}
+
+/// A part of a shape that has exactly one component.
+#[derive(Clone, Copy, Debug)]
+pub struct SinglePart {
+    /// The component type.
+    pub ty: TypeId,
+    /// The position of its initial values in [`Protocol::overrides`], if it has any.
+    pub brackets: Option<usize>,
+    /// On a line or a ring, the number of components to its left, if that is the same in all instances.
+    pub to_the_left: Option<usize>,
+    /// Likewise, the number to its right.
+    pub to_the_right: Option<usize>,
 }
 
 /// An action. A transition `a -> b` without a port is the action whose first parameter is `self`, whose guard
@@ -305,11 +325,34 @@ impl Protocol {
     /// Returns the topology along whose edges the shape of the model applies a link, if there is one.
     pub fn topology_of(&self, link: LinkId) -> Option<Topology> {
         let shape = self.names.shape.as_ref()?;
-        shape
-            .links
-            .iter()
-            .any(|name| name.text == self.architecture.links[link].name)
-            .then_some(shape.topology)
+        let is_listed = shape.links.iter().any(|name| name.text == self.architecture.links[link].name);
+
+        // The body of another link may apply it to further pairs.
+        let has_only_edges = self.architecture.rules.iter().all(|rule| rule.applications(link).all_equal());
+        (is_listed && has_only_edges).then_some(shape.topology)
+    }
+
+    /// Returns the parts of the model's shape that are written without `many`.
+    pub fn single_parts(&self) -> Vec<SinglePart> {
+        let Some(shape) = &self.names.shape else { return Vec::new() };
+        let is_linear = matches!(shape.topology, Topology::Line | Topology::Ring);
+        let count =
+            |parts: &[Part]| (is_linear && parts.iter().all(|part| !part.is_many)).then_some(parts.len());
+
+        let mut singles = Vec::new();
+        for (position, part) in shape.parts.iter().enumerate().filter(|(_, part)| !part.is_many) {
+            let types = &self.architecture.types;
+            singles.push(SinglePart {
+                ty: types
+                    .indices()
+                    .find(|ty| types[*ty].name == part.name.text)
+                    .expect("lowering has resolved the type"),
+                brackets: self.overrides.iter().position(|brackets| brackets.span == part.span),
+                to_the_left: count(&shape.parts[..position]),
+                to_the_right: count(&shape.parts[position + 1..]),
+            });
+        }
+        singles
     }
 
     /// Whether `variable` is the `state` of a component type.

@@ -172,7 +172,10 @@ impl Definitions<'_> {
         let protocol = self.protocol;
         let system = &protocol.architecture;
 
-        let mut definitions = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
+        let mut definitions = vec![Definition {
+            ideal: protocol.value_sorts.ideal_deadlock.clone(),
+            ..Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))
+        }];
         definitions.push(Definition::built_in(FAULT, Violation::Fault));
         definitions.extend(protocol.properties.iter().cloned().map(Definition::from));
 

@@ -531,6 +531,19 @@ impl<'a> Interpreter<'a> {
         self.holds_for(condition, &[], state)
     }
 
+    /// Like [`Interpreter::holds_for`], for an expression of any type.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn value_for(
+        &self,
+        expression: &Expr,
+        arguments: &[i64],
+        state: &State,
+    ) -> Result<Result<i64, Fault>, Stop> {
+        faulty(Evaluator::new(self, state, arguments).value(expression))
+    }
+
     /// Like [`Interpreter::holds`], with these values for the first local names.
     ///
     /// # Errors

@@ -39,6 +39,17 @@ pub struct BoundedType {
     pub is_length: bool,
     /// Whether the model combines these numbers with a size, a count of components or a counter.
     pub is_mixed_with_size: bool,
+    /// An estimate of the greatest initial value that is computed from the sizes.
+    pub computed_start: Growth,
+}
+
+/// A number that grows linearly with the size of an instance.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Growth {
+    /// Its value for one component.
+    pub first: usize,
+    /// Its increase with each further component.
+    pub step: usize,
 }
 
 /// The values of an infinite type, of which an instance with the bound K has some.
@@ -74,6 +85,12 @@ impl BoundedType {
         self.kind == ValueKind::Natural
     }
 
+    /// Returns a bound that includes the computed initial values of `size` components, unless they are huge.
+    pub fn start_bound(self, size: usize) -> usize {
+        let Growth { first, step } = self.computed_start;
+        step.saturating_mul(size.saturating_sub(1)).saturating_add(first).min(self.max_searched)
+    }
+
     /// Returns the bound of an instance with `count` values.
     pub fn bound(self, count: usize) -> usize {
         match self.kind {
@@ -106,7 +123,7 @@ impl System {
     pub fn default_bounds(&self, size: usize) -> Vec<usize> {
         let mut bounds = self.bounds_from(DEFAULT_BOUND);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
-            *bound = (bounded.greatest_constant + 1).max(*bound);
+            *bound = (bounded.greatest_constant + 1).max(bounded.start_bound(size)).max(*bound);
             if bounded.is_mixed_with_size {
                 *bound = size.min(bounded.max_searched).max(*bound);
             }
@@ -196,6 +213,16 @@ impl System {
     /// Returns the instance with the components of `tree`, and these `bounds`.
     pub fn rebounded(&self, tree: &RewritingTree, bounds: &[usize]) -> RewritingTree {
         self.with_bounds(self.strip_bounds(tree).into_owned(), bounds)
+    }
+
+    /// Raises the bounds of `tree` to its [computed initial values](BoundedType::start_bound).
+    pub fn with_initial_values(&self, tree: &RewritingTree) -> RewritingTree {
+        let size = self.strip_bounds(tree).size();
+        let mut bounds = self.bounds(tree);
+        for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
+            *bound = bounded.start_bound(size).max(*bound);
+        }
+        self.rebounded(tree, &bounds)
     }
 
     fn creates_values(&self, rule: RuleId) -> bool {

@@ -24,6 +24,8 @@ pub(crate) struct Effort {
     checked: Cell<u64>,
     limit: Cell<u64>,
     pause: u64,
+    /// The value of `spent` at which every allowance ends.
+    ceiling: u64,
     /// Whether the turn goes on without payment for now.
     pub(crate) is_on_credit: bool,
 }
@@ -38,8 +40,20 @@ impl Effort {
             checked: Cell::new(0),
             limit: Cell::new(u64::MAX),
             pause: 0,
+            ceiling: u64::MAX,
             is_on_credit: false,
         }
+    }
+
+    /// Creates a counter whose allowances end after this many budget checks in total, if a number is given.
+    pub(crate) fn up_to(checks: Option<u64>) -> Effort {
+        let ceiling = checks.map_or(u64::MAX, |checks| checks.saturating_mul(UNITS_PER_CHECK));
+        Effort { ceiling, ..Effort::new(&Budget::unlimited()) }
+    }
+
+    /// Whether no further allowance is possible.
+    pub(crate) fn is_at_ceiling(&self) -> bool {
+        self.spent.get() >= self.ceiling
     }
 
     /// Goes on with another budget, which also pays for the work by which the last one was exceeded.
@@ -89,7 +103,7 @@ impl Effort {
 
     /// Allows this much more work.
     pub(crate) fn allow(&self, units: u64) {
-        self.limit.set(self.spent.get().saturating_add(units));
+        self.limit.set(self.ceiling.min(self.spent.get().saturating_add(units)));
     }
 
     /// Runs `task` with at most this much of the allowance. Returns `None` if that is not enough.

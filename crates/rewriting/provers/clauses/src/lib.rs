@@ -171,10 +171,12 @@ pub struct Options {
     pub seed: u64,
     /// The [`ATTEMPTS`] to leave out, in order to measure what they contribute. Other names are ignored.
     pub skipped: Vec<String>,
+    /// A limit on all turns together, in budget checks. Unlike the end of a turn, it also interrupts an attempt.
+    pub max_work: Option<u64>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Options { depth: Depth::Full, seed: 0, skipped: Vec::new() }
+        Options { depth: Depth::Full, seed: 0, skipped: Vec::new(), max_work: None }
     }
 }

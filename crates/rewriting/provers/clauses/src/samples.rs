@@ -25,7 +25,7 @@ use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::theory::Theory;
-use paramcheck_rewriting_protocol::instance::NotBuilt;
+use paramcheck_rewriting_protocol::instance::{MAX_CASES, NotBuilt};
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::theory::Translation;
@@ -115,7 +115,21 @@ impl<'a> Samples<'a> {
             return Ok(false);
         }
 
-        let mut instance = match Sampled::new(self.translation, tree, &self.signature, effort) {
+        self.build(tree, MAX_CASES, effort)
+    }
+
+    /// Opens the smallest instance that had too many cases, with a limit that is higher by `factor`.
+    pub(crate) fn open_refused(&mut self, factor: usize, effort: &Effort) -> Result<(), Stop> {
+        let mut refused = self.refusals.borrow().clone();
+        refused.retain(|refusal| matches!(refusal.reason, NotBuilt::TooManyCases(_)));
+        if let Some(smallest) = refused.iter().min_by_key(|refusal| refusal.tree.size()) {
+            self.build(&smallest.tree, factor * MAX_CASES, effort)?;
+        }
+        Ok(())
+    }
+
+    fn build(&mut self, tree: &RewritingTree, max_cases: usize, effort: &Effort) -> Result<bool, Stop> {
+        let mut instance = match Sampled::new(self.translation, tree, &self.signature, max_cases, effort) {
             Ok(instance) => instance,
             Err(NotBuilt::Stopped(stop)) => return Err(stop),
             Err(reason) => {

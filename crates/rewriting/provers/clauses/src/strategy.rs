@@ -71,7 +71,7 @@ impl<'a> Prover<'a> {
         Prover {
             endings: vec![None; properties.len()],
             diagnoses: vec![None; properties.len()],
-            search: Search::new(samples, properties, direct_engine, Effort::new(&Budget::unlimited())),
+            search: Search::new(samples, properties, direct_engine, Effort::up_to(options.max_work)),
             depth: options.depth,
             journal: Journal::new(options.skipped),
             has_begun: false,
@@ -104,7 +104,7 @@ impl<'a> Prover<'a> {
     /// Whether more work would change nothing: all wanted properties are decided, or all attempts have ended.
     pub fn is_exhausted(&self) -> bool {
         let can_go_on = !self.has_begun || self.needs_second_pass || self.can_search();
-        !can_go_on || self.search.wanted(&self.endings).is_empty()
+        !can_go_on || self.search.effort.is_at_ceiling() || self.search.wanted(&self.endings).is_empty()
     }
 
     /// Goes on until the prover [is exhausted](Self::is_exhausted). At [`Depth::Full`], that may never happen.

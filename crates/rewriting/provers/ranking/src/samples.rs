@@ -1,4 +1,4 @@
-//! Reachable states and steps of small instances of a protocol. Rankings and the equations of counters are fitted to them.
+//! Reachable states and steps of small instances of a protocol. Rankings, the equations of counters and lemmas for Z3 are fitted to them.
 
 use indexmap::IndexSet;
 use itertools::Itertools;
@@ -57,6 +57,17 @@ impl Graph {
     /// Returns each state, after the start from which it was first reached.
     pub fn reached(&self) -> impl Iterator<Item = (&State, &State)> {
         self.origins.iter().map(|origin| &self.states[*origin]).zip_eq(&self.states)
+    }
+
+    /// Returns up to `count` steps of each action, each as its source and its target. They are spread over all walks.
+    pub fn some_steps(&self, count: usize) -> Vec<[&State; 2]> {
+        let mut chosen = Vec::new();
+        for kind in self.steps.iter().map(|step| step.kind).unique() {
+            let steps = self.steps.iter().filter(|step| step.kind == kind).collect_vec();
+            let spread = steps.iter().step_by(steps.len().div_ceil(count));
+            chosen.extend(spread.map(|step| [&self.states[step.source], &self.states[step.target]]));
+        }
+        chosen
     }
 
     /// Adds random walks from the known states, beginning with the last.

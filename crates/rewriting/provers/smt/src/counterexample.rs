@@ -2,6 +2,7 @@
 //! obligation in a small instance, and the reference semantics confirms its model.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::slice;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
@@ -11,14 +12,18 @@ use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use crate::export::steps::Write;
-use crate::export::{Export, Exported, Meaning, Moment, Obligation, operand_types};
+use crate::export::{Export, Exported, Meaning, Moment, Obligation, TOO_LARGE, operand_types};
 use crate::prove::Gap;
 use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for, preamble};
-use crate::term::{Term, all, apply, constant, equal, implies, integer, less, not, truth};
+use crate::term::{Term, all, any, apply, constant, equal, implies, integer, less, not, truth};
 use crate::unroll::Finite;
 
 /// The limit on the solver's work for each query.
-const LIMIT: u64 = 300_000;
+const LIMIT: u64 = 600_000;
+
+/// The maximum number of nodes of a query, and of one that is asked in each round of inference.
+const MAX_SIZE: usize = 400_000;
+const MAX_BRIEF_SIZE: usize = 30_000;
 
 /// The maximum number of slots of an instance.
 const MAX_SLOTS: usize = 1_000;
@@ -33,8 +38,24 @@ pub struct Counterexample {
     pub tree: RewritingTree,
     /// The state.
     pub state: State,
-    /// The step. For `fault`, it has a runtime error.
-    pub step: Step,
+    /// The step. For `fault`, it has a runtime error. There is none if the state itself violates the property.
+    pub step: Option<Step>,
+}
+
+/// The end of a search for counterexamples.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    AllInstances,
+    /// The first state from which there are any.
+    FirstState,
+}
+
+/// The solver's answer about one instance.
+enum Suspect {
+    State(State),
+    None,
+    /// It has run out of work, so it is not asked again about as many components.
+    TooHard,
 }
 
 /// Reads the answer `((term value))` to `get-value`.
@@ -50,71 +71,141 @@ fn value_of(answer: &str) -> Option<Term> {
 }
 
 impl Export<'_> {
+    /// Returns the counterexamples to induction from one state of a small instance, at most one for each property.
+    /// They are about the `wanted` properties and the invariants, and satisfy all invariants unless they are initial states.
+    ///
+    /// # Errors
+    /// The solver fails, or the budget is exhausted.
+    pub fn smallest_gaps(
+        &mut self,
+        wanted: &[usize],
+        solver: &dyn Solver,
+    ) -> Result<Vec<Gap>, SolverFailure> {
+        let candidates = self.candidates(wanted);
+        let open = self.obligations_of(&candidates);
+        Ok(self.counterexamples(&open, &candidates, Extent::FirstState, solver)?.into_values().collect())
+    }
+
     /// Returns a gap for each property with a counterexample to one of the `open` obligations, given the `premises`.
     pub(crate) fn counterexamples(
         &mut self,
         open: &[usize],
         premises: &BTreeSet<usize>,
+        extent: Extent,
         solver: &dyn Solver,
     ) -> Result<BTreeMap<usize, Gap>, SolverFailure> {
-        // The search of instances finds an initial state that violates a property.
         let mut open = open.to_vec();
-        open.retain(|id| self.obligations[*id].moment != Moment::Start);
-
         let mut gaps = BTreeMap::new();
+        let mut too_hard = usize::MAX;
         for net in self.small_nets()? {
-            open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
-            if open.is_empty() {
-                break;
+            let size = self.protocol.architecture.strip_bounds(net.tree()).size();
+            if open.is_empty() || size >= too_hard {
+                continue;
             }
-            let Some(finite) = self.finite(&net).filter(|finite| finite.instance.slots.len() <= MAX_SLOTS)
+            let Some(finite) = &self.finite(&net).filter(|finite| finite.instance.slots.len() <= MAX_SLOTS)
             else {
                 continue;
             };
 
-            let mut slots = Vec::new();
-            for (slot, address) in finite.instance.slots.iter().zip_eq(finite.addresses().iter()) {
-                slots.push(self.symbol(Meaning::Variable(slot.variable), address.clone()));
-            }
-            let mut asked = Vec::new();
-            let mut queries = Vec::new();
-            for &id in &open {
-                let Ok(query) = self.finite_query(id, premises, &finite, &slots) else { break };
-                if !charge_for(solver, &query) {
+            while !open.is_empty() {
+                let state = match self.suspect(&open, premises, finite, extent, solver)? {
+                    Suspect::State(state) => state,
+                    Suspect::None => break,
+                    Suspect::TooHard => {
+                        too_hard = size;
+                        break;
+                    }
+                };
+
+                let known = gaps.len();
+                for &id in open
+                    .iter()
+                    .unique_by(|id| (self.obligations[**id].property, self.obligations[**id].moment))
+                {
+                    let Obligation { property, moment, .. } = self.obligations[id];
+                    if !gaps.contains_key(&property)
+                        && let Ok(counterexample @ Some(_)) = self.confirmed(id, premises, finite, &state)
+                    {
+                        gaps.insert(property, Gap { property, moment, counterexample });
+                    }
+                }
+
+                if gaps.len() == known {
+                    break;
+                } else if extent == Extent::FirstState {
                     return Ok(gaps);
                 }
-                asked.push(id);
-                queries.push(query);
-            }
-
-            for (id, query, answer) in itertools::izip!(&asked, &queries, ask(solver, &queries, LIMIT, 0)?) {
-                let Obligation { property, moment, .. } = self.obligations[*id];
-                if answer == Answer::Satisfiable
-                    && !gaps.contains_key(&property)
-                    && let Some(state) = self.model_of(query, &finite, &slots, solver)?
-                    && let Ok(counterexample @ Some(_)) = self.confirmed(*id, premises, &finite, &state)
-                {
-                    gaps.insert(property, Gap { property, moment, counterexample });
-                }
+                open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
             }
         }
         Ok(gaps)
     }
 
-    /// Returns the commands for an obligation in an instance, whose state consists of `slots`.
-    fn finite_query(
+    /// Returns a state of an instance in which the solver finds one of the `open` obligations satisfied.
+    fn suspect(
         &mut self,
-        id: usize,
+        open: &[usize],
+        premises: &BTreeSet<usize>,
+        finite: &Finite<'_>,
+        extent: Extent,
+        solver: &dyn Solver,
+    ) -> Result<Suspect, SolverFailure> {
+        let mut slots = Vec::new();
+        for (slot, address) in finite.instance.slots.iter().zip_eq(finite.addresses().iter()) {
+            slots.push(self.symbol(Meaning::Variable(slot.variable), address.clone()));
+        }
+
+        let max_size = if extent == Extent::FirstState { MAX_BRIEF_SIZE } else { MAX_SIZE };
+        let Ok(formula) = self.finite_formula(open, premises, finite, &slots, max_size) else {
+            return Ok(Suspect::None);
+        };
+        let query = self.commands(&[formula], &slots);
+        if !charge_for(solver, &query) {
+            return Ok(Suspect::TooHard);
+        }
+        Ok(match ask(solver, slice::from_ref(&query), LIMIT, 0)?[..] {
+            [Answer::Satisfiable] => {
+                self.model_of(&query, finite, &slots, solver)?.map_or(Suspect::None, Suspect::State)
+            }
+            [Answer::Unsatisfiable] => Suspect::None,
+            _ => Suspect::TooHard,
+        })
+    }
+
+    /// Returns the formula that one of the `open` obligations is satisfied in an instance, whose state consists of `slots`.
+    fn finite_formula(
+        &mut self,
+        open: &[usize],
         premises: &BTreeSet<usize>,
         finite: &Finite<'_>,
         slots: &[Term],
-    ) -> Exported<String> {
-        let protocol = self.protocol;
-        let Obligation { property, moment, .. } = self.obligations[id];
-        let mut formulas = self.with_premises(id, premises);
-        formulas.extend(self.axioms(&formulas));
+        max_size: usize,
+    ) -> Exported<Term> {
+        let mut size = 0;
+        let mut unrolled = |export: &Self, formula: Term| {
+            let formula = finite.unrolled(export, &formula, None)?;
+            size += formula.size;
+            if size > max_size { Err(TOO_LARGE) } else { Ok(formula) }
+        };
 
-        // The state is one of the instance, in which the unused cells of a sequence have their initial value.
+        let mut starts = Vec::new();
+        let mut others = Vec::new();
+        for &id in open {
+            let formula = self.within_bounds(id, finite, slots)?;
+            let cases = if self.obligations[id].moment == Moment::Start { &mut starts } else { &mut others };
+            cases.push(unrolled(self, formula)?);
+        }
+
+        let assumed = unrolled(self, all(self.premises(premises)))?;
+        let cases = any([any(starts), all([assumed, any(others)])]);
+        let background = all([self.is_state(finite, slots), all(self.axioms(slice::from_ref(&cases)))]);
+        Ok(all([cases, unrolled(self, background)?]))
+    }
+
+    /// Returns the formula that `slots` are a state of the instance, in which unused cells have their initial value.
+    fn is_state(&mut self, finite: &Finite<'_>, slots: &[Term]) -> Term {
+        let protocol = self.protocol;
+        let mut formulas = Vec::new();
         for ((slot_id, slot), value) in finite.instance.slots.enumerate().zip_eq(slots) {
             let declared = &protocol.variables[slot.variable];
             formulas.push(finite.contains(value, finite.instance.slot_type(slot_id)));
@@ -126,9 +217,15 @@ impl Export<'_> {
                 formulas.push(implies(not(is_used), equal(value.clone(), constant(unused, &declared.ty))));
             }
         }
+        all(formulas)
+    }
 
-        // So are the arguments, the witnesses and, unless the step fails, its results.
+    /// Returns the formula of an obligation, for arguments, witnesses and results that the instance has.
+    fn within_bounds(&mut self, id: usize, finite: &Finite<'_>, slots: &[Term]) -> Exported<Term> {
+        let protocol = self.protocol;
+        let Obligation { property, moment, ref formula } = self.obligations[id];
         let step = self.steps[&moment].clone();
+        let mut formulas = vec![formula.clone()];
         for symbol in Export::symbols_in(&[&formulas[..], &step.arguments].concat()) {
             if let Meaning::Constant(ty) = &self.symbols[symbol].meaning
                 && protocol.is_value_sort(ty)
@@ -136,7 +233,12 @@ impl Export<'_> {
                 formulas.push(finite.contains(&apply(symbol, Vec::new()), ty));
             }
         }
-        if self.invariants.contains_key(&property) {
+
+        if moment == Moment::Start {
+            for (slot, value) in finite.instance.slots.iter().zip_eq(slots) {
+                formulas.push(equal(value.clone(), self.read(slot.variable, &value.operands, &step.writes)?));
+            }
+        } else if self.invariants.contains_key(&property) {
             for Write { path, variable, operands, value } in &step.writes {
                 let types = operand_types(protocol, *variable)
                     .into_iter()
@@ -149,9 +251,7 @@ impl Export<'_> {
                 formulas.push(self.forall(&path.loops, implies(path.condition.clone(), fits)));
             }
         }
-
-        let formula = finite.unrolled(self, &all(formulas), None)?;
-        Ok(self.commands(&[formula], slots))
+        Ok(all(formulas))
     }
 
     /// Repeats a satisfiable `query`, and returns the state in its model.
@@ -162,7 +262,6 @@ impl Export<'_> {
         slots: &[Term],
         solver: &dyn Solver,
     ) -> Result<Option<State>, SolverFailure> {
-        // The solver's work on a query also depends on those before it.
         let mut script = preamble(100 * LIMIT, 0) + query;
         for slot in slots {
             script += "(get-value (";
@@ -190,7 +289,11 @@ impl Export<'_> {
     ) -> Result<Option<Counterexample>, Stop> {
         let interpreter = Interpreter::new(&finite.instance, &self.budget.with_work(MAX_WORK));
         let state = interpreter.spread(state);
-        for position in premises.iter().filter(|position| self.invariants.contains_key(position)) {
+        let Obligation { property, moment, .. } = self.obligations[id];
+        for position in premises
+            .iter()
+            .filter(|position| moment != Moment::Start && self.invariants.contains_key(position))
+        {
             if let SafetyGoal::Condition(error) = self.properties[*position].goal
                 && interpreter.holds(error, &state)? != Ok(false)
             {
@@ -198,7 +301,15 @@ impl Export<'_> {
             }
         }
 
-        let Obligation { property, moment, .. } = self.obligations[id];
+        let tree = finite.instance.net.tree().clone();
+        if let (Moment::Start | Moment::State, SafetyGoal::Condition(error)) =
+            (moment, self.properties[property].goal)
+        {
+            let is_in_scope = moment == Moment::State || interpreter.is_initial(&state) == Ok(true);
+            let violates = is_in_scope && interpreter.holds(error, &state)? != Ok(false);
+            return Ok(violates.then_some(Counterexample { tree, state, step: None }));
+        }
+
         for step in interpreter.steps(&state, &interpreter.known(&state))? {
             let violates = match (self.properties[property].goal, &step.target) {
                 _ if step.origin.action().map(Moment::Step) != Some(moment) => false,
@@ -207,7 +318,7 @@ impl Export<'_> {
                 (SafetyGoal::Condition(_), Err(_)) => false,
             };
             if violates {
-                return Ok(Some(Counterexample { tree: finite.instance.net.tree().clone(), state, step }));
+                return Ok(Some(Counterexample { tree, state, step: Some(step) }));
             }
         }
         Ok(None)

@@ -4,9 +4,10 @@
 //! some natural number, and `none` is -1. A variable is a function of its owner and its indices.
 //!
 //! This file has the symbols and the obligations. `expression` translates expressions, `steps` the initial states and the
-//! actions, `axioms` states what the symbols mean, and `sums` relates the sums.
+//! actions, `deadlock` the absence of steps, `axioms` states what the symbols mean, and `sums` relates the sums.
 
 mod axioms;
+mod deadlock;
 mod expression;
 pub(crate) mod steps;
 pub(crate) mod sums;
@@ -23,7 +24,7 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_rules::component::TypeId;
 
-use crate::term::{Head, Name, Names, Operator, SymbolId, Term, all, any, apply, not};
+use crate::term::{Head, Name, Names, Operator, SymbolId, Term, all, any, apply, not, truth};
 use steps::{Step, Write};
 
 /// The maximum number of nodes of a term.
@@ -70,12 +71,14 @@ pub struct Property<'a> {
 }
 
 /// The states that an obligation is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Moment {
     /// The initial states.
     Start,
     /// Those before a step of this action.
     Step(ActionId),
+    /// All that satisfy the invariants. A property about deadlocks has only this obligation, and is never assumed.
+    State,
 }
 
 /// The meaning of a symbol.
@@ -91,6 +94,10 @@ pub(crate) enum Meaning {
     Member(TypeId),
     /// The number of components of a type.
     Size(TypeId),
+    /// Some component of a type, if it has any.
+    Example(TypeId),
+    /// The only component with the initial values at this position of [`Protocol::overrides`].
+    Marked(usize),
     /// A relation between components, of which nothing is known.
     Relation(Relation),
     Sum(Rc<Sum>),
@@ -130,13 +137,17 @@ pub struct Export<'a> {
     pub(crate) budget: &'a Budget,
     pub(crate) symbols: IndexVec<SymbolId, Symbol>,
     pub(crate) names: Names,
-    /// The initial states, as a step from an arbitrary state, and the actions.
+    /// The initial states, as a step from an arbitrary state, the actions, and an idle step for [`Moment::State`].
     pub(crate) steps: BTreeMap<Moment, Rc<Step>>,
-    /// The formula that a property holds, by its position. `fault` has none.
+    /// The formula that a property holds, by its position. `fault` and deadlocks have none.
     pub(crate) invariants: BTreeMap<usize, Term>,
     /// The properties that have no translation, by their positions.
     pub(crate) declined: BTreeMap<usize, NoExport>,
     pub(crate) obligations: Vec<Obligation>,
+    /// The consequences of the initial condition for the variables that no action assigns.
+    pub(crate) constant_facts: Term,
+    /// The further axioms for [`Moment::State`].
+    pub(crate) borders: Vec<Term>,
     locals: BTreeMap<LocalId, Term>,
     /// The number of expressions and blocks that have been translated.
     work: usize,
@@ -158,10 +169,13 @@ impl<'a> Export<'a> {
             invariants: BTreeMap::new(),
             declined: BTreeMap::new(),
             obligations: Vec::new(),
+            constant_facts: truth(true),
+            borders: Vec::new(),
             locals: BTreeMap::new(),
             work: 0,
         };
         export.add_steps()?;
+        export.constant_facts = export.unchanged_start();
 
         for position in 0..properties.len() {
             match export.add_property(position) {
@@ -182,9 +196,17 @@ impl<'a> Export<'a> {
     fn add_property(&mut self, position: usize) -> Exported<()> {
         let Property { ideal, is_proved, .. } = self.properties[position];
         let before = ideal.map(|error| self.violation(error, &[])).transpose()?;
+        if let Some(violation) = before.as_ref().filter(|_| ideal.is_some_and(Expr::reads_guards)) {
+            for formula in self.cases(violation) {
+                self.obligations.push(Obligation { property: position, moment: Moment::State, formula });
+            }
+            return Ok(());
+        }
 
         let mut obligations = Vec::new();
-        for (moment, step) in self.steps.clone().into_iter().filter(|_| !is_proved) {
+        for (moment, step) in
+            self.steps.clone().into_iter().filter(|(moment, _)| !is_proved && *moment != Moment::State)
+        {
             let is_assigned = |variable| step.writes.iter().any(|write| write.variable == variable);
             let formulas = match ideal {
                 None => self.cases(&step.fault),
@@ -259,6 +281,8 @@ impl<'a> Export<'a> {
             Meaning::Member(ty) => format!("is_{}", system.types[ty].name),
             Meaning::Size(ty) => format!("size_{}", system.types[ty].name),
             Meaning::Relation(Relation::Link(link)) => system.links[link].name.clone(),
+            Meaning::Example(ty) => format!("some_{}", system.types[ty].name),
+            Meaning::Marked(_) => "marked".to_owned(),
             Meaning::Relation(_) => "relation".to_owned(),
             Meaning::Sum(_) => "sum".to_owned(),
             Meaning::Choice(_) | Meaning::Constant(_) => unreachable!("such a symbol is never shared"),
@@ -275,7 +299,7 @@ impl<'a> Export<'a> {
             }
             Meaning::Constant(ty) => (Vec::new(), *ty == Type::BOOL),
             Meaning::Member(_) => (integers(1), true),
-            Meaning::Size(_) => (Vec::new(), false),
+            Meaning::Size(_) | Meaning::Example(_) | Meaning::Marked(_) => (Vec::new(), false),
             Meaning::Relation(Relation::Link(link)) => {
                 (integers(protocol.architecture.links[*link].arity), true)
             }

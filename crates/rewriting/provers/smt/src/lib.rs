@@ -5,10 +5,9 @@
 //! like the solver, because a proof has no certificate.
 //!
 //! `unroll` expands the same formulas in one instance. `counterexample` uses that to find a counterexample to induction,
-//! and `validation` to compare them with the reference semantics. `conjectures` proposes simple lemmas.
+//! and `validation` to compare them with the reference semantics.
 //! `docs/internals/smt.md` has the argument.
 
-mod conjectures;
 mod counterexample;
 mod export;
 mod prove;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 
-use crate::counterexample::Counterexample;
+use crate::counterexample::{Counterexample, Extent};
 use crate::export::sums::SumAxioms;
 use crate::export::{Export, Moment, NoExport, Obligation};
 use crate::script::harmless;
@@ -21,13 +21,6 @@ pub enum Outcome {
     Open(Gap),
     /// It has no translation.
     Declined(NoExport),
-}
-
-impl Outcome {
-    /// Returns the counterexample to induction, if there is one.
-    pub fn counterexample(&self) -> Option<&Counterexample> {
-        if let Outcome::Open(gap) = self { gap.counterexample.as_ref() } else { None }
-    }
 }
 
 /// An obligation that the solver has not proved.
@@ -53,13 +46,18 @@ struct Attempt {
 
 /// The attempts, from the cheapest.
 #[rustfmt::skip]
-const ATTEMPTS: [Attempt; 5] = [
-    Attempt { assumes_all: false, sum_axioms: SumAxioms { sums: 2, has_named_elements: true },  limit: 50_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, has_named_elements: true },  limit: 500_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, has_named_elements: false }, limit: 500_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 3, has_named_elements: false }, limit: 1_000_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 3, has_named_elements: true },  limit: 3_000_000 },
+const ATTEMPTS: [Attempt; 6] = [
+    Attempt { assumes_all: false, sum_axioms: NARROW, limit: 50_000 },
+    Attempt { assumes_all: true,  sum_axioms: NARROW, limit: 500_000 },
+    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, has_named_elements: false, ..WIDE }, limit: 500_000 },
+    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, ..WIDE }, limit: 500_000 },
+    Attempt { assumes_all: true,  sum_axioms: SumAxioms { has_named_elements: false, ..WIDE }, limit: 1_000_000 },
+    Attempt { assumes_all: true,  sum_axioms: WIDE, limit: 3_000_000 },
 ];
+
+/// The sum axioms that most proofs need, and all of them.
+const NARROW: SumAxioms = SumAxioms { sums: 2, has_named_elements: true, mixes_sequences: false };
+pub(crate) const WIDE: SumAxioms = SumAxioms { sums: 3, has_named_elements: true, mixes_sequences: true };
 
 /// The number of attempts after which counterexamples are sought, so that the others are not wasted.
 const CHEAP_ATTEMPTS: usize = 2;
@@ -136,11 +134,12 @@ impl Export<'_> {
             let name = harmless(self.properties[property].name);
             let title = match moment {
                 Moment::Start => format!("{name} holds initially"),
+                Moment::State => format!("the invariants exclude {name}"),
                 Moment::Step(action) => {
                     format!("{} preserves {name}", harmless(&self.protocol.actions[action].name))
                 }
             };
-            let formulas = self.query(id, &candidates, ATTEMPTS[ATTEMPTS.len() - 1].sum_axioms);
+            let formulas = self.query(id, &candidates, WIDE);
             script +=
                 &format!("\n(echo \"{title}\")\n(set-logic ALL)\n{}(reset)\n", self.commands(&formulas, &[]));
         }
@@ -148,11 +147,11 @@ impl Export<'_> {
     }
 
     /// Returns the positions of the `wanted` properties and of all invariants.
-    fn candidates(&self, wanted: &[usize]) -> BTreeSet<usize> {
+    pub(crate) fn candidates(&self, wanted: &[usize]) -> BTreeSet<usize> {
         self.invariants.keys().chain(wanted).copied().collect()
     }
 
-    fn obligations_of(&self, properties: &BTreeSet<usize>) -> Vec<usize> {
+    pub(crate) fn obligations_of(&self, properties: &BTreeSet<usize>) -> Vec<usize> {
         self.obligations.iter().positions(|obligation| properties.contains(&obligation.property)).collect()
     }
 
@@ -166,7 +165,7 @@ impl Export<'_> {
         let mut gaps = BTreeMap::new();
         for number in 1..ATTEMPTS.len() {
             if number == CHEAP_ATTEMPTS {
-                gaps = self.counterexamples(&open, candidates, solver)?;
+                gaps = self.counterexamples(&open, candidates, Extent::AllInstances, solver)?;
                 open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
             }
             open = self.attempt(number, &open, candidates, solver)?;
@@ -204,12 +203,18 @@ impl Export<'_> {
         Ok(answered.filter(|(_, answer)| *answer != Answer::Unsatisfiable).map(|(id, _)| *id).collect())
     }
 
-    /// Returns the formula of an obligation, and the invariants among `premises` that it may assume.
+    /// Returns the formulas that an obligation may assume unless it is about the start, given the properties at these `positions`.
+    pub(crate) fn premises(&self, positions: &BTreeSet<usize>) -> Vec<Term> {
+        let invariants = positions.iter().filter_map(|position| self.invariants.get(position));
+        invariants.chain([&self.constant_facts]).cloned().collect()
+    }
+
+    /// Returns the formula of an obligation, and those of the `premises` that it may assume.
     pub(crate) fn with_premises(&self, id: usize, premises: &BTreeSet<usize>) -> Vec<Term> {
         let Obligation { moment, formula, .. } = &self.obligations[id];
         let mut formulas = vec![formula.clone()];
         if *moment != Moment::Start {
-            formulas.extend(premises.iter().filter_map(|position| self.invariants.get(position)).cloned());
+            formulas.extend(self.premises(premises));
         }
         formulas
     }
@@ -219,6 +224,9 @@ impl Export<'_> {
         let step = self.steps[&self.obligations[id].moment].clone();
         let mut formulas = self.with_premises(id, premises);
         formulas.extend(self.sum_axioms(&formulas, &step, sum_axioms));
+        if self.obligations[id].moment == Moment::State {
+            formulas.extend_from_slice(&self.borders);
+        }
         formulas.extend(self.axioms(&formulas));
         formulas
     }

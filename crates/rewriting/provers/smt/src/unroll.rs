@@ -12,7 +12,7 @@ use paramcheck_rewriting_protocol::model::{Domain, NONE, Quantifier, Relation, T
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_unfolding::enumerate::small_instances;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
-use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_rewriting_unfolding::unfold::{bound_components, unfold};
 
 use crate::export::{Export, Exported, Meaning, Sum, TOO_LARGE, operand_types};
 use crate::term::{
@@ -28,6 +28,12 @@ const SIZES: usize = 3;
 
 /// The number of instances of each size.
 const TREES: usize = 2;
+
+/// The maximum number of the user's components in an instance.
+pub(crate) const MAX_COMPONENTS: usize = 20;
+
+/// The number of values of an opaque or ordered type that a quantifier tries.
+const SORT_VALUES: i64 = 4;
 
 /// The bound of the smallest instances.
 const SMALL_BOUND: usize = 2;
@@ -63,7 +69,9 @@ impl<'a> Export<'a> {
                 .iter()
                 .dedup()
         {
-            nets.extend(trees.iter().map(|tree| unfold(system, &system.with_bounds(tree.clone(), bounds))));
+            nets.extend(trees.iter().map(|tree| {
+                unfold(system, &system.with_initial_values(&system.with_bounds(tree.clone(), bounds)))
+            }));
         }
         Ok(nets)
     }
@@ -82,6 +90,9 @@ impl<'a> Export<'a> {
         let instance = Instance::new(self.protocol, net, &signature, self.budget).ok()?;
 
         let components = net.components().indices().filter(|id| !instance.is_value_sort(*id)).collect_vec();
+        if components.len() > MAX_COMPONENTS {
+            return None;
+        }
         let is_left = |left, right| instance.holds(Relation::Tree(TreeRelation::Left), &[left, right]);
         let position = |id: &ComponentId| components.iter().filter(|other| is_left(**other, *id)).count();
         let order = components.iter().copied().sorted_by_key(position).collect();
@@ -138,6 +149,21 @@ impl Finite<'_> {
         }
     }
 
+    /// Returns the first component that has the initial values at this position of the overrides.
+    fn marked(&self, brackets: usize) -> Term {
+        let protocol = self.instance.protocol;
+        let tree = self.instance.net.tree();
+        for (node, bound) in tree.nodes.iter().zip_eq(bound_components(&protocol.architecture, tree)) {
+            if let Some((_, created)) =
+                protocol.overrides[brackets].atoms.iter().find(|(rule, _)| *rule == node.rule)
+            {
+                let id = bound[*created];
+                return self.term(reference(id), &Domain::Component(self.instance.type_of(id)).into());
+            }
+        }
+        unreachable!("every instance has each part of its shape")
+    }
+
     /// Returns the owner and the indices of each slot.
     pub(crate) fn addresses(&self) -> IndexVec<SlotId, Vec<Term>> {
         let mut addresses = IndexVec::new();
@@ -175,7 +201,12 @@ impl Unroller<'_> {
             Head::Name(name) => name.value_in(bindings).expect("the formula is closed"),
             Head::Quantifier(quantifier, name) => {
                 let mut cases = Vec::new();
-                for value in self.finite.terms(&name.ty) {
+                // Only the parameters of the steps in a deadlock have such a type.
+                let values = match name.ty.sort() {
+                    Some(_) => (0..SORT_VALUES).map(integer).collect_vec(),
+                    None => self.finite.terms(&name.ty).collect(),
+                };
+                for value in values {
                     bindings.push((name.clone(), value));
                     cases.push(self.term(&term.operands[0], bindings)?);
                     bindings.pop();
@@ -211,6 +242,10 @@ impl Unroller<'_> {
             }
             Meaning::Member(ty) => self.finite.contains(&term.operands[0], &Domain::Component(*ty).into()),
             Meaning::Size(ty) => integer(instance.size(*ty)),
+            Meaning::Example(ty) => {
+                self.finite.terms(&Domain::Component(*ty).into()).next().unwrap_or(integer(NONE))
+            }
+            Meaning::Marked(brackets) => self.finite.marked(*brackets),
             Meaning::Sum(sum) => self.sum(sum, &term.operands)?,
             Meaning::Relation(relation) => {
                 let pairs = || order.iter().cartesian_product(order).map(|(from, to)| vec![*from, *to]);

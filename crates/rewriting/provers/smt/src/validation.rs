@@ -9,10 +9,11 @@ use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::ExprKind;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 
-use crate::export::sums::SumAxioms;
 use crate::export::{Export, Meaning, Moment, NoExport};
+use crate::prove::WIDE;
 use crate::term::{Head, Term, all, equal, truth};
 use crate::unroll::{Finite, Valuation};
 
@@ -97,6 +98,8 @@ impl Walk<'_, '_> {
                 continue;
             };
 
+            self.compare(Moment::State, &[], &state, Some(&state))?;
+
             // Each action is equally likely, however many arguments it has.
             let steps = self.interpreter.steps(&state, &self.interpreter.known(&state))?;
             let actions = steps.iter().filter_map(|step| step.origin.action()).dedup().collect_vec();
@@ -122,7 +125,11 @@ impl Walk<'_, '_> {
         after: Option<&State>,
     ) -> Result<(), NotValidated> {
         let step = self.export.steps[&moment].clone();
-        let facts = self.facts(moment, before, after)?;
+        let facts = if moment == Moment::State {
+            self.state_facts(before)?
+        } else {
+            self.facts(moment, before, after)?
+        };
 
         // The sum axioms must hold for any witnesses.
         let mut constants = BTreeMap::new();
@@ -143,6 +150,7 @@ impl Walk<'_, '_> {
             if self.finite.unrolled(self.export, &fact, Some(&valuation))?.is(false) {
                 let time = match moment {
                     Moment::Start => "an initial state".to_owned(),
+                    Moment::State => "a reachable state".to_owned(),
                     Moment::Step(action) => {
                         format!("a step of `{}`", self.export.protocol.actions[action].name)
                     }
@@ -152,8 +160,31 @@ impl Walk<'_, '_> {
                 )));
             }
         }
-        self.compared += 1;
+        self.compared += usize::from(moment != Moment::State);
         Ok(())
+    }
+
+    /// Returns formulas that must hold in a reachable state, each with its subject.
+    fn state_facts(&mut self, state: &State) -> Result<Vec<(String, Term)>, NotValidated> {
+        let Walk { export, interpreter, .. } = self;
+        let mut facts = vec![
+            ("the constants".to_owned(), export.constant_facts.clone()),
+            ("the border of a set".to_owned(), all(export.borders.clone())),
+            ("an axiom".to_owned(), all(export.axioms(&[]))),
+        ];
+
+        // A quantifier tries only some arguments, so it may miss a step, but must never invent one.
+        for (position, property) in export.properties.iter().enumerate() {
+            if let (SafetyGoal::Condition(error), Some(ideal)) = (property.goal, property.ideal)
+                && ideal.conjuncts().iter().any(|part| matches!(part.kind, ExprKind::Deadlock))
+                && export.declined(position).is_none()
+                && interpreter.holds(error, state)? != Ok(false)
+                && !interpreter.is_open(state)?
+            {
+                facts.push((format!("`{}`", property.name), export.violation(ideal, &[])?));
+            }
+        }
+        Ok(facts)
     }
 
     /// Returns formulas that must hold for such a step, each with its subject.
@@ -194,8 +225,7 @@ impl Walk<'_, '_> {
             export.obligations.iter().positions(|obligation| obligation.moment == moment).collect_vec();
         if let Some(&id) = random.choose(&obligations) {
             let mut formulas = export.with_premises(id, &export.invariants.keys().copied().collect());
-            let sum_axioms =
-                export.sum_axioms(&formulas, &step, SumAxioms { sums: 3, has_named_elements: true });
+            let sum_axioms = export.sum_axioms(&formulas, &step, WIDE);
             let sampled = (0..SUM_AXIOMS).filter_map(|_| random.choose(&sum_axioms).cloned());
             facts.push(("the sum axiom".to_owned(), all(sampled)));
 

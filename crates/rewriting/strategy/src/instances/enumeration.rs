@@ -12,6 +12,7 @@ use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_within};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
+use rustc_hash::FxHashSet;
 
 use super::sizes::counts_of;
 use crate::instances::sizes::Counts;
@@ -28,6 +29,8 @@ pub struct Enumeration<'a> {
     trees: Option<Trees<'a>>,
     /// The system with bounded types whose other components are enumerated, and its bounds.
     bounded: Option<(&'a System, &'a [usize])>,
+    /// The trees so far, if their bounds are raised to the computed initial values.
+    raised: Option<FxHashSet<RewritingTree>>,
     /// The current size. All smaller instances have been returned.
     pub size: usize,
 }
@@ -43,6 +46,7 @@ impl<'a> Enumeration<'a> {
             counts: None,
             trees: None,
             bounded: None,
+            raised: None,
             size: 0,
         }
     }
@@ -69,6 +73,13 @@ impl<'a> Enumeration<'a> {
         Enumeration { bounded: Some((system, bounds)), ..self }
     }
 
+    /// Raises the bounds of each instance until it has its computed initial values. It then has all its former runs.
+    #[must_use]
+    pub(crate) fn with_initial_values(self) -> Self {
+        let is_needed = self.system.bounded.iter().any(|bounded| bounded.start_bound(2) > 0);
+        Enumeration { raised: is_needed.then(FxHashSet::default), ..self }
+    }
+
     /// Returns the next instance.
     ///
     /// # Errors
@@ -88,10 +99,16 @@ impl<'a> Enumeration<'a> {
                 && let Some(tree) = trees.next_within(budget)?
             {
                 if self.counts.as_ref().is_none_or(|counts| *counts == counts_of(self.system, &tree)) {
-                    let (system, tree) = match self.bounded {
+                    let (system, mut tree) = match self.bounded {
                         Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
                         None => (self.system, tree),
                     };
+                    if let Some(earlier) = &mut self.raised {
+                        tree = system.with_initial_values(&tree);
+                        if !earlier.insert(tree.clone()) {
+                            continue;
+                        }
+                    }
                     return Ok(Some(Cow::Owned(try_unfold(system, &tree, MAX_TRANSITIONS, budget)?)));
                 }
                 budget.check()?;

@@ -85,7 +85,8 @@ impl Starts {
         let system = subject.architecture();
         let budget = &budget.with_work(TOTAL_WORK);
         for size in sizes {
-            let mut instances = Enumeration::new(system, size..=size, subject.signature([]));
+            let mut instances =
+                Enumeration::new(system, size..=size, subject.signature([])).with_initial_values();
             for tried in 0..=TRIED_PER_SIZE {
                 if self.has_start(subject.protocol) || budget.check().is_err() {
                     return;

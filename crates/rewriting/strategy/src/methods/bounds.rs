@@ -46,7 +46,10 @@ struct Job {
 
 /// Whether the searches are worth delaying the provers.
 fn is_due(system: &System, task: &Task<'_>, turn: &Turn<'_>) -> bool {
-    let has_large_constant = system.bounded.iter().any(|bounded| bounded.scale >= LARGE_CONSTANT);
+    let has_large_constant = system
+        .bounded
+        .iter()
+        .any(|bounded| bounded.scale.max(bounded.start_bound(USUAL_COUNT)) >= LARGE_CONSTANT);
     match task.goal {
         Goal::Safety(_) => has_large_constant || turn.is_last(),
         Goal::Temporal(_) => has_large_constant && turn.round >= FIRST_ROUND,
@@ -57,7 +60,11 @@ fn first_jobs(problem: &Problem<'_>, task: &Task<'_>) -> VecDeque<Job> {
     let system = problem.subject.architecture();
     let bounds = doubled(system, system.beyond_constants(system.bounds_from(USUAL_COUNT)));
     let small = telling_instances(problem.subject.protocol, USUAL_COUNT);
-    let trees = small.iter().map(|tree| system.rebounded(tree, &bounds)).unique().collect_vec();
+    let trees = small
+        .iter()
+        .map(|tree| system.with_initial_values(&system.rebounded(tree, &bounds)))
+        .unique()
+        .collect_vec();
 
     let random = matches!(task.goal, Goal::Safety(_)).then_some(Probe::RandomRuns);
     let mut jobs = VecDeque::new();
@@ -120,7 +127,8 @@ fn run(problem: &Problem<'_>, task: &mut Task<'_>, job: &Job, budget: &Budget) -
     let system = problem.subject.architecture();
     let tree = system.rebounded(&job.tree, &doubled(system, system.bounds(&job.tree)));
     let states = Some(query.tally.states);
-    if tree == job.tree || states == job.earlier_states && !may_hide_step(problem, task, &job.tree, budget)? {
+    let is_stable = states == job.earlier_states && query.tally.states > 0;
+    if tree == job.tree || is_stable && !may_hide_step(problem, task, &job.tree, budget)? {
         return Ok(Outcome::Finished);
     }
     Ok(Outcome::Raised(Job { tree, probe: Probe::Exhaustive, earlier_states: states }))

@@ -1,86 +1,102 @@
-//! Lets an installed Z3 check the invariants as they are written.
+//! Lets an installed Z3 check that the invariants are inductive, as they are written or with inferred lemmas.
 //!
-//! Its proofs have no certificate. So it runs early only if the model has arithmetic that the other provers lack, and
-//! otherwise after them.
+//! Its proofs have no certificate, so it is a last resort. Only arithmetic that the other provers lack is worth an
+//! earlier turn. `inference` finds the lemmas, among the `laws` and the `clauses` over the `table` of each of some `scopes`.
 
-use std::cell::Cell;
-use std::path::PathBuf;
-use std::time::Duration;
+mod clauses;
+mod inference;
+mod laws;
+mod program;
+mod scopes;
+mod table;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_driver::share;
-use paramcheck_interface::host::{Finished, Host, HostError};
-use paramcheck_rewriting_clauses as clauses;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_clauses::Outcome as ClauseOutcome;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Safety};
-use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, Solver, SolverFailure};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
 
+use self::inference::{Inference, Lemma};
+use self::program::Z3;
 use super::{JointMethod, Turn};
-use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, SmtGap, Task, require};
+use crate::task::{Attempt, Ending, Obstacle, Proof, SmtGap, Task, require};
 use crate::tuning::rounds::SMT_ROUND;
 use crate::views::Problem;
 
-const FILE: &str = "queries.smt2";
+/// The results of Z3 on one problem.
+#[derive(Default)]
+pub(crate) struct Solved {
+    /// The latest result for each property, whether or not it is selected.
+    results: BTreeMap<String, Result<Proof, SmtGap>>,
+    /// The inferred lemmas that have been proved.
+    lemmas: Vec<Lemma>,
+    /// The requests so far, each with the number of the invariants that were proved after it.
+    requests: BTreeSet<(Request, usize)>,
+}
 
-/// The work that Z3 may waste without `--time-limit`, in its own unit. That takes about 15 seconds.
-const ALLOWANCE: u64 = 40_000_000;
+/// The names of the properties for one run.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Request {
+    wanted: Vec<String>,
+    /// Those among them for which lemmas are inferred.
+    inferring: Vec<String>,
+}
 
-/// The time after which a run of Z3 is taken to hang. Its own limits on work end it much sooner.
-const MAX_TIME: Duration = Duration::from_secs(120);
+impl Solved {
+    pub(super) fn has_proved(&self, name: &str) -> bool {
+        matches!(self.results.get(name), Some(Ok(_)))
+    }
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    pub(super) fn has_failed_on(&self, name: &str) -> bool {
+        matches!(self.results.get(name), Some(Err(SmtGap::Open(..))))
+    }
+}
+
+/// Checks the invariants and `fault`, if they or the steps compute numbers. It infers lemmas only for the invariants that
+/// do so themselves.
+pub(super) fn for_arithmetic<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    let steps_compute = has_part(problem.subject.protocol, is_computed);
     Box::new(move |tasks, due, turn| {
-        let is_exact = !problem.subject.protocol.numbers.are_approximated();
-        require(problem.tuning.is_unrestricted() && is_exact && problem.subject.trivial.is_none())?;
-        let Some(host) = problem.tuning.host else { return Err(Ending::Declined(None)) };
-
-        let ready =
-            due.iter().copied().filter(|position| is_ready(problem, &tasks[*position], turn)).collect_vec();
-        let mut attempts = vec![Err(Ending::Postponed); tasks.len()];
-        if !ready.is_empty() {
-            // Waiting for another process is no work of ours, and must not make our figures depend on a clock.
-            let results = decide(problem, tasks, &ready, host, &turn.budget.with_work(u64::MAX));
-            let results = results.unwrap_or_else(|ending| vec![Err(ending); ready.len()]);
-            ready.into_iter().zip_eq(results).for_each(|(position, attempt)| attempts[position] = attempt);
+        if turn.round < SMT_ROUND {
+            return Err(Ending::Postponed);
         }
-        Ok(due.iter().map(|position| attempts[*position].clone()).collect())
+        let applies = |task: &Task<'_>| {
+            !is_deadlock(task.violation().goal()) && (steps_compute || computes(task.violation().goal()))
+        };
+        take_turn(problem, tasks, due, turn, &applies, &|property| computes(property.goal))
     })
 }
 
-/// Whether it is time to give a property to Z3.
-fn is_ready(problem: &Problem<'_>, task: &Task<'_>, turn: &Turn<'_>) -> bool {
+/// Checks all safety properties, and infers lemmas if the model adds numbers. For a liveness property, it proves the
+/// invariants that a ranking may then assume.
+pub(super) fn for_all<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let protocol = problem.subject.protocol;
-    let error = if let SafetyGoal::Condition(error) = task.violation().goal() { Some(error) } else { None };
-    let has_ideal = error.is_none()
-        || !protocol.has_value_sorts()
-        || problem.subject.ideal_errors.contains_key(&task.property.name);
-    if turn.round < SMT_ROUND || !has_ideal || error.is_some_and(Expr::reads_guards) {
-        return false;
-    }
+    let invariants = problem.subject.invariants();
+    let is_numeric = protocol.actions.indices().any(|id| scopes::adds(protocol, protocol.ideal_body(id)))
+        || has_part(protocol, is_computed)
+        || invariants.iter().any(|(_, error)| error.contains(&is_computed));
+    Box::new(move |tasks, due, turn| {
+        let applies = |task: &Task<'_>| match task.goal {
+            Goal::Safety(_) => {
+                is_numeric || problem.tuning.skips("clauses") || task.obstacles.iter().any(may_be_inductive)
+            }
+            Goal::Temporal(_) => is_numeric && !invariants.is_empty(),
+        };
+        take_turn(problem, tasks, due, turn, &applies, &|_| is_numeric)
+    })
+}
 
-    // A lemma or a property that only this method can use must not take the certificate from another property.
-    let mut computes = error.is_some_and(|error| error.contains(&is_computed));
-    protocol.visit(&mut |part| computes |= is_computed(part));
-    if computes || !turn.is_last() {
-        return computes;
-    }
-
-    // No solver can help if the invariants as written have a counterexample to induction.
-    let has_computed_lemma = protocol.properties.iter().any(|lemma| lemma.error.contains(&is_computed));
-    let is_unfinished = |obstacle: &Obstacle| match obstacle {
-        Obstacle::NoTheory(_) => true,
-        Obstacle::Clauses(found, position) => match &found.outcomes[*position] {
-            clauses::Outcome::Unknown(_, Some(diagnosis)) => matches!(diagnosis, Diagnosis::GaveUp(_)),
-            _ => protocol.has_value_sorts(),
-        },
-        _ => false,
-    };
-    has_computed_lemma
-        || problem.tuning.skips("clauses") && protocol.has_value_sorts()
-        || task.obstacles.iter().any(is_unfinished)
+fn has_part(protocol: &Protocol, test: fn(&Expr) -> bool) -> bool {
+    let mut has_one = false;
+    protocol.visit(&mut |part| has_one |= test(part));
+    has_one
 }
 
 /// Whether no other prover knows the value of a form.
@@ -88,6 +104,25 @@ fn is_computed(part: &Expr) -> bool {
     match &part.kind {
         ExprKind::Value(_) | ExprKind::Numbered(_) => true,
         ExprKind::Sum(local, _) => local.ty.component().is_some() && !part.is_count(),
+        _ => false,
+    }
+}
+
+fn computes(goal: SafetyGoal<'_>) -> bool {
+    matches!(goal, SafetyGoal::Condition(error) if error.contains(&is_computed))
+}
+
+fn is_deadlock(goal: SafetyGoal<'_>) -> bool {
+    matches!(goal, SafetyGoal::Condition(error) if error.reads_guards())
+}
+
+/// Whether the clause engine has failed without a counterexample to induction.
+fn may_be_inductive(obstacle: &Obstacle) -> bool {
+    match obstacle {
+        Obstacle::NoTheory(_) => true,
+        Obstacle::Clauses(found, position) => {
+            matches!(found.outcomes[*position], ClauseOutcome::Unknown(_, Some(Diagnosis::GaveUp(_))))
+        }
         _ => false,
     }
 }
@@ -114,130 +149,174 @@ impl From<SolverFailure> for Ending {
     }
 }
 
-/// Returns a result for each of the tasks at the `ready` positions.
-fn decide(
+/// Runs Z3 for the due tasks to which it `applies`, unless nothing has changed since its last run. It `infers` lemmas for
+/// some properties.
+fn take_turn(
     problem: &Problem<'_>,
     tasks: &mut [Task<'_>],
-    ready: &[usize],
-    host: &dyn Host,
-    budget: &Budget,
+    due: &[usize],
+    turn: &Turn<'_>,
+    applies: &dyn Fn(&Task<'_>) -> bool,
+    infers: &dyn Fn(&Property<'_>) -> bool,
 ) -> Result<Vec<Attempt>, Ending> {
-    let properties = candidates(problem, tasks);
-    let protocol = problem.subject.protocol;
-    let mut export = Export::new(protocol, &properties, budget)?;
+    let is_exact = !problem.subject.protocol.numbers.are_approximated();
+    require(
+        problem.tuning.is_unrestricted()
+            && is_exact
+            && (problem.subject.trivial.is_none() || problem.tuning.skips("sets")),
+    )?;
+    let ready = due.iter().copied().filter(|position| applies(&tasks[*position])).collect_vec();
 
-    let position =
-        |task: &usize| properties.iter().position(|property| property.name == tasks[*task].property.name);
-    let wanted: Vec<_> = ready.iter().map(position).collect::<Option<_>>().ok_or(Ending::Declined(None))?;
-    let Some(path) = host.find(&["z3"]) else {
-        let gap = |position: &usize| {
-            export.declined(*position).cloned().map_or(SmtGap::NotInstalled, SmtGap::NoExport)
-        };
-        return Ok(wanted.iter().map(|position| Err(declined(gap(position)))).collect());
-    };
+    // Waiting for another process is no work of ours, and must not make our figures depend on a clock.
+    let budget = &turn.budget.with_work(u64::MAX);
+    let mut run = Run { problem, tasks, solved: &mut problem.solved.borrow_mut(), budget };
+    let ended = run.decide(&ready, infers);
+    let results = run.solved.results.clone();
 
-    let allowance = Cell::new(if problem.tuning.uses_all_time { 20 * ALLOWANCE } else { ALLOWANCE });
-    let solver = Z3 { allowance, host, path, memory: problem.tuning.memory, budget };
-    let mut outcomes = export.prove(&wanted, &solver)?;
-
-    // A simple lemma may exclude a counterexample. If that attempt fails in any way, the outcomes so far remain.
-    let guesses = export
-        .conjectures(&outcomes.iter().filter_map(Outcome::counterexample).collect_vec())
-        .unwrap_or_default();
-    let mut extended = properties.clone();
-    for Safety { name, error, ideal, .. } in &guesses {
-        extended.push(Property {
-            name,
-            goal: SafetyGoal::Condition(error),
-            ideal: ideal.as_ref().or(Some(error)),
-            is_proved: false,
-        });
-    }
-    if !guesses.is_empty()
-        && let Ok(mut export) = Export::new(protocol, &extended, budget)
-        && let Ok(retried) = export.prove(&wanted, &solver)
-    {
-        for (outcome, retried) in outcomes.iter_mut().zip_eq(retried) {
-            let is_better = match &retried {
-                Outcome::Open(gap) => gap.property < properties.len() && gap.counterexample.is_some(),
-                Outcome::Proved(_) | Outcome::Declined(_) => true,
-            };
-            if is_better && matches!(outcome, Outcome::Open(_)) {
-                *outcome = retried;
-            }
-        }
-    }
-
-    let name = |position: usize| extended[position].name.to_owned();
     let mut attempts = Vec::new();
-    for (&task, outcome) in ready.iter().zip_eq(outcomes) {
-        attempts.push(match outcome {
-            Outcome::Proved(lemmas) => {
-                Ok(Proof::Smt(lemmas.into_iter().map(name).filter(|name| name != BUILT_IN_LEMMA).collect())
-                    .into())
+    for position in due {
+        let task = &mut tasks[*position];
+        attempts.push(match (results.get(&task.property.name), &ended) {
+            _ if !ready.contains(position) => Err(Ending::Postponed),
+            (Some(Ok(proof)), _) => Ok(proof.clone().into()),
+            (_, Err(Ending::Declined(_))) if matches!(task.goal, Goal::Temporal(_)) => {
+                Err(Ending::Declined(None))
             }
-            Outcome::Declined(reason) => Err(declined(SmtGap::NoExport(reason))),
-            Outcome::Open(gap) => {
-                tasks[task].suspects.extend(gap.counterexample.iter().map(|found| found.tree.clone()));
-                Err(declined(SmtGap::Open(name(gap.property), Box::new(gap))))
+            (_, Err(ending)) => Err(ending.clone()),
+            (Some(Err(gap)), _) => {
+                if let SmtGap::Open(_, open) = gap {
+                    task.suspects.extend(open.counterexample.iter().map(|found| found.tree.clone()));
+                }
+                task.note(Obstacle::Smt(gap.clone()));
+                Err(Ending::Waiting)
             }
+            (None, _) => Err(Ending::Waiting),
         });
     }
     Ok(attempts)
 }
 
-/// Returns the safety properties that are not known to be violated. Those with a certificate count as proved.
-fn candidates<'s>(problem: &Problem<'s>, tasks: &[Task<'_>]) -> Vec<Property<'s>> {
-    let mut candidates = Vec::new();
-    for property in problem.subject.smt_properties() {
-        let task = tasks.iter().find(|task| task.property.name == property.name);
-        match task.and_then(|task| task.decision.as_ref()) {
-            None => candidates.push(property),
-            Some(Ok(Decision::Proved(proof))) => {
-                candidates.push(Property { is_proved: proof.certificate().is_some(), ..property })
+/// One turn of the method.
+struct Run<'r, 's, 't> {
+    problem: &'r Problem<'s>,
+    tasks: &'r [Task<'t>],
+    solved: &'r mut Solved,
+    budget: &'r Budget,
+}
+
+impl<'s> Run<'_, 's, '_> {
+    /// Works on the tasks at the `ready` positions, and on all invariants. The deadlocks come last, since they need those.
+    fn decide(&mut self, ready: &[usize], infers: &dyn Fn(&Property<'_>) -> bool) -> Result<(), Ending> {
+        let tasks = self.tasks;
+        let names = ready.iter().map(|position| tasks[*position].property.name.as_str()).collect_vec();
+        for are_deadlocks in [false, true] {
+            if names.iter().all(|name| self.solved.has_proved(name)) {
+                break;
             }
-            Some(Ok(Decision::Violated(_)) | Err(_)) => {}
+
+            let request = |run: &Self| {
+                let mut open = run.candidates();
+                let proved =
+                    open.iter().filter(|property| property.is_proved && is_invariant(property)).count();
+                open.retain(|property| {
+                    !property.is_proved
+                        && property.name != BUILT_IN_LEMMA
+                        && is_deadlock(property.goal) == are_deadlocks
+                        && (is_invariant(property) || names.contains(&property.name))
+                });
+                let wanted = open.iter().map(|property| property.name.to_owned()).collect();
+                let inferring = open
+                    .iter()
+                    .filter(|property| infers(property))
+                    .map(|property| property.name.to_owned())
+                    .collect();
+                (Request { wanted, inferring }, proved)
+            };
+            let next = request(self);
+            if !next.0.wanted.is_empty() && !self.solved.requests.contains(&next) {
+                self.prove(&next.0)?;
+                let repetition = request(self);
+                self.solved.requests.insert(repetition);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the safety properties that are not known to be violated.
+    fn candidates(&self) -> Vec<Property<'s>> {
+        let subject = self.problem.subject;
+        let certified =
+            subject.invariants().into_iter().filter(|(id, _)| self.problem.proved_lemma(*id).is_some());
+        let certified = certified.map(|(id, _)| subject.properties[id.index()].name.as_str()).collect_vec();
+
+        let mut candidates = Vec::new();
+        for property in subject.smt_properties() {
+            let decided =
+                self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
+            if decided.is_none_or(Task::is_proved) {
+                let is_proved = decided.is_some()
+                    || certified.contains(&property.name)
+                    || self.solved.has_proved(property.name);
+                candidates.push(Property { is_proved, ..property });
+            }
+        }
+        candidates
+    }
+
+    /// Records a result for each wanted property.
+    fn prove(&mut self, request: &Request) -> Result<(), Ending> {
+        let subject = self.problem.subject;
+        let is_wanted = |property: &Property<'_>| request.wanted.iter().any(|name| name == property.name);
+        let mut stated = self.candidates();
+        stated.retain(|it| is_wanted(it) || is_invariant(it) && (it.is_proved || it.name == BUILT_IN_LEMMA));
+
+        // An unsupported model is a better reason than a missing program.
+        Export::new(subject.protocol, &[], self.budget)?;
+        let solver = &Z3::find(self.problem.tuning, self.budget).map_err(declined)?;
+        let mut inference = Inference::new(subject, self.solved.lemmas.clone(), solver, self.budget);
+        let hopeless = inference.run(&stated, &request.inferring)?;
+        stated.retain(|property| !hopeless.contains_key(property.name));
+        for (name, gap) in hopeless {
+            self.solved.results.insert(name.to_owned(), Err(gap));
+        }
+        if !stated.iter().any(is_wanted) {
+            return Ok(());
+        }
+
+        let lemmas = inference.lemmas;
+        let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
+        let wanted = stated.iter().positions(is_wanted).collect_vec();
+        let outcomes = Export::new(subject.protocol, &properties, self.budget)?.prove(&wanted, solver)?;
+        for (position, outcome) in wanted.into_iter().zip_eq(outcomes) {
+            let result = match outcome {
+                Outcome::Proved(premises) => Ok(self.proof(&premises, &stated, &lemmas)),
+                Outcome::Declined(reason) => Err(SmtGap::NoExport(reason)),
+                Outcome::Open(gap) => Err(SmtGap::Open(properties[gap.property].name.to_owned(), gap.into())),
+            };
+            self.solved.results.insert(properties[position].name.to_owned(), result);
+        }
+        Ok(())
+    }
+
+    /// Returns the proof with these `premises`, which are positions in `stated` followed by `lemmas`. They all hold.
+    fn proof(&mut self, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) -> Proof {
+        let names =
+            premises.iter().filter_map(|position| stated.get(*position)).map(|property| property.name);
+        let mut inferred = Vec::new();
+        for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
+            let lemma = &lemmas[position];
+            inferred.push(lemma.text.clone());
+            if self.solved.lemmas.iter().all(|known| known.text != lemma.text) {
+                self.solved.lemmas.push(lemma.proved());
+            }
+        }
+        Proof::Smt {
+            stated: names.filter(|name| *name != BUILT_IN_LEMMA).map(str::to_owned).collect(),
+            inferred,
         }
     }
-    candidates
 }
 
-/// The installed program, with its limits.
-struct Z3<'a> {
-    allowance: Cell<u64>,
-    host: &'a dyn Host,
-    path: PathBuf,
-    memory: Option<u64>,
-    budget: &'a Budget,
-}
-
-impl Z3<'_> {
-    fn finish(&self, script: &str) -> Result<Finished, HostError> {
-        let scratch = self.host.scratch()?;
-        scratch.write(FILE, script)?;
-
-        // The other methods keep half of the time that is left.
-        let budget = share(self.budget, 2).within(MAX_TIME);
-        scratch.run(&self.path, &["-smt2".to_owned(), FILE.to_owned()], self.memory, &budget)
-    }
-}
-
-impl Solver for Z3<'_> {
-    fn allowance(&self) -> &Cell<u64> {
-        &self.allowance
-    }
-
-    fn run(&self, script: &str) -> Result<String, SolverFailure> {
-        let finished = self.finish(script);
-        self.budget.check()?;
-        let problem = match finished {
-            Ok(Finished { code: Some(0), stdout, .. }) => return Ok(stdout),
-            Ok(Finished { code: Some(code), .. }) => format!("ended with exit code {code}"),
-            Ok(Finished { code: None, .. }) => "crashed".to_owned(),
-            Err(HostError::Stopped(Stop::Memory)) => "reached the memory limit".to_owned(),
-            Err(HostError::Stopped(_)) => "did not reply in time".to_owned(),
-            Err(HostError::Failed(message)) => format!("failed: {message}"),
-        };
-        Err(SolverFailure::Failed(problem))
-    }
+fn is_invariant(property: &Property<'_>) -> bool {
+    property.ideal.is_some() && !is_deadlock(property.goal)
 }

@@ -37,10 +37,13 @@ impl<'s> Problem<'s> {
 
     fn relax(&self) -> Vec<Relaxed> {
         let original = self.subject.protocol;
+        let computed: usize =
+            original.architecture.bounded.iter().map(|bounded| bounded.start_bound(3)).sum();
         let mut all = Vec::new();
         let mut remaining = condition_count(original);
         for relaxation in Relaxation::ALL {
-            let is_needed = relaxation != Relaxation::LargeNumbers || *self.sizes().start() > MAX_SMALLEST;
+            let is_needed =
+                relaxation != Relaxation::LargeNumbers || self.sizes().start() + computed > MAX_SMALLEST;
             if remaining == 0 || !is_needed {
                 continue;
             }

@@ -115,7 +115,8 @@ impl<'s> Problem<'s> {
         budget: &Budget,
     ) -> Result<(), Invalid> {
         let signature = self.subject.signature(queries.iter().map(|query| query.goal));
-        self.search(Enumeration::new(self.subject.architecture(), sizes, signature), queries, states, budget)
+        let instances = Enumeration::new(self.subject.architecture(), sizes, signature);
+        self.search(instances.with_initial_values(), queries, states, budget)
     }
 
     /// Returns the totals that the search for `task` has not covered yet.
@@ -206,6 +207,9 @@ impl<'s> Problem<'s> {
     /// Returns the instances in which bugs tend to show first, unless they are known to have none.
     pub(crate) fn telling_instances(&self, task: &Task<'_>) -> Vec<RewritingTree> {
         let mut trees = telling_instances(self.subject.protocol, USUAL_COUNT);
+        for tree in &mut trees {
+            *tree = self.subject.architecture().with_initial_values(tree);
+        }
         trees.retain(|tree| !task.is_cleared(tree));
         trees
     }

@@ -7,6 +7,8 @@ use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
 
+const FLAG: &str = "var zz: bool = false;";
+
 /// A harmless edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
@@ -29,11 +31,15 @@ pub enum Edit {
     /// An assumption excludes the instances with fewer than three components. Unlike the other edits, it may remove
     /// all counterexamples.
     Assume,
+    /// A step stores the product of two ranges, which nothing reads.
+    Product,
+    /// A number that nothing reads starts at a multiple of a size.
+    Supply,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 9] = [
+    pub const ALL: [Edit; 11] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -43,18 +49,24 @@ impl Edit {
         Edit::Store,
         Edit::Quantify,
         Edit::Assume,
+        Edit::Product,
+        Edit::Supply,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
     pub fn apply(self, text: &str) -> Option<String> {
         let model = parse(text).model;
         match self {
-            Edit::Guard => guarded(text, &model, "!zz", "zz := false;"),
-            Edit::Toggle => guarded(text, &model, "(zz | !zz)", "zz := !zz;"),
+            Edit::Guard => guarded(text, &model, FLAG, "!zz", "zz := false;"),
+            Edit::Toggle => guarded(text, &model, FLAG, "(zz | !zz)", "zz := !zz;"),
             Edit::Repeat => repeated(model),
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
-            Edit::Assume => assumed(text, &model),
+            Edit::Assume => with_size(text, &model, |size| format!("assume {size} >= 3;")),
+            Edit::Supply => with_size(text, &model, |size| format!("var zz: nat = 20 * {size};")),
+            Edit::Product => {
+                guarded(text, &model, "var zx, zy: 0..50 = 1; var zz: 0..2500 = 1;", "true", "zz := zx * zy;")
+            }
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
@@ -63,11 +75,11 @@ impl Edit {
     }
 }
 
-/// Assumes three components of the first type that allows it.
-fn assumed(text: &str, model: &Model) -> Option<String> {
+/// Adds a declaration about the size of the first type that allows it.
+fn with_size(text: &str, model: &Model, declaration: impl Fn(&str) -> String) -> Option<String> {
     for item in &model.items {
         let Item::Component(component) = item else { continue };
-        let edited = format!("{text}\nassume #{} >= 3;\n", component.name.text);
+        let edited = format!("{text}\n{}\n", declaration(&format!("#{}", component.name.text)));
         if lower::load(&edited).protocol.is_some() {
             return Some(edited);
         }
@@ -75,8 +87,8 @@ fn assumed(text: &str, model: &Model) -> Option<String> {
     None
 }
 
-/// Adds a Boolean to the first step: a variable of the component for a transition, and a shared one for an action.
-fn guarded(text: &str, model: &Model, guard: &str, assignment: &str) -> Option<String> {
+/// Adds `variables` to the first step: those of the component for a transition, and shared ones for an action.
+fn guarded(text: &str, model: &Model, variables: &str, guard: &str, assignment: &str) -> Option<String> {
     let (Behavior { guard: known, block, .. }, span) = model.items.iter().find_map(|item| match item {
         Item::Action(action) => Some((&action.behavior, action.span)),
         Item::Component(component) => component.items.iter().find_map(|item| match item {
@@ -96,7 +108,7 @@ fn guarded(text: &str, model: &Model, guard: &str, assignment: &str) -> Option<S
         Some(_) => head.replacen("when", &format!("when {guard} & ("), 1) + ")",
         None => format!("{head} when {guard}"),
     };
-    Some(format!("{}var zz: bool = false; {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
+    Some(format!("{}{variables} {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
 }
 
 /// A parameter of an action.

@@ -73,7 +73,7 @@ pub fn decide_all(system: &NetModel, errors: &[NamedError], tuning: &Tuning) -> 
     let storage = Storage::default();
     let problem = Problem::new(subject, &tuning, &storage);
     let ids = (0..errors.len()).map(PropertyId::new).collect_vec();
-    let tasks = solve(&problem, &ids, &tuning.budget, &mut |_, _| {});
+    let tasks = solve(&problem, &ids, None, &tuning.budget, &mut |_, _| {});
 
     let mut verdicts = Vec::new();
     for task in tasks.map_err(|_| Bug::new("a system without variables has a fault"))? {

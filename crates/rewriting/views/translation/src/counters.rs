@@ -326,6 +326,7 @@ fn reduced(
         responses,
         histories,
         hinted_sets,
+        excluded,
         hints: _,
         architecture: _,
         symbols: _,
@@ -338,6 +339,7 @@ fn reduced(
         fairness: _,
         names: _,
     } = &mut protocol;
+    excluded.clear();
 
     for id in counts.0.keys() {
         variables[*id].ty = Type::range(0, 0);

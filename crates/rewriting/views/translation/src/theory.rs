@@ -157,6 +157,8 @@ pub struct Translation<'a> {
     meetings: Vec<interactions::Meeting>,
     /// The conditions under which some step has a fault.
     faults: Vec<Formula>,
+    /// A formula that holds unless a state is [excluded](Protocol::excluded).
+    assumed: Formula,
     locals: FxHashMap<LocalId, Cases>,
     names: usize,
     budget: Budget,
@@ -222,7 +224,20 @@ impl<'a> Translation<'a> {
         }
         translation.interactions()?;
         translation.add_hints()?;
+        translation.assume_lemmas();
         Ok(translation)
+    }
+
+    /// Restricts the steps to the states that are not [excluded](Protocol::excluded), as far as the theory can express that.
+    fn assume_lemmas(&mut self) {
+        let mut lemmas = Vec::new();
+        for error in &self.protocol.excluded {
+            lemmas.extend(self.condition(error).map(|error| approximated(error.holds.negated(), true)));
+        }
+        self.assumed = Formula::all(lemmas);
+        for step in self.theory.steps.iter_mut().filter(|_| !self.assumed.is(true)) {
+            step.guard = Formula::all([step.guard.clone(), self.assumed.clone()]);
+        }
     }
 
     /// Returns a translation with the component types and the parameters, but without fields and steps.
@@ -253,6 +268,7 @@ impl<'a> Translation<'a> {
             variables: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),
+            assumed: Formula::constant(true),
             locals: FxHashMap::default(),
             names: 0,
             budget: budget.clone(),
@@ -277,7 +293,12 @@ impl<'a> Translation<'a> {
                 goal
             }
         };
-        Ok(theory::ErrorStates { condition: approximated(goal.condition, true), ..goal })
+        let mut goal = theory::ErrorStates { condition: approximated(goal.condition, true), ..goal };
+        if !self.assumed.is(true) {
+            goal.condition =
+                Formula::any(goal.cases().into_iter().map(|case| Formula::all([case, self.assumed.clone()])));
+        }
+        Ok(goal)
     }
 
     /// Returns the variables whose values are abstracted by intervals.

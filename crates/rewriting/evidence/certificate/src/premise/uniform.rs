@@ -82,6 +82,13 @@ fn has_uniform_start<'a>(protocol: &'a Protocol, order: Order<'a>) -> bool {
     let mut conditions = Vec::from_iter(&protocol.initial[protocol.parameters.conditions..]);
     conditions.retain(|condition| !condition.mentions(|variable| protocol.is_history(variable)));
 
+    // A computed initial value always exists, so it matters only if a further condition reads it.
+    let readers = |variable| {
+        protocol.initial.iter().filter(|condition| condition.mentions(|id| id == variable)).count()
+    };
+    conditions
+        .retain(|condition| protocol.started_by(condition).is_none_or(|variable| readers(variable) > 1));
+
     // Patterns are chosen when they are first needed, and revised in reverse order.
     while search.work < MAX_WORK {
         search.bound.clear();

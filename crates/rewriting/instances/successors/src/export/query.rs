@@ -156,7 +156,7 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
     if always(count.comparison) {
         return Ok(Condition::Constant(true));
     }
-    if always(opposite(count.comparison)) {
+    if always(count.comparison.negated()) {
         return Ok(Condition::Constant(false));
     }
     // The comparison is not constant, so the bound is at most `most`.
@@ -168,16 +168,4 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
         Term { weight, counter: counter(id), locations: locations(&states) }
     };
     Ok(Condition::Count(terms.into_iter().map(term).collect(), count.comparison, count.bound))
-}
-
-/// Negates a comparison.
-fn opposite(comparison: Comparison) -> Comparison {
-    match comparison {
-        Comparison::AtLeast => Comparison::Less,
-        Comparison::Less => Comparison::AtLeast,
-        Comparison::Greater => Comparison::AtMost,
-        Comparison::AtMost => Comparison::Greater,
-        Comparison::Equal => Comparison::NotEqual,
-        Comparison::NotEqual => Comparison::Equal,
-    }
 }

@@ -24,9 +24,6 @@ use super::numbers::is_ruled_out;
 use super::slot_variable;
 use crate::export::query::query_of_error;
 
-/// The maximum number of subexpressions that are built for one instance.
-const MAX_SIZE: usize = 8_000_000;
-
 /// A ground expression, and the condition under which its evaluation has a fault. If it has, the value is arbitrary
 /// within the expression's type.
 pub(super) struct Term {
@@ -112,7 +109,7 @@ impl<'a> Grounder<'a> {
         let before = self.size;
         self.size += size;
         self.part.size += size;
-        if self.size > MAX_SIZE {
+        if self.size > self.instance.max_cases {
             let largest = std::cmp::max_by_key(&self.largest, &self.part, |part| part.size);
             return Err(NotBuilt::TooManyCases(largest.name.clone()));
         }

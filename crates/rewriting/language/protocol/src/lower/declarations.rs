@@ -54,6 +54,7 @@ pub(super) fn declare(
         responses: Vec::new(),
         hints: Default::default(),
         hinted_sets: Vec::new(),
+        excluded: Vec::new(),
         histories: Vec::new(),
         termination: None,
         value_sorts: Default::default(),

@@ -43,6 +43,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
         return Ok(());
     }
 
+    protocol.value_sorts.ideal_deadlock = Some(protocol.deadlock());
     numerals::declare(protocol);
     bounds::survey(protocol);
 
@@ -55,7 +56,7 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     for constraint in
         protocol.initial.iter_mut().skip(context.parameters.conditions).chain(&mut protocol.termination)
     {
-        *constraint = condition(&context, constraint, &[])?;
+        *constraint = Expr { span: constraint.span, ..condition(&context, constraint, &[])? };
     }
     for property in &mut protocol.properties {
         safety(&context, property)?;
@@ -70,6 +71,14 @@ pub(super) fn condition(protocol: &Protocol, condition: &Expr, locals: &[Local])
     }
     confinement::check(protocol, condition, None)?;
     Encoder::new(protocol, locals, condition).expression(condition)
+}
+
+impl Protocol {
+    /// Encodes an ideal condition, or a number whose type is a range, so that an instance can evaluate it. `locals` are its
+    /// free names. Returns `None` if it is too large, or binds a name that is not confined.
+    pub fn encoded(&self, ideal: &Expr, locals: &[Local]) -> Option<Expr> {
+        condition(self, ideal, locals).ok()
+    }
 }
 
 /// Encodes a safety property.

@@ -79,7 +79,6 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         state_ids,
         protocol,
         actions: FxHashMap::default(),
-        computed: FxHashSet::default(),
     };
 
     lowerer.initialize(model, report);
@@ -112,7 +111,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
             Ok(values) => lowerer
                 .protocol
                 .overrides
-                .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values })),
+                .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values, span: atom.span })),
             // A missing `init` affects every atom of its type.
             Err(error)
                 if *error.code == errors::NO_INITIAL_STATE
@@ -228,8 +227,6 @@ struct Lowerer<'a> {
     protocol: &'a mut Protocol,
     /// The position of each action's name.
     actions: FxHashMap<String, Span>,
-    /// The unbounded numbers whose initial values depend on sizes or parameters.
-    computed: FxHashSet<VariableId>,
 }
 
 /// A transition or a `guard` statement, as written.
@@ -351,8 +348,9 @@ impl<'a> Lowerer<'a> {
                 continue;
             }
             if let Some(number) = self.computed_number(id, value)? {
-                start_with(self.protocol, id, number, value.span);
-                self.computed.insert(id);
+                start_with(self.protocol, id, number.clone(), value.span);
+                self.protocol.value_sorts.computed_starts.insert(id, Expr { span: value.span, ..number });
+
                 continue;
             }
             for (leaf, initial) in self.initial_values(id, value)? {
@@ -560,7 +558,7 @@ impl<'a> Lowerer<'a> {
             if declarations.counters.bounds.contains_key(&variable) {
                 return Err(counters::bad_initial_value(value.span));
             }
-            if self.computed.contains(&variable) {
+            if self.protocol.value_sorts.computed_starts.contains_key(&variable) {
                 let message = "an initial value that depends on a size or a `param` cannot be overridden";
                 let error = Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "");
                 return Err(error.help("declare the variable with `= any`, and constrain it with `init`"));

@@ -167,6 +167,7 @@ impl<'a> Extension<'a> {
                 max_searched: 0,
                 is_length: false,
                 is_mixed_with_size: false,
+                computed_start: Default::default(),
             });
 
             // Values do not keep a system from being final. But a system that has nothing else can deadlock.

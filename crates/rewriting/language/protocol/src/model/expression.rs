@@ -406,7 +406,7 @@ impl Expr {
     }
 
     /// Adds `offset` to the ids of all local names.
-    pub(crate) fn shift_names(&mut self, offset: usize) {
+    pub fn shift_names(&mut self, offset: usize) {
         if let ExprKind::Local(id)
         | ExprKind::Quantified(_, Local { id, .. }, _)
         | ExprKind::Sum(Local { id, .. }, _) = &mut self.kind

@@ -195,6 +195,12 @@ impl Protocol {
         matches!(leaves[variable.index() - flag.index()], (_, DataType::Scalar(ty)) if !ty.is_optional)
     }
 
+    /// Returns the path of each field of a member, such as `.src`, if `variable` stores a set. These fields are its last indices.
+    pub fn member_fields(&self, variable: VariableId) -> Option<Vec<String>> {
+        let member = self.names.notation.parts.get(&variable)?.member.as_ref()?;
+        Some(member.leaves().into_iter().map(|(path, _)| path).collect())
+    }
+
     /// Whether `variable` stores a set.
     pub fn is_set(&self, variable: VariableId) -> bool {
         self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::bounds::ValueKind;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::system::System;
@@ -56,9 +57,14 @@ pub struct ValueSorts {
     pub ideal: Option<Arc<[Body]>>,
     /// The [initial conditions](Protocol::initial) before their encoding. They are valid as long as `ideal` is present.
     pub ideal_initial: Vec<Expr>,
+    /// The error condition [`deadlock`](Protocol::deadlock) before its encoding. It is valid as long as `ideal` is present.
+    pub ideal_deadlock: Option<Expr>,
     /// The architecture that also has the instances without the [large](Protocol::is_large_start) initial values, if
     /// there are any.
     pub small_architecture: Option<Arc<System>>,
+    /// The ideal initial value of each number that is computed from sizes and parameters. It always exists. The variable
+    /// starts with `any`, and has an initial condition with the span of this value.
+    pub computed_starts: BTreeMap<VariableId, Expr>,
     /// A shared reference to each large constant of the model. It is `none` beyond the bound, and no step assigns it.
     pub numerals: BTreeMap<Numeral, VariableId>,
 }
@@ -99,6 +105,16 @@ impl Protocol {
     /// Whether an instance bounds some infinite type.
     pub fn has_value_sorts(&self) -> bool {
         !self.value_sorts.types.is_empty()
+    }
+
+    /// Returns the body of an action before its numbers were encoded.
+    ///
+    /// # Panics
+    /// A translation has changed the protocol.
+    pub fn ideal_body(&self, action: ActionId) -> &Body {
+        let ideal = self.value_sorts.ideal.as_ref();
+        assert_eq!(ideal.is_some(), self.has_value_sorts(), "the protocol is the one that was lowered");
+        ideal.map_or(&self.actions[action].body, |bodies| &bodies[action.index()])
     }
 
     /// Returns the description of a component type, if it is a value sort.
@@ -158,11 +174,23 @@ impl Protocol {
             && !self.variables[variable].indices.iter().any(|index| self.is_value_sort(index))
     }
 
-    /// Lets the variables that start with a large number start with any. That only adds instances and initial states, so
+    /// Returns the variable whose [computed initial value](ValueSorts::computed_starts) an initial `condition` states.
+    pub fn started_by(&self, condition: &Expr) -> Option<VariableId> {
+        let mut starts = self.value_sorts.computed_starts.iter();
+        let found = starts.find(|(variable, value)| {
+            value.span == condition.span && condition.mentions(|id| id == **variable)
+        });
+        found.map(|(variable, _)| *variable)
+    }
+
+    /// Lets the variables that start with a large or computed number start with any.
+    /// That only adds instances and initial states, so
     /// a proof carries over. The new instances are small enough for a prover to sample.
     pub fn forget_large_starts(&mut self) {
-        let Some(architecture) = self.value_sorts.small_architecture.take() else { return };
         let original = self.clone();
+        self.initial.retain(|condition| original.started_by(condition).is_none());
+
+        let Some(architecture) = self.value_sorts.small_architecture.take() else { return };
         self.architecture = architecture;
         self.value_sorts.has_free_start = true;
 

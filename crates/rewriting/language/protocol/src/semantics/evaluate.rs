@@ -146,7 +146,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
+    pub(super) fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
         let interpreter = self.interpreter;
         let instance = self.interpreter.instance;
         interpreter.tick()?;

@@ -89,7 +89,7 @@ impl Written {
 
             let has_failed =
                 !self.abandoned.is_empty() || invariants.iter().any(|root| self.claims.all[*root].is_dropped);
-            if has_failed && !is_last && !has_obligations {
+            if has_failed && !is_last && !has_obligations || search.effort.is_at_ceiling() {
                 return Ok(());
             }
         }

@@ -245,12 +245,14 @@ impl Sampled {
         translation: &Translation<'_>,
         tree: &RewritingTree,
         signature: &Rc<Signature>,
+        max_cases: usize,
         effort: &Effort,
     ) -> Result<Sampled, NotBuilt> {
         let theory = &translation.theory;
         let net = unfold_within(&theory.architecture, tree, MAX_TRANSITIONS)
             .ok_or(NotBuilt::TooLarge("transitions"))?;
-        let instance = Instance::new(translation.protocol, &net, signature, &effort.budget)?;
+        let mut instance = Instance::new(translation.protocol, &net, signature, &effort.budget)?;
+        instance.max_cases = max_cases;
 
         // The commands show the cost of a success more precisely than the budget checks do.
         let meter = effort.budget.with_work(u64::MAX);

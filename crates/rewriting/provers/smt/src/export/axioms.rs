@@ -4,15 +4,22 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::{Domain, NONE, Quantifier, Type, UNBOUNDED, VariableId};
+use paramcheck_rewriting_protocol::model::{
+    Domain, NONE, Quantifier, SinglePart, Topology, Type, UNBOUNDED, VariableId,
+};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::linear::Inequality;
 
-use super::{Export, Meaning};
+use super::{Export, Meaning, Moment};
 use crate::term::{
-    Head, Name, SymbolId, Term, all, any, apply, at_most, equal, implies, integer, less, quantified, times,
-    total, truth,
+    Head, Name, Operator, SymbolId, Term, all, any, apply, at_most, equal, implies, integer, less, not,
+    quantified, times, total, truth,
 };
+use crate::unroll::MAX_COMPONENTS;
+
+/// The type of a name for any position. It only tells the validation which values to try.
+const POSITIONS: Type =
+    Type { domain: Domain::Range { low: -1, high: MAX_COMPONENTS as i64 }, is_optional: false };
 
 impl Export<'_> {
     /// Returns the formula that `term` is a value of `ty`.
@@ -55,7 +62,7 @@ impl Export<'_> {
     }
 
     /// Returns the user's component types.
-    fn component_types(&self) -> Vec<TypeId> {
+    pub(super) fn component_types(&self) -> Vec<TypeId> {
         let system = &self.protocol.architecture;
         system.types.indices().filter(|ty| !system.is_bounded(*ty)).collect()
     }
@@ -73,18 +80,148 @@ impl Export<'_> {
         }
 
         for ty in self.component_types() {
-            let component = self.names.fresh(&Domain::Component(ty).into());
-            let is_position =
-                all([at_most(integer(0), component.term()), less(component.term(), self.total_size())]);
-            axioms.push(self.forall(&[component], is_position));
+            axioms.extend(self.component_axioms(ty));
         }
-
+        for part in self.protocol.single_parts() {
+            axioms.extend(self.part_axioms(part));
+        }
+        if self.is_linear() {
+            axioms.extend(self.filled_positions(formulas));
+        }
         for symbol in Export::symbols_in(formulas) {
             if let Meaning::Variable(variable) | Meaning::Choice(variable) = self.symbols[symbol].meaning {
                 axioms.push(self.type_axiom(symbol, variable));
             }
         }
         axioms
+    }
+
+    /// Whether some link follows from the positions.
+    pub(super) fn is_linear(&self) -> bool {
+        let mut links = self.protocol.architecture.links.indices();
+        links.any(|link| matches!(self.protocol.topology_of(link), Some(Topology::Line | Topology::Ring)))
+    }
+
+    fn is_position(&mut self, term: &Term) -> Term {
+        all([at_most(integer(0), term.clone()), less(term.clone(), self.total_size())])
+    }
+
+    /// Returns the axioms that relate the components of a type to its size.
+    fn component_axioms(&mut self, ty: TypeId) -> [Term; 2] {
+        let component = self.names.fresh(&Domain::Component(ty).into());
+        let size = self.symbol(Meaning::Size(ty), Vec::new());
+        let example = self.symbol(Meaning::Example(ty), Vec::new());
+        let is_inhabited = implies(less(integer(0), size.clone()), self.is_in(&example, &component.ty));
+
+        let mut facts = vec![self.is_position(&component.term())];
+        if self.protocol.single_parts().iter().any(|part| part.ty == ty) {
+            facts.push(implies(at_most(size, integer(1)), equal(component.term(), example)));
+        }
+        [is_inhabited, self.forall(&[component], all(facts))]
+    }
+
+    /// Returns the axioms about the type and the position of a single part.
+    fn part_axioms(&mut self, part: SinglePart) -> Vec<Term> {
+        let mut aliases = Vec::new();
+        aliases.extend(part.brackets.map(|position| self.symbol(Meaning::Marked(position), Vec::new())));
+        aliases.extend(part.to_the_left.map(|count| integer(count as i64)));
+        aliases.extend(part.to_the_right.map(|count| total([self.total_size(), integer(-1 - count as i64)])));
+        let Some(component) = aliases.first() else { return Vec::new() };
+
+        let mut axioms = aliases.iter().map(|alias| equal(component.clone(), alias.clone())).collect_vec();
+        axioms.push(self.symbol(Meaning::Member(part.ty), vec![component.clone()]));
+        if let Some(own) = part.brackets {
+            for other in self
+                .protocol
+                .single_parts()
+                .iter()
+                .filter_map(|other| other.brackets)
+                .filter(|other| *other < own)
+            {
+                axioms.push(not(equal(component.clone(), self.symbol(Meaning::Marked(other), Vec::new()))));
+            }
+        }
+        axioms
+    }
+
+    /// Returns the axiom that each position has a component of exactly one type. Its instances for the ends, and for the
+    /// neighbors of the constants in some `formulas`, give the solver terms for these components.
+    fn filled_positions(&mut self, formulas: &[Term]) -> Vec<Term> {
+        let mut named = vec![integer(0), total([self.total_size(), integer(-1)])];
+        for symbol in Export::symbols_in(formulas) {
+            if matches!(&self.symbols[symbol].meaning, Meaning::Constant(ty) if self.protocol.is_actor(ty)) {
+                named.extend([-1, 1].map(|offset| total([apply(symbol, Vec::new()), integer(offset)])));
+            }
+        }
+
+        let position = self.names.fresh(&POSITIONS);
+        let mut axioms = vec![quantified(Quantifier::Forall, &position, self.is_filled(&position.term()))];
+        axioms.extend(named.iter().map(|position| self.is_filled(position)));
+        axioms
+    }
+
+    fn is_filled(&mut self, position: &Term) -> Term {
+        let types = self
+            .component_types()
+            .into_iter()
+            .map(|ty| self.symbol(Meaning::Member(ty), vec![position.clone()]))
+            .collect_vec();
+        let are_disjoint =
+            all(types.iter().cloned().array_combinations().map(|both: [Term; 2]| not(all(both))));
+        implies(self.is_position(position), all([any(types), are_disjoint]))
+    }
+
+    /// Returns the axiom that a nonempty set of positions has a member whose neighbor in some `direction`, 1 or -1, is no
+    /// member. The extreme one is such a member. The set consists of the values of `name` that satisfy `test`.
+    pub(super) fn border(&mut self, name: &Name, test: &Term, direction: i64) -> Term {
+        let position = self.names.fresh(&POSITIONS);
+        let [is_member, has_neighbor] = [0, direction].map(|offset| {
+            let shifted = total([position.term(), integer(offset)]);
+            all([
+                self.is_position(&shifted),
+                test.substituted(&mut vec![(name.clone(), shifted)], &mut self.names),
+            ])
+        });
+        let some = |body| quantified(Quantifier::Exists, &position, body);
+        implies(some(is_member.clone()), some(all([is_member, not(has_neighbor)])))
+    }
+
+    /// Returns a consequence of the initial condition that reads no variable that an action assigns.
+    pub(super) fn unchanged_start(&mut self) -> Term {
+        let actions = self.steps.iter().filter(|(moment, _)| **moment != Moment::Start);
+        let assigned = actions.flat_map(|(_, step)| &step.writes).map(|write| write.variable).collect();
+
+        let start = self.steps[&Moment::Start].clone();
+        let mut conjuncts = vec![start.fires.clone()];
+        for write in &start.writes {
+            let current = self.symbol(Meaning::Variable(write.variable), write.operands.clone());
+            conjuncts.push(self.forall(&write.path.loops, equal(current, write.value.clone())));
+        }
+        self.weakened(&all(conjuncts), &assigned)
+    }
+
+    /// Replaces each literal that reads one of the `variables` by `true`.
+    fn weakened(&self, formula: &Term, variables: &BTreeSet<VariableId>) -> Term {
+        match &formula.head {
+            Head::Operator(Operator::And | Operator::Or) => formula
+                .with(formula.operands.iter().map(|operand| self.weakened(operand, variables)).collect()),
+            Head::Quantifier(quantifier, name) => {
+                quantified(*quantifier, name, self.weakened(&formula.operands[0], variables))
+            }
+            _ if self.variables_in(formula).is_disjoint(variables) => formula.clone(),
+            _ => truth(true),
+        }
+    }
+
+    /// Returns the variables that a term reads, also within its sums.
+    pub(super) fn variables_in(&self, term: &Term) -> BTreeSet<VariableId> {
+        let mut variables = BTreeSet::new();
+        term.visit(&mut |part| match self.meaning(part) {
+            Some(Meaning::Variable(variable)) => _ = variables.insert(*variable),
+            Some(Meaning::Sum(sum)) => variables.extend(self.variables_in(&sum.body)),
+            _ => {}
+        });
+        variables
     }
 
     /// Returns the symbols that some formulas apply.

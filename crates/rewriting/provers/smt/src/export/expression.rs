@@ -5,12 +5,12 @@ use std::slice;
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
+use paramcheck_rewriting_protocol::model::Topology;
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Reads, Relation, Type, VariableId,
 };
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::live::Places;
-use paramcheck_rewriting_syntax::ast::data::Topology;
 
 use super::steps::Write;
 use super::{Export, Exported, MAX_SIZE, Meaning, NoExport, Sum, TOO_LARGE, operand_types};
@@ -118,7 +118,10 @@ impl Export<'_> {
             ExprKind::Formula(_) => {
                 return Err(NoExport::Unsupported("the property is a formula about the architecture"));
             }
-            ExprKind::Deadlock => return Err(NoExport::Unsupported("the property is about deadlocks")),
+            ExprKind::Deadlock => {
+                assert!(writes.is_empty(), "a deadlock has no obligation about a step");
+                self.deadlock()?
+            }
             ExprKind::Member(_) => unreachable!("no step chooses a set"),
             ExprKind::Numbered(_) => unreachable!("the expression is ideal"),
             ExprKind::Read(_)

@@ -59,15 +59,18 @@ impl Export<'_> {
         let start = self.start(&conditions[protocol.parameters.conditions..])?;
         self.steps.insert(Moment::Start, Rc::new(start));
 
-        for (position, (id, action)) in protocol.actions.enumerate().enumerate() {
-            let step = self.action(action, ideal.map_or(&action.body, |bodies| &bodies[position]))?;
+        let idle =
+            Step { arguments: Vec::new(), fires: truth(true), fault: truth(false), writes: Vec::new() };
+        self.steps.insert(Moment::State, Rc::new(idle));
+        for (id, action) in protocol.actions.enumerate() {
+            let step = self.action(action, protocol.ideal_body(id))?;
             self.steps.insert(Moment::Step(id), Rc::new(step));
         }
         Ok(())
     }
 
     /// Returns the step that assigns each variable with only one initial value, and tests the others and the `init`
-    /// `conditions`. Any component may start with a value that some atom gives in brackets.
+    /// `conditions`.
     fn start(&mut self, conditions: &[Expr]) -> Exported<Step> {
         let protocol = self.protocol;
         let mut writes = Vec::new();
@@ -95,22 +98,43 @@ impl Export<'_> {
         Ok(Step { arguments: Vec::new(), fires: all(tests), fault: truth(false), writes })
     }
 
-    /// Returns the values with which an element of a variable can start; `None` for all.
-    fn initial_values(&self, variable: VariableId, operands: &[Term]) -> Option<Vec<Term>> {
-        let declared = &self.protocol.variables[variable];
-        let given = self.protocol.overrides.iter().flat_map(|brackets| &brackets.values);
-        let given = given.filter(|(id, _)| *id == variable).map(|(_, initial)| initial);
+    /// Returns the values with which an element of a variable can start; `None` for all. Any component may start with a
+    /// value in brackets, unless that belongs to a single part of a shape.
+    fn initial_values(&mut self, variable: VariableId, operands: &[Term]) -> Option<Vec<Term>> {
+        let protocol = self.protocol;
+        let declared = &protocol.variables[variable];
+        let listed = |initial: &Initial| match initial {
+            Initial::Any => None,
+            Initial::OneOf(values) => {
+                Some(values.iter().map(|value| constant(*value, &declared.ty)).collect_vec())
+            }
+            Initial::Number(number) => Some(vec![constant(*number, &declared.ty)]),
+            Initial::Owner => Some(vec![operands[0].clone()]),
+            Initial::Neighbor(_) => unreachable!("the user has declared the variable"),
+        };
 
-        let mut values = Vec::new();
-        for initial in given.chain([&declared.initial]) {
-            match initial {
-                Initial::Any => return None,
-                Initial::OneOf(listed) => {
-                    values.extend(listed.iter().map(|value| constant(*value, &declared.ty)))
+        let singles = protocol.single_parts();
+        let mut values = listed(&declared.initial)?;
+        let mut marked = Vec::new();
+        for (position, brackets) in protocol.overrides.iter().enumerate() {
+            for (_, initial) in brackets.values.iter().filter(|(id, _)| *id == variable) {
+                match &listed(initial)?[..] {
+                    [value] if singles.iter().any(|part| part.brackets == Some(position)) => {
+                        marked.push((position, value.clone()))
+                    }
+                    given => values.extend_from_slice(given),
                 }
-                Initial::Number(number) => values.push(constant(*number, &declared.ty)),
-                Initial::Owner => values.push(operands[0].clone()),
-                Initial::Neighbor(_) => unreachable!("the user has declared the variable"),
+            }
+        }
+
+        // If every atom has brackets, the declaration needs no value.
+        if values.is_empty() {
+            values.extend(marked.first().map(|(_, value)| value.clone()));
+        }
+        for (position, own) in marked {
+            let is_marked = equal(operands[0].clone(), self.symbol(Meaning::Marked(position), Vec::new()));
+            for value in &mut values {
+                *value = choice(is_marked.clone(), own.clone(), value.clone());
             }
         }
         Some(values)

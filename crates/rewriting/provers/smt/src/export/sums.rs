@@ -7,13 +7,16 @@
 //! on one summand, and the intersection of quorums. The choice of the sums, the factors and the named elements affects only
 //! what can be proved.
 
+use std::rc::Rc;
+
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::{Arithmetic, Type};
+use paramcheck_rewriting_protocol::model::{Arithmetic, Type, VariableId};
 
 use super::steps::Step;
 use super::{Export, Meaning, Sum};
 use crate::term::{
-    Head, Name, Operator, Term, all, choice, equal_tuples, implies, integer, less, not, times, total,
+    Head, Name, Operator, SymbolId, Term, all, apply, choice, equal_tuples, implies, integer, less, not,
+    times, total,
 };
 
 /// The maximum number of sums over the same types that sum axioms relate in one query.
@@ -31,6 +34,8 @@ pub(crate) struct SumAxioms {
     /// The greatest number of sums in one, apart from a size.
     pub(crate) sums: usize,
     pub(crate) has_named_elements: bool,
+    /// Whether any two sums over sequences are combined. Otherwise, a sum is only compared with its value before the step.
+    pub(crate) mixes_sequences: bool,
 }
 
 /// A sum without free names.
@@ -42,6 +47,10 @@ struct Total {
     is_count: bool,
     /// The factors with which a sum axiom about it can help: 1 if the query bounds it from below, and -1 if from above.
     signs: Vec<i64>,
+    /// The variable for the length of the sequence over which it ranges, if any, with the arguments of the sum.
+    sequence: Option<(VariableId, Rc<[Term]>)>,
+    /// Whether a premise of the query has it.
+    is_assumed: bool,
 }
 
 /// The factors of a number that a query bounds on both sides.
@@ -64,7 +73,7 @@ fn is_closed(term: &Term) -> bool {
 }
 
 impl Export<'_> {
-    /// Returns instances of the sum axiom for the sums in some `formulas`, which are about `step`.
+    /// Returns instances of the sum axiom for the sums in some `formulas`: an obligation about `step`, and its premises.
     pub(crate) fn sum_axioms(&mut self, formulas: &[Term], step: &Step, wanted: SumAxioms) -> Vec<Term> {
         // The assigned elements come first, since each changes a sum.
         let mut applications = Vec::new();
@@ -82,16 +91,27 @@ impl Export<'_> {
             });
         }
 
+        for ty in self.component_types() {
+            add_new(&mut applications, self.symbol(Meaning::Example(ty), Vec::new()));
+        }
+
         let mut sum_axioms = Vec::new();
         for mut family in self.families(&applications, formulas) {
-            let named =
-                if wanted.has_named_elements { self.named(&family, &applications) } else { Vec::new() };
+            let named = if wanted.has_named_elements {
+                self.named(&family, &applications, wanted)
+            } else {
+                Vec::new()
+            };
             let size = self.size_of(&family).filter(|size| applications.contains(&size.value));
             let multiples = size.as_ref().map_or_else(Vec::new, |size| multiples(formulas, &size.value));
             self.add_shifted(&mut family, step);
 
             let mut nodes = 0;
             for mut combination in combinations(&family.totals, wanted.sums) {
+                if !wanted.mixes_sequences && mixes_sequences(&combination) {
+                    continue;
+                }
+
                 let offsets = if size.is_some() { offsets(&combination, &multiples) } else { vec![0] };
                 let count = combination.len();
                 for offset in offsets {
@@ -149,6 +169,7 @@ impl Export<'_> {
             }
         }
 
+        let assumed = Export::symbols_in(formulas.get(1..).unwrap_or_default());
         let mut families: Vec<Family> = Vec::new();
         for value in closed {
             let Some(Meaning::Sum(sum)) = self.meaning(&value).cloned() else { unreachable!("it is a sum") };
@@ -168,7 +189,13 @@ impl Export<'_> {
             let summand = self.at(body, &[&parameters[..], names].concat(), &values);
             let mut signs = Vec::new();
             formulas.iter().for_each(|formula| add_signs(formula, &value.head, 1, &mut signs));
-            family.totals.push(Total { value, summand, is_count: *is_count, signs });
+            let is_positional = names.iter().all(|name| self.protocol.natural(&name.ty).is_some());
+            let mut lengths =
+                self.variables_in(body).into_iter().filter_map(|cell| self.protocol.length_of(cell));
+            let sequence =
+                lengths.next().filter(|_| is_positional).map(|length| (length, value.operands.clone()));
+            let is_assumed = matches!(value.head, Head::Symbol(symbol) if assumed.contains(&symbol));
+            family.totals.push(Total { value, summand, is_count: *is_count, signs, sequence, is_assumed });
             family.totals.truncate(MAX_SUMS);
         }
         families
@@ -178,8 +205,18 @@ impl Export<'_> {
     fn elements_of(&self, ty: &Type, applications: &[Term]) -> Vec<Term> {
         let mut constants = Vec::new();
         let mut reads = Vec::new();
+        let mut example = None;
+        for part in self.protocol.single_parts().iter().filter(|part| ty.component() == Some(part.ty)) {
+            let is_marked = |id: &SymbolId| {
+                part.brackets.is_some_and(|position| self.symbols[*id].meaning == Meaning::Marked(position))
+            };
+            reads.extend(self.symbols.indices().find(is_marked).map(|id| apply(id, Vec::new())));
+        }
         for term in applications {
             match self.meaning(term) {
+                Some(Meaning::Example(owner)) if ty.component() == Some(*owner) => {
+                    example = Some(term.clone())
+                }
                 Some(Meaning::Constant(declared)) if declared.domain == ty.domain => {
                     constants.push(term.clone())
                 }
@@ -191,11 +228,13 @@ impl Export<'_> {
                 _ => {}
             }
         }
+        // Any other component shows as well that the type is not empty.
+        reads.extend(example.filter(|_| constants.is_empty()));
         [constants, reads].concat()
     }
 
     /// Returns the elements at which a summand reads what the query assigns or reads, and the components that it names.
-    fn named(&self, family: &Family, applications: &[Term]) -> Vec<Vec<Term>> {
+    fn named(&self, family: &Family, applications: &[Term], wanted: SumAxioms) -> Vec<Vec<Term>> {
         let mut reads = Vec::new();
         for sum in &family.totals {
             sum.summand.visit(&mut |part| {
@@ -215,7 +254,10 @@ impl Export<'_> {
                 );
             }
         }
-        if let [name] = &family.names[..] {
+        let are_positions = family.totals.iter().all(|sum| sum.sequence.is_some());
+        if let [name] = &family.names[..]
+            && (wanted.mixes_sequences || !are_positions)
+        {
             for element in self.elements_of(&name.ty, applications) {
                 add_new(&mut named, vec![element]);
             }
@@ -233,24 +275,24 @@ impl Export<'_> {
             summand: integer(1),
             is_count: true,
             signs: BOTH.to_vec(),
+            sequence: None,
+            is_assumed: false,
         })
     }
 
-    /// If `step` may shift a sequence, as for `tail`, adds each sum over the natural numbers again without its first summand.
+    /// If `step` may shift a sequence, as for `tail`, adds each sum over it again without its first summand.
     fn add_shifted(&mut self, family: &mut Family, step: &Step) {
-        let protocol = self.protocol;
         let [name] = &family.names[..] else { return };
-        let mut in_loops = step.writes.iter().filter(|write| !write.path.loops.is_empty());
-        if protocol.natural(&name.ty).is_none()
-            || in_loops.all(|write| protocol.length_of(write.variable).is_none())
-        {
-            return;
-        }
+        let in_loops = step.writes.iter().filter(|write| !write.path.loops.is_empty());
+        let shifted = in_loops.flat_map(|write| self.variables_in(&write.value));
+        let shifted = shifted.filter_map(|cell| self.protocol.length_of(cell)).collect_vec();
 
-        for Total { value, summand, is_count, signs } in family.totals.clone() {
-            let first = self.at(&summand, &family.names, &[integer(0)]);
-            let summand = self.at(&summand, &family.names, &[total([name.term(), integer(1)])]);
-            family.totals.push(Total { value: total([value, times(-1, first)]), summand, is_count, signs });
+        for sum in family.totals.clone() {
+            if sum.sequence.as_ref().is_some_and(|(length, _)| shifted.contains(length)) {
+                let first = self.at(&sum.summand, &family.names, &[integer(0)]);
+                let summand = self.at(&sum.summand, &family.names, &[total([name.term(), integer(1)])]);
+                family.totals.push(Total { value: total([sum.value, times(-1, first)]), summand, ..sum });
+            }
         }
     }
 }
@@ -282,6 +324,16 @@ fn add_signs(term: &Term, symbol: &Head, direction: i64, signs: &mut Vec<i64>) {
         };
         add_signs(operand, symbol, direction * slope, signs);
     }
+}
+
+/// Whether a combination has two sums over sequences, other than the difference that a step makes to one.
+fn mixes_sequences(combination: &[(i64, &Total)]) -> bool {
+    let [(first_sign, first), (second_sign, second)] = combination else { return false };
+    first.sequence.is_some()
+        && second.sequence.is_some()
+        && (first.sequence != second.sequence
+            || first_sign == second_sign
+            || first.is_assumed == second.is_assumed)
 }
 
 /// Lists the choices of up to `most` sums with a sign each, the shortest first.

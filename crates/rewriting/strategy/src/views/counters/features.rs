@@ -5,26 +5,21 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component};
-use paramcheck_rewriting_protocol::model::{Domain, Local, NONE, Protocol, Statement, Type, VariableId};
+use paramcheck_rewriting_protocol::model::{
+    Expr, ExprKind, Local, Protocol, Statement, Type, VariableId, build,
+};
 
-use super::tuning::features::{MAX_ELEMENTS, MAX_FEATURES, MAX_TERMS, MAX_VALUES};
+use super::tuning::features::{MAX_FEATURES, MAX_TERMS};
+use crate::views::terms::{Precedence, Printer, constants, reads};
 
 /// A value that depends on a state and on the names.
 #[derive(Clone)]
 pub(super) struct Term {
-    form: Form,
-    ty: Type,
+    /// A name, a constant, or a read whose operands are such.
+    expression: Expr,
     text: String,
-}
-
-#[derive(Clone)]
-enum Form {
-    /// The name at this position.
-    Name(usize),
-    Constant(i64),
-    /// A variable with its owner and its indices, which are names or constants of their types.
-    Read(VariableId, Vec<Term>),
 }
 
 /// A test with a few possible outcomes.
@@ -37,27 +32,18 @@ pub(super) enum Feature {
     Occupied(VariableId, i64),
 }
 
-impl Term {
-    fn value(&self, instance: &Instance<'_>, names: &[i64], state: &State) -> i64 {
-        match &self.form {
-            Form::Name(position) => names[*position],
-            Form::Constant(value) => *value,
-            Form::Read(variable, operands) => {
-                let mut operands = operands.iter().map(|operand| operand.value(instance, names, state));
-                let owner =
-                    instance.protocol.variables[*variable].owner.and_then(|_| component(operands.next()?));
-                let slot = instance.slot(*variable, owner, &operands.collect_vec());
-                state[slot.expect("the operands are in their types")]
-            }
+/// Returns the value of the expression of a [`Term`].
+fn value(term: &Expr, instance: &Instance<'_>, names: &[i64], state: &State) -> i64 {
+    match &term.kind {
+        ExprKind::Local(id) => names[id.index()],
+        ExprKind::Constant(value) => *value,
+        ExprKind::Read(place) => {
+            let mut operands = place.operands().map(|operand| value(operand, instance, names, state));
+            let owner = place.owner.as_ref().and_then(|_| component(operands.next()?));
+            let slot = instance.slot(place.variable, owner, &operands.collect_vec());
+            state[slot.expect("the operands are in their types")]
         }
-    }
-
-    fn mentions(&self, name: usize) -> bool {
-        match &self.form {
-            Form::Name(position) => *position == name,
-            Form::Constant(_) => false,
-            Form::Read(_, operands) => operands.iter().any(|operand| operand.mentions(name)),
-        }
+        _ => unreachable!("a term has no other form"),
     }
 }
 
@@ -65,15 +51,15 @@ impl Feature {
     /// Returns the outcome for these values of the names.
     pub(super) fn value(&self, instance: &Instance<'_>, names: &[i64], state: &State) -> i64 {
         match self {
-            Feature::Value(term) => term.value(instance, names, state),
+            Feature::Value(term) => value(&term.expression, instance, names, state),
             Feature::Occupied(variable, value) => instance
                 .slots
                 .enumerate()
                 .any(|(id, slot)| slot.variable == *variable && state[id] == *value)
                 .into(),
-            Feature::Equal(left, right) => {
-                (left.value(instance, names, state) == right.value(instance, names, state)).into()
-            }
+            Feature::Equal(left, right) => (value(&left.expression, instance, names, state)
+                == value(&right.expression, instance, names, state))
+            .into(),
         }
     }
 
@@ -91,14 +77,14 @@ impl Feature {
                 let ty = &protocol.architecture.types[owner].name;
                 format!("#{ty}.{} {} 0", protocol.symbol(*value), if is_true { ">" } else { "==" })
             }
-            Feature::Value(Term { ty, text, .. }) if *ty == Type::BOOL => {
+            Feature::Value(Term { expression: Expr { ty, .. }, text }) if *ty == Type::BOOL => {
                 if is_true {
                     text.clone()
                 } else {
                     format!("!{text}")
                 }
             }
-            Feature::Value(Term { ty, text, .. }) => {
+            Feature::Value(Term { expression: Expr { ty, .. }, text }) => {
                 let listed = outcomes.iter().map(|value| protocol.constant_name(ty, *value)).join(", ");
                 if outcomes.len() == 1 {
                     format!("{text} == {listed}")
@@ -125,13 +111,14 @@ pub(super) fn all(
     excluded: &BTreeSet<VariableId>,
 ) -> Vec<Feature> {
     let counted = names.len() - 1;
-    let (of_counted, others): (Vec<_>, Vec<_>) =
-        terms(protocol, counter, names, excluded).into_iter().partition(|term| term.mentions(counted));
+    let (of_counted, others): (Vec<_>, Vec<_>) = terms(protocol, counter, names, excluded)
+        .into_iter()
+        .partition(|term| term.expression.uses(&[names[counted].id]));
 
     let mut features = Vec::new();
     for term in &of_counted {
         features.extend(test(term));
-        for other in others.iter().filter(|other| other.ty.join(&term.ty).is_some()) {
+        for other in others.iter().filter(|other| other.expression.ty.join(&term.expression.ty).is_some()) {
             features.push(Feature::Equal(term.clone(), other.clone()));
         }
     }
@@ -145,21 +132,11 @@ pub(super) fn all(
 
 /// Returns the test of a single term, if it has one.
 fn test(term: &Term) -> Option<Feature> {
-    if term.ty.is_optional {
-        let none = Term { form: Form::Constant(NONE), ty: Domain::Empty.into(), text: "none".to_owned() };
+    if term.expression.ty.is_optional {
+        let none = Term { expression: build::none(), text: "none".to_owned() };
         return Some(Feature::Equal(term.clone(), none));
     }
-    (!constants(&term.ty).is_empty()).then(|| Feature::Value(term.clone()))
-}
-
-/// Returns the values of a small finite type, and no values of any other type.
-fn constants(ty: &Type) -> Vec<i64> {
-    match &ty.domain {
-        Domain::Bool => vec![0, 1],
-        Domain::Enumeration(values) => values.to_vec(),
-        Domain::Range { low, high } if high.abs_diff(*low) < MAX_VALUES => (*low..=*high).collect(),
-        _ => Vec::new(),
-    }
+    (!constants(&term.expression.ty).is_empty()).then(|| Feature::Value(term.clone()))
 }
 
 /// Returns the reads whose operands are names or constants, and then the names.
@@ -169,11 +146,7 @@ fn terms(
     names: &[Local],
     excluded: &BTreeSet<VariableId>,
 ) -> Vec<Term> {
-    let mut bare = Vec::new();
-    for (position, name) in names.iter().enumerate().rev() {
-        bare.push(Term { form: Form::Name(position), ty: name.ty.clone(), text: name.name.clone() });
-    }
-
+    let bare = names.iter().rev().map(build::value).collect_vec();
     let companions = companions(protocol, counter);
     let mut terms = Vec::new();
     for id in protocol.variables.indices().sorted_by_key(|id| !companions.contains(id)) {
@@ -181,23 +154,15 @@ fn terms(
             continue;
         }
 
-        let mut choices = Vec::new();
-        for Local { ty, .. } in protocol.operand_names(id) {
-            let mut operands = bare.iter().filter(|name| name.ty == ty).cloned().collect_vec();
-            for value in constants(&ty) {
-                let text = protocol.constant_name(&ty, value);
-                operands.push(Term { form: Form::Constant(value), ty: ty.clone(), text });
-            }
-            choices.push(operands);
-        }
-
-        for operands in choices.into_iter().multi_cartesian_product().take(MAX_ELEMENTS) {
-            let text =
-                read_text(protocol, id, &operands.iter().map(|operand| operand.text.clone()).collect_vec());
-            terms.push(Term { form: Form::Read(id, operands), ty: protocol.variables[id].ty.clone(), text });
-        }
+        terms.extend(reads(protocol, id, &bare));
     }
-    terms.into_iter().take(MAX_TERMS).chain(bare).collect()
+
+    let mut printer = Printer::new(protocol, names);
+    let with_text = |expression| Term {
+        text: printer.text(&expression, Precedence::Sum).expect("a read has a text"),
+        expression,
+    };
+    terms.into_iter().take(MAX_TERMS).chain(bare).map(with_text).collect()
 }
 
 /// Returns the variables that some action assigns together with `counter`.

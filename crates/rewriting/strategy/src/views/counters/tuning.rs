@@ -11,10 +11,7 @@
 pub(crate) mod features {
     /// The maximum number of features.
     pub(crate) const MAX_FEATURES: usize = 20;
-    /// The maximum number of values of a range that are distinguished.
-    pub(crate) const MAX_VALUES: u64 = 8;
-    /// The maximum number of elements of one array that are read, and of terms.
-    pub(crate) const MAX_ELEMENTS: usize = 32;
+    /// The maximum number of reads from which they are built.
     pub(crate) const MAX_TERMS: usize = 200;
 }
 

@@ -32,11 +32,15 @@ pub(super) fn weakened(
         termination: None,
         ..protocol.clone()
     };
+    probe.parameters.conditions = 0;
+    let assumptions =
+        protocol.initial[..protocol.parameters.conditions].iter().flat_map(Expr::conjuncts).count();
+
     let mut is_weaker = false;
-    for conjunct in protocol.initial.iter().flat_map(Expr::conjuncts) {
+    for (position, conjunct) in protocol.initial.iter().flat_map(Expr::conjuncts).enumerate() {
         probe.initial.push(conjunct.clone());
         match expand_start(&probe, budget) {
-            Ok(()) => {}
+            Ok(()) => probe.parameters.conditions += usize::from(position < assumptions),
             Err(NoExpansion::Stopped(stop)) => return Err(stop.into()),
             Err(_) if conjunct.contains(&|part| protocol.has_own_fault(part)) => return Err(reason),
             Err(_) => {
@@ -46,7 +50,11 @@ pub(super) fn weakened(
         }
     }
 
-    if is_weaker { Ok(Protocol { initial: probe.initial, ..protocol.clone() }) } else { Err(reason) }
+    if is_weaker {
+        Ok(Protocol { initial: probe.initial, parameters: probe.parameters, ..protocol.clone() })
+    } else {
+        Err(reason)
+    }
 }
 
 /// Tries to expand a protocol without steps.

@@ -13,7 +13,7 @@ use paramcheck_rewriting_logic::threshold::{Count, MAX_COUNTS, MAX_WEIGHT, Thres
 use paramcheck_text::source::Span;
 
 use super::conditions::weight;
-use super::expression::{Cases, Condition, Term, only, when};
+use super::expression::{Cases, Condition, Term, fault, only, when};
 use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals, subsets};
 use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
 
@@ -134,15 +134,12 @@ impl Translation<'_> {
     pub(super) fn sum(&mut self, sum: &Expr, local: &Local, body: &Expr) -> Translated<Cases> {
         if local.ty.component().is_none() {
             let (_, summands) = self.for_each(local, |translation| translation.term(body))?;
-            let mut total = only(Term::Constant(0));
-            for summand in summands {
-                total = self.then(total, |translation, left| {
-                    translation.then(summand.clone(), |translation, right| {
-                        translation.arithmetic(Arithmetic::Add, &left, &right)
-                    })
-                })?;
-            }
-            return Ok(total);
+            return match self.total(&summands) {
+                Err(NoTheory::Unsupported(_)) => {
+                    Ok(self.unknown_unless(sum, Formula::any(summands.iter().map(fault))))
+                }
+                exact => exact,
+            };
         } else if body.ty.domain != Domain::Bool {
             return self.unknown_sum(sum, local, body);
         }
@@ -156,6 +153,18 @@ impl Translation<'_> {
             let linear = Linear { counts, span: Some(sum.span), ..translation.constant_term(0) };
             Ok(when([(fault.negated(), Some(Term::Linear(linear))), (fault, None)]))
         })
+    }
+
+    fn total(&mut self, summands: &[Cases]) -> Translated<Cases> {
+        let mut total = only(Term::Constant(0));
+        for summand in summands {
+            total = self.then(total, |translation, left| {
+                translation.then(summand.clone(), |translation, right| {
+                    translation.arithmetic(Arithmetic::Add, &left, &right)
+                })
+            })?;
+        }
+        Ok(total)
     }
 
     /// Distinguishes cases until none of `locals` reads a field, and calls `next` with the elements among them.

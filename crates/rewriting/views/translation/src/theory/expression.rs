@@ -14,7 +14,7 @@ use super::conditions::Weights;
 use super::counters::compare_with_size;
 use super::counts::Linear;
 use super::intervals::{Interval, inexact};
-use super::{MAX_ITEMS, Translated, Translation, finite_values, subsets, unsupported};
+use super::{MAX_ITEMS, NoTheory, Translated, Translation, finite_values, subsets, unsupported};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, subset_members,
 };
@@ -375,18 +375,15 @@ impl Translation<'_> {
                 Ok(only(Term::Count(places.iter().map(|&(ty, state)| (ty, state, 1)).collect(), 0)))
             }
             ExprKind::Arithmetic(operator, both) => {
-                let operands = self.terms(&both[..])?;
-                let results = self.then(operands, |translation, operands| {
-                    if operands.iter().any(Term::is_unknown) {
-                        translation.note_approximation(expression.span);
+                let operands = [self.term(&both[0])?, self.term(&both[1])?];
+                match self.operation(expression, *operator, &operands) {
+                    Err(NoTheory::Unsupported(_)) => {
+                        let own = self.protocol.has_own_fault(expression).then(inexact);
+                        Ok(self
+                            .unknown_unless(expression, Formula::any(operands.iter().map(fault).chain(own))))
                     }
-                    if operator.divides() {
-                        translation.division(*operator, &operands[0], &operands[1])
-                    } else {
-                        translation.arithmetic(*operator, &operands[0], &operands[1])
-                    }
-                })?;
-                Ok(self.refined(expression, results))
+                    exact => exact,
+                }
             }
             ExprKind::Value(operand) | ExprKind::Numbered(operand) => {
                 let operands = self.term(operand)?;
@@ -414,6 +411,28 @@ impl Translation<'_> {
                 self.then(truth, |_, truth| Ok(only(Term::Constant(truth.into()))))
             }
         }
+    }
+
+    /// Applies the operator of `expression` to each pair of cases.
+    fn operation(
+        &mut self,
+        expression: &Expr,
+        operator: Arithmetic,
+        [left, right]: &[Cases; 2],
+    ) -> Translated<Cases> {
+        let results = self.then(left.clone(), |translation, left| {
+            translation.then(right.clone(), |translation, right| {
+                if left.is_unknown() || right.is_unknown() {
+                    translation.note_approximation(expression.span);
+                }
+                if operator.divides() {
+                    translation.division(operator, &left, &right)
+                } else {
+                    translation.arithmetic(operator, &left, &right)
+                }
+            })
+        })?;
+        Ok(self.refined(expression, results))
     }
 
     fn truth(&mut self, expression: &Expr) -> Translated<Cases<bool>> {

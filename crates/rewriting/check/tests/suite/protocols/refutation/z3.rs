@@ -6,7 +6,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower;
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_smt::{Export, Outcome, Property, Solver, SolverFailure};
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::{Context, random};
@@ -36,8 +36,8 @@ impl Solver for Z3 {
     }
 }
 
-/// Returns the declared properties, and then `fault`.
-fn properties(protocol: &Protocol) -> Vec<Property<'_>> {
+/// Returns the declared properties, and then `fault` and the `deadlock` of the protocol.
+fn properties<'a>(protocol: &'a Protocol, deadlock: &'a Expr) -> Vec<Property<'a>> {
     let mut properties = Vec::new();
     for declared in &protocol.properties {
         let ideal = declared.ideal.as_ref().or(Some(&declared.error));
@@ -49,13 +49,21 @@ fn properties(protocol: &Protocol) -> Vec<Property<'_>> {
         });
     }
     properties.push(Property { name: "fault", goal: SafetyGoal::Fault, ideal: None, is_proved: false });
+    let ideal = protocol.value_sorts.ideal_deadlock.as_ref().or(Some(deadlock));
+    properties.push(Property {
+        name: "deadlock",
+        goal: SafetyGoal::Condition(deadlock),
+        ideal,
+        is_proved: false,
+    });
     properties
 }
 
 /// Gives all properties to Z3, also those that a search would refute at once.
 pub(super) fn prove(case: &Case) -> Findings {
     let protocol = case.protocol();
-    let properties = properties(&protocol);
+    let deadlock = protocol.deadlock();
+    let properties = properties(&protocol, &deadlock);
     let budget = Budget::unlimited();
     let wanted = (0..properties.len()).collect_vec();
     let outcomes =
@@ -65,6 +73,7 @@ pub(super) fn prove(case: &Case) -> Findings {
     let mut findings = Findings::new();
     for (property, outcome) in properties.iter().zip(outcomes.into_iter().flatten()) {
         let finding = match outcome {
+            Outcome::Proved(_) if property.name == "deadlock" => Finding::Proved(vec!["free of deadlock"]),
             Outcome::Proved(_) => {
                 Finding::Proved(Vec::from_iter(label.take().filter(|_| property.ideal.is_some())))
             }
@@ -78,7 +87,8 @@ pub(super) fn prove(case: &Case) -> Findings {
 /// Returns the number of steps in which the export of a model was evaluated.
 fn validate(text: &str, length: usize) -> usize {
     let Some(protocol) = lower::load(text).protocol else { return 0 };
-    let properties = properties(&protocol);
+    let deadlock = protocol.deadlock();
+    let properties = properties(&protocol, &deadlock);
     let budget = Budget::unlimited();
     Export::new(&protocol, &properties, &budget).map_or(0, |mut export| export.validate(length).unwrap())
 }
@@ -101,7 +111,8 @@ fn the_exports_of_the_edge_cases_hold_in_real_states() {
 
 #[test]
 fn the_exports_of_random_models_hold_in_real_states() {
-    let generators: [fn(u64) -> String; 6] = [
+    let generators: [fn(u64) -> String; 7] = [
+        random::credits::text,
         random::arithmetic::text,
         random::unbounded::small_text,
         random::optional::small_text,

@@ -237,6 +237,7 @@ impl<'a> Ground<'a> {
             return holds;
         }
 
+        // Grounding must not fold a test that only a present constant satisfies, as in `f(c) == none | f(c) != none`.
         let claim = self.theory.grounded(formula, &|name| lookup(scope, name));
         let negation = self.theory.grounded(&claim.negated(), &|name| lookup(&[], name));
         let holds = self.variable(Proposition::Holds(claim));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use paramcheck_rewriting_rules::bounds::{BoundedType, MAX_BOUND};
+use paramcheck_rewriting_rules::bounds::{BoundedType, Growth, MAX_BOUND};
 use paramcheck_rewriting_rules::component::TypeId;
 
 use crate::model::value_sorts::NAT;
@@ -21,6 +21,7 @@ pub(super) fn survey(protocol: &mut Protocol) {
         numbers.max_searched = max_searched(protocol, numbers.ty);
         numbers.is_length = is_length(protocol, numbers.ty);
         numbers.is_mixed_with_size = is_mixed_with_size(protocol, numbers.ty);
+        numbers.computed_start = computed_start(protocol, numbers.ty);
         note_constants(protocol, numbers);
     }
     Arc::make_mut(&mut protocol.architecture).bounded = bounded;
@@ -36,9 +37,9 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
     let mut note = |part: &Expr| match &part.kind {
         ExprKind::Compare(_, sides) if sides.iter().any(is_number) => {
             compared.extend(sides.iter().map(greatest_offset));
-            all.extend(sides.iter().map(|side| magnitude(protocol, side)));
+            all.extend(sides.iter().map(|side| magnitude(protocol, side, 0)));
         }
-        _ if is_number(part) => all.push(magnitude(protocol, part)),
+        _ if is_number(part) => all.push(magnitude(protocol, part, 0)),
         _ => {}
     };
 
@@ -48,6 +49,19 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
     numbers.greatest_constant =
         greatest_below(numbers.max_searched.min(MAX_CONSTANT + 1), compared).unwrap_or(0);
     numbers.scale = greatest_below(numbers.max_searched, all).unwrap_or(0);
+}
+
+/// Computes [`BoundedType::computed_start`].
+fn computed_start(protocol: &Protocol, numbers: TypeId) -> Growth {
+    let mut growth = Growth::default();
+    for value in
+        protocol.value_sorts.computed_starts.values().filter(|value| value.ty.component() == Some(numbers))
+    {
+        let [first, second] = [1, 2].map(|size| magnitude(protocol, value, size));
+        growth.first = growth.first.max(first);
+        growth.step = growth.step.max(second - first);
+    }
+    growth
 }
 
 fn visit_with_properties(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
@@ -130,11 +144,13 @@ fn greatest_offset(number: &Expr) -> usize {
     }
 }
 
-/// Estimates the magnitude of an ideal number in a state whose unbounded numbers are small.
-fn magnitude(protocol: &Protocol, number: &Expr) -> usize {
-    let of = |operand| magnitude(protocol, operand);
+/// Estimates the magnitude of an ideal number in a state whose unbounded numbers are small, if each type has `size`
+/// components.
+fn magnitude(protocol: &Protocol, number: &Expr, size: usize) -> usize {
+    let of = |operand| magnitude(protocol, operand, size);
     match (&number.kind, &number.ty.domain) {
         (ExprKind::Constant(value), _) => absolute(*value),
+        (ExprKind::Size(_), _) => size,
         (ExprKind::Arithmetic(Arithmetic::Multiply, both), _) => {
             of(&both[0]).max(1).saturating_mul(of(&both[1]).max(1))
         }

@@ -28,6 +28,9 @@ use crate::witnesses;
 const TASK_WORK: u64 = 100_000_000;
 /// The work for the instances that inference has not opened by the time of a diagnosis.
 const DIAGNOSIS_WORK: u64 = 20_000_000;
+/// The factor by which one instance may exceed the limits, once the first round has failed.
+const RETRY_FACTOR: usize = 4;
+
 /// The number of open properties that get a diagnosis.
 const MAX_DIAGNOSES: usize = 20;
 
@@ -59,6 +62,8 @@ pub(super) struct Course {
     phase: Phase,
     /// The instances that remain to be opened.
     trees: VecDeque<RewritingTree>,
+    /// Whether an instance with too many cases has had its second chance.
+    has_retried: bool,
     templates: Vec<Template>,
     /// The work that each round of this pass gets.
     round_work: u64,
@@ -385,6 +390,14 @@ impl Prover<'_, '_> {
         {
             self.course.phase = Phase::Beginning(round);
             return self.open(&tree);
+        }
+
+        if round > 0 && !std::mem::replace(&mut self.course.has_retried, true) {
+            self.course.phase = Phase::Beginning(round);
+            self.search.effort.allow(RETRY_FACTOR as u64 * TASK_WORK);
+            self.search.samples.open_refused(RETRY_FACTOR, &self.search.effort)?;
+            self.purge();
+            return self.encode_instances();
         }
 
         // The properties get another chance. The candidates that have survived are kept.

@@ -1,0 +1,359 @@
+//! The prefixes of universal quantifiers that a lemma may have, and the tests and numbers that it may use below each.
+//!
+//! All expressions are ideal. The id of a name is its position, and those of a scope precede those of its sums.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_protocol::model::{
+    Body, Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, UNBOUNDED,
+    VariableId, build, is_same,
+};
+
+use crate::views::terms::{Precedence, Printer, constants, fillings, reads};
+
+/// The maximum number of scopes, of the binders of sums in one, and of the tests or numbers below a binder.
+const MAX_ITEMS: usize = 24;
+
+/// The maximum number of ways in which the names of a scope replace those in an expression of the model.
+const MAX_INSTANCES: usize = 4;
+
+/// Some names with the values over which they range.
+#[derive(Clone)]
+pub(super) struct Binder {
+    /// All names, beginning with those of the enclosing binder.
+    pub(super) names: Vec<Local>,
+    pub(super) guard: Expr,
+    /// The components, and the fields of a member or an element.
+    operands: Vec<Expr>,
+}
+
+/// The expressions that depend on the own names of a binder.
+pub(super) struct Terms {
+    pub(super) binder: Binder,
+    pub(super) tests: Vec<Expr>,
+    pub(super) numbers: Vec<Expr>,
+}
+
+/// A prefix of universal quantifiers.
+pub(super) struct Scope {
+    /// The prefix, with all expressions that need no further name.
+    pub(super) own: Terms,
+    /// The summands for each binder of a sum.
+    pub(super) summands: Vec<Terms>,
+    /// The comparisons of the model.
+    pub(super) comparisons: Vec<Expr>,
+    /// Whether the names have the same values in all states, and are few enough for laws.
+    pub(super) has_laws: bool,
+}
+
+/// Whether a step stores the result of a computation, other than the length of a sequence.
+pub(super) fn adds(protocol: &Protocol, body: &Body) -> bool {
+    let mut adds = false;
+    Statement::visit(&body.block, &mut |statement| {
+        if let Statement::Assign { place, value: Some(value) } = statement
+            && protocol.cells(place.variable).is_none()
+            && protocol.length_of(place.variable).is_none()
+        {
+            adds |= value.contains(&|part| matches!(part.kind, ExprKind::Arithmetic(..)));
+        }
+    });
+    adds
+}
+
+/// Returns an expression of this form whose type is the range of all integers.
+pub(super) fn integer(kind: ExprKind) -> Expr {
+    Expr { ty: Type::range(-UNBOUNDED, UNBOUNDED), ..build::condition(kind) }
+}
+
+fn is_number(protocol: &Protocol, ty: &Type) -> bool {
+    ty.ends().is_some() || protocol.is_unbounded_number(ty)
+}
+
+impl Binder {
+    fn empty() -> Binder {
+        Binder { names: Vec::new(), guard: build::truth(true), operands: Vec::new() }
+    }
+
+    /// Adds a name, and returns its value.
+    fn bind(&mut self, ty: Type) -> Expr {
+        let local = Local { id: LocalId::new(self.names.len()), name: String::new(), ty };
+        self.names.push(local.clone());
+        build::value(&local)
+    }
+
+    /// Returns a binder inside this one, for names of these types.
+    fn with(&self, types: impl IntoIterator<Item = Type>) -> Binder {
+        let mut inner = Binder { guard: build::truth(true), ..self.clone() };
+        for ty in types {
+            let value = inner.bind(ty);
+            inner.operands.push(value);
+        }
+        inner
+    }
+}
+
+/// The parts of a model from which scopes are built.
+pub(super) struct Vocabulary<'a> {
+    protocol: &'a Protocol,
+    /// The comparisons of numbers in the steps and the properties.
+    comparisons: Vec<&'a Expr>,
+    sums: Vec<&'a Expr>,
+    /// The numbers in the text.
+    pub(super) constants: BTreeSet<i64>,
+}
+
+impl<'a> Vocabulary<'a> {
+    /// Collects the parts of the steps, and of some `errors`.
+    pub(super) fn new(protocol: &'a Protocol, mut errors: Vec<&'a Expr>) -> Self {
+        for body in protocol.actions.indices().map(|id| protocol.ideal_body(id)) {
+            errors.push(&body.guard);
+            Statement::visit(&body.block, &mut |statement| errors.extend(statement.expressions()));
+        }
+        errors.extend(&protocol.value_sorts.ideal_initial);
+
+        let mut vocabulary =
+            Vocabulary { protocol, comparisons: Vec::new(), sums: Vec::new(), constants: BTreeSet::new() };
+        for expression in errors {
+            expression.visit(&mut |part| match &part.kind {
+                ExprKind::Compare(_, sides) if is_number(protocol, &sides[0].ty) => {
+                    vocabulary.comparisons.push(part)
+                }
+                ExprKind::Sum(..) => vocabulary.sums.push(part),
+                ExprKind::Constant(value) if is_number(protocol, &part.ty) => {
+                    _ = vocabulary.constants.insert(*value)
+                }
+                _ => {}
+            });
+        }
+
+        let declared = protocol.variables.enumerate().map(|(id, variable)| (id, &variable.initial));
+        let given = protocol
+            .overrides
+            .iter()
+            .flat_map(|brackets| &brackets.values)
+            .map(|(id, initial)| (*id, initial));
+        for (_, initial) in declared
+            .chain(given)
+            .filter(|(id, _)| is_number(protocol, &protocol.variables[*id].ty) && !protocol.is_auxiliary(*id))
+        {
+            vocabulary.constants.extend(initial.constant());
+        }
+        vocabulary
+    }
+
+    /// Returns the scopes, those with fewer quantifiers first.
+    pub(super) fn scopes(&self) -> Vec<Scope> {
+        let protocol = self.protocol;
+        let empty = Binder::empty();
+        let singles = self.components(&empty);
+        let pairs = singles.iter().flat_map(|single| self.components(single)).collect_vec();
+        let mut with_laws = [vec![empty.clone()], singles.clone()].concat();
+        let mut links = protocol.architecture.links.indices();
+        if let Some(link) = links.find(|link| {
+            matches!(protocol.topology_of(*link), Some(Topology::Line | Topology::Ring | Topology::Tree))
+        }) {
+            for pair in &pairs {
+                let guard = build::condition(ExprKind::Related(Relation::Link(link), pair.operands.clone()));
+                with_laws.push(Binder { guard, ..pair.clone() });
+            }
+        }
+
+        let mut others = Vec::new();
+        for outer in [&empty].into_iter().chain(&singles).chain(&pairs) {
+            let members = self.collections(outer).into_iter();
+            others.extend(
+                members.filter(|binder| outer.names.iter().all(|name| binder.guard.uses(&[name.id]))),
+            );
+        }
+        for pair in pairs {
+            let [first, second] = [0, 1].map(|position| pair.operands[position].clone());
+            if first.ty == second.ty {
+                others.push(Binder { guard: build::compare(first, Comparison::NotEqual, second), ..pair });
+            } else if first.ty.component() < second.ty.component() {
+                others.push(pair);
+            }
+        }
+
+        let with_laws = with_laws.into_iter().map(|binder| self.scope(binder, true));
+        with_laws.chain(others.into_iter().map(|binder| self.scope(binder, false))).take(MAX_ITEMS).collect()
+    }
+
+    fn scope(&self, binder: Binder, has_laws: bool) -> Scope {
+        let mut summands = Vec::new();
+        if has_laws {
+            for inner in
+                [self.components(&binder), self.collections(&binder)].concat().into_iter().take(MAX_ITEMS)
+            {
+                summands.push(self.terms(inner, binder.names.len()));
+            }
+        }
+
+        let comparisons = self.instances(&self.comparisons, &binder);
+        let mut own = self.terms(binder, usize::MAX);
+        own.numbers
+            .extend(self.instances(&self.sums, &own.binder).into_iter().map(|sum| self.with_range(sum)));
+        for Binder { names, .. } in self.components(&Binder::empty()) {
+            own.numbers
+                .extend(names[0].ty.component().map(|ty| self.protocol.size_of(ty, own.binder.guard.span)));
+        }
+        Scope { own, summands, comparisons, has_laws }
+    }
+
+    /// Returns a binder inside `outer` for each type of the user's components.
+    fn components(&self, outer: &Binder) -> Vec<Binder> {
+        let types = self.protocol.architecture.types.indices().map(|ty| Type::from(Domain::Component(ty)));
+        types.filter(|ty| self.protocol.is_actor(ty)).map(|ty| outer.with([ty])).collect()
+    }
+
+    /// Returns a binder inside `outer` for each sequence and each set that it can name. A set of components is only a test.
+    fn collections(&self, outer: &Binder) -> Vec<Binder> {
+        let protocol = self.protocol;
+        let mut binders = Vec::new();
+        for variable in protocol.variables.indices() {
+            let names = protocol.operand_names(variable);
+            if let Some(cells) = protocol.cells(variable) {
+                for address in fillings(&names, &outer.operands) {
+                    binders.push(self.elements(outer, variable, cells, &address));
+                }
+            } else if let Some(fields) = protocol.member_fields(variable) {
+                let (address, member) = names.split_at(names.len() - fields.len());
+                if matches!(member, [only] if protocol.is_actor(&only.ty)) {
+                    continue;
+                }
+                for address in fillings(address, &outer.operands) {
+                    let inner = outer.with(member.iter().map(|field| field.ty.clone()));
+                    let guard = build::read(
+                        protocol,
+                        variable,
+                        [&address, &inner.operands[outer.operands.len()..]].concat(),
+                    );
+                    binders.push(Binder { guard, ..inner });
+                }
+            }
+        }
+        binders
+    }
+
+    /// Returns the binder for the positions of the sequence with this `address`.
+    fn elements(&self, outer: &Binder, length: VariableId, cells: &[VariableId], address: &[Expr]) -> Binder {
+        let protocol = self.protocol;
+        let mut inner = outer.clone();
+        let position = inner.bind(protocol.variables[length].ty.clone());
+        for &cell in cells.iter().filter(|cell| protocol.enclosing_flag(**cell).is_none()) {
+            let mut field = build::read(protocol, cell, [address, std::slice::from_ref(&position)].concat());
+            field.ty.is_optional &=
+                !protocol.value_sorts.lemmas.iter().any(|lemma| lemma.mentions(|read| read == cell));
+            inner.operands.push(field);
+        }
+        Binder {
+            guard: build::compare(
+                position,
+                Comparison::Less,
+                build::read(protocol, length, address.to_vec()),
+            ),
+            ..inner
+        }
+    }
+
+    /// Returns the tests and the numbers that use some name of `binder` from position `first` on, if it has such a name.
+    fn terms(&self, binder: Binder, first: usize) -> Terms {
+        let protocol = self.protocol;
+        let mut values = binder.operands.clone();
+        for variable in protocol.variables.indices() {
+            let is_record_set = protocol.member_fields(variable).is_some_and(|fields| fields.len() > 1);
+            if !protocol.is_auxiliary(variable)
+                && protocol.enclosing_flag(variable).is_none()
+                && !is_record_set
+            {
+                values.extend(reads(protocol, variable, &binder.operands));
+            }
+        }
+
+        let mut tests = values.iter().flat_map(|value| self.tests(value)).collect_vec();
+        for [left, right] in values.iter().filter(|value| protocol.is_actor(&value.ty)).array_combinations() {
+            if left.ty.domain == right.ty.domain {
+                tests.push(build::equal(right.clone(), left.clone()));
+            }
+        }
+        values.retain(|value| is_number(protocol, &value.ty));
+        let mut numbers = values.into_iter().map(|number| self.with_range(number)).collect_vec();
+
+        let own = binder.names.iter().skip(first).map(|name| name.id).collect_vec();
+        for list in [&mut tests, &mut numbers] {
+            list.retain(|term| own.is_empty() || term.uses(&own));
+            list.truncate(MAX_ITEMS);
+        }
+        Terms { binder, tests, numbers }
+    }
+
+    /// Returns the tests of a single value.
+    fn tests(&self, value: &Expr) -> Vec<Expr> {
+        let is = |comparison, other| build::compare(value.clone(), comparison, other);
+        match &value.ty.domain {
+            Domain::Bool => vec![value.clone(), build::not(value.clone())],
+            Domain::Enumeration(_) => constants(&value.ty)
+                .into_iter()
+                .map(|symbol| is(Comparison::Equal, build::constant(symbol, &value.ty)))
+                .collect(),
+            _ if value.ty.is_optional => vec![is(Comparison::NotEqual, build::none())],
+            _ if self.protocol.is_signed(&value.ty) => [Comparison::Less, Comparison::Greater]
+                .map(|sign| is(sign, build::constant(0, &value.ty)))
+                .to_vec(),
+            _ => Vec::new(),
+        }
+    }
+
+    fn with_range(&self, number: Expr) -> Expr {
+        if self.protocol.is_unbounded_number(&number.ty) {
+            integer(ExprKind::Value(number.into()))
+        } else {
+            number
+        }
+    }
+
+    /// Replaces the free names of some `expressions` of the model by operands of `binder`, and numeric ones also by 0.
+    fn instances(&self, expressions: &[&Expr], binder: &Binder) -> Vec<Expr> {
+        let mut instances: Vec<Expr> = Vec::new();
+        for &expression in expressions {
+            let mut shifted = expression.clone();
+            shifted.shift_names(binder.names.len());
+            let free = free_names(&shifted);
+
+            let choices = free.values().map(|ty| {
+                let zero = is_number(self.protocol, ty).then(|| build::constant(0, ty));
+                binder.operands.iter().filter(|operand| operand.ty == *ty).cloned().chain(zero).collect_vec()
+            });
+            for values in choices.multi_cartesian_product().take(MAX_INSTANCES) {
+                let mut instance = shifted.clone();
+                substitute(&mut instance, &free.keys().copied().zip_eq(values).collect());
+                let has_text =
+                    Printer::new(self.protocol, &binder.names).text(&instance, Precedence::Binder).is_some();
+                if has_text && !instances.iter().any(|known| is_same(known, &instance, &[])) {
+                    instances.push(instance);
+                }
+            }
+        }
+        instances.truncate(MAX_ITEMS);
+        instances
+    }
+}
+
+fn free_names(expression: &Expr) -> BTreeMap<LocalId, Type> {
+    let mut free: BTreeMap<_, _> = expression.operands().into_iter().flat_map(free_names).collect();
+    if let ExprKind::Local(id) = expression.kind {
+        free.insert(id, expression.ty.clone());
+    } else if let Some(bound) = expression.kind.bound_name() {
+        free.remove(&bound.id);
+    }
+    free
+}
+
+fn substitute(expression: &mut Expr, values: &BTreeMap<LocalId, Expr>) {
+    match &expression.kind {
+        ExprKind::Local(id) if let Some(value) = values.get(id) => *expression = value.clone(),
+        _ => expression.operands_mut().into_iter().for_each(|operand| substitute(operand, values)),
+    }
+}
