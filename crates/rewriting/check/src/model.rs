@@ -184,7 +184,7 @@ impl RewritingModel {
         with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         let representative = self.representative(budget)?;
-        with(&self.subject().instance(&representative.net, budget).map_err(not_built)?)
+        with(&self.subject().represented(&representative.net, None, budget).map_err(not_built)?)
     }
 
     /// The state that the user has selected with `--marking`.

@@ -5,6 +5,7 @@
 //! | the choice of instances | [`sizes`], [`enumeration`] |
 //! | many instances | [`sweep`], [`starts`] for their initial states, and `explorer` for the provers' queries |
 //! | one instance | [`encoded`] chooses between [`safety`] and `net`; [`temporal`], [`initial`] |
+//! | the steps of one instance | a [`system`] is ground or [`interned`] |
 //! | one instance, on other engines | [`ground`], [`foreign`] |
 //! | the meaning of a counterexample | [`bounds`], [`cycle`], [`numbers`] |
 
@@ -16,10 +17,12 @@ pub(crate) mod explorer;
 pub mod foreign;
 pub mod ground;
 pub mod initial;
+pub mod interned;
 pub(crate) mod net;
 pub mod numbers;
 pub mod safety;
 pub mod sizes;
 pub mod starts;
 pub mod sweep;
+pub mod system;
 pub mod temporal;

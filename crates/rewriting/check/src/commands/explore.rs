@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant, Phase};
 use paramcheck_checker::{counting, export};
@@ -42,7 +43,7 @@ pub(crate) fn explore(
                     Ok(
                         match model
                             .subject()
-                            .encode(&unfolded, &[], &limits)
+                            .encode_for_search(&unfolded, &[], options, &mut Observations::default(), &limits)
                             .map_err(|invalid| model.failure(invalid))?
                         {
                             Ok(encoded) => state_space(&encoded, scope.clone(), options, &limits),

@@ -34,7 +34,7 @@ pub(crate) fn list(
 ) -> Result<Instances, Failure> {
     let system = &core.system;
     let entry = |tree: &RewritingTree, net: &Net| {
-        let size = protocol.map(|_| Detail::new("size", sizes::of_net(system, net)));
+        let size = protocol.map(|_| Detail::new("size", sizes::of_tree(system, net.tree())));
         let details = vec![size.unwrap_or_else(|| net_detail(system, net))];
         ListedInstance { instance: print_term(system, tree), size: sizes::total(system, tree), details }
     };
@@ -106,7 +106,7 @@ fn count(count: &census::SizeCount) -> SizeCount {
 fn net_detail(system: &System, net: &Net) -> Detail {
     let places = net.place_count();
     let transitions = net.transition_count();
-    let text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
+    let text = format!("{}, {}", sizes::of_tree(system, net.tree()), plural(transitions, "transition"));
     let value = json!({ "places": places, "transitions": transitions });
     Detail::new("net", text).with_value(value)
 }

@@ -2,13 +2,15 @@
 //!
 //! Nothing is proved. Random runs need neither the initial states nor the successors of a state to be listed.
 
+use paramcheck_rewriting_strategy::instances::interned::InternedSpace;
+use paramcheck_base::index::IndexVec;
+use paramcheck_checker::{Space, Declined, Finding, Limits, commands, needs_all_runs};
+use paramcheck_rewriting_protocol::instance::{NotBuilt, Representation, Instance};
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verdict::programs::bounded;
 use paramcheck_checker::verdict::simulation::simulate;
-use paramcheck_checker::{Declined, Finding, Limits, commands, needs_all_runs};
 use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
-use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Finder, Violated, search_limits};
@@ -112,25 +114,35 @@ impl Bounded<'_> {
         open: &[&mut Progress<'_>],
         budget: &Budget,
     ) -> Result<Vec<Finding<Violated>>, Declined> {
-        let Bounded { model, options, .. } = self;
-        let instance = &model.subject().instance(net, budget).map_err(not_built)?;
-        if matches!(initial_state(instance, budget), Ok(None)) {
-            return Ok(Vec::new());
-        }
+        let subject = self.model.subject();
+let instance = &subject.represented(net, None, budget).map_err(not_built)?;
+if matches!(initial_state(instance, budget), Ok(None)) { return Ok(Vec::new()); }
+let all_tasks = || open.iter().map(|property| tasks(self.model, instance, property.goal)).flatten_ok().try_collect();
 
-        let all_tasks =
-            open.iter().map(|property| tasks(model, instance, property.goal)).flatten_ok().try_collect()?;
-        let ground = &Ground::new(instance, all_tasks, budget).map_err(not_built)?;
-        assert_eq!(ground.tasks.len(), open.len(), "only liveness has several obligations");
-        let ids = ground.tasks.indices().collect_vec();
-        let space = commands::space(Box::new(ground), options, budget)?;
-        if options.simulate.is_some() {
-            let fault =
-                ids.iter().copied().find(|id| matches!(ground.tasks[*id], Task::Safety(Violation::Fault)));
-            return simulate(&*space, &ids, fault, options, budget);
-        }
+if !instance.is_interned() {
+match Ground::new(instance, all_tasks()?, budget) {
+Ok(ground) => return self.search(&*commands::space(Box::new(&ground), &self.options, budget)?, &ground.tasks, net, open, budget),
+Err(NotBuilt::TooManyCases(_)) if subject.can_intern() => {}
+Err(reason) => return Err(not_built(reason).into()),
+}
+}
 
-        let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
+let instance = &subject.represented(net, Some(Representation::interned()), budget).map_err(not_built)?;
+let space = InternedSpace { instance, tasks: all_tasks()?, budget };
+self.search(&space, &space.tasks, net, open, budget)
+}
+
+/// Searches the instance of `net`, which has one task for each open property.
+fn search(&self, space: &dyn Space<Violated>, tasks: &IndexVec<PropertyId, Task>, net: &Net, open: &[&mut Progress<'_>], budget: &Budget) -> Result<Vec<Finding<Violated>>, Declined> {
+assert_eq!(tasks.len(), open.len(), "only liveness has several obligations");
+let options = &self.options;
+let ids = tasks.indices().collect_vec();
+if options.simulate.is_some() {
+let fault = ids.iter().copied().find(|id| matches!(tasks[*id], Task::Safety(Violation::Fault)));
+return simulate(space, &ids, fault, options, budget);
+}
+
+let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
         let mut findings = Vec::new();
         for (id, property) in ids.into_iter().zip(open) {
             findings.push(match space.search(id, &limits.part((property.id, options.max_steps))) {

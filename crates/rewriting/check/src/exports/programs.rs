@@ -31,7 +31,7 @@ use paramcheck_temporal::formula::Formula;
 
 use super::expansion;
 use super::net::not_safety;
-use crate::model::sizes::of_net;
+use crate::model::sizes::of_tree;
 use crate::model::{RewritingModel, not_built};
 
 /// The maximum number of initial states that are enumerated to check the `init` conditions.
@@ -73,7 +73,7 @@ pub(super) fn emit(
         model.subject().prepare(&unfolded.net, &limits).map_err(|invalid| model.failure(invalid))?;
     let is_start_checked = prepared.is_ok();
     if prepared.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
-        return Err(model.no_initial_state(&of_net(system, &unfolded.net)));
+        return Err(model.no_initial_state(&of_tree(system, unfolded.net.tree())));
     }
     let instance = &model.subject().instance(&unfolded.net, budget).map_err(not_built)?;
     if !is_start_checked && has_initial_fault(instance, budget).map_err(not_built)? {
@@ -85,7 +85,7 @@ pub(super) fn emit(
     }
 
     let mut notes =
-        format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
+        format!("instance:  {}; {}\n", of_tree(system, instance.net.tree()), print_term(system, &unfolded.tree));
     if omits_fault(model, format, about) {
         notes += export::FAULT_CAVEAT;
     }

@@ -110,7 +110,7 @@ impl RewritingModel {
         let mut instances = selected.all(&self.core.system, Signature::default());
         while let Ok(Some(net)) = instances.next(budget) {
             if self.subject().excludes(&net, budget) {
-                let components = super::sizes::of_net(&self.core.system, &net);
+                let components = super::sizes::of_tree(&self.core.system, net.tree());
                 let message = format!("some instances were skipped; the first has {components}");
                 let label = "no parameters within the bounds satisfy the assumptions";
                 let span = self.protocol.initial[0].span;

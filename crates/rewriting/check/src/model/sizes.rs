@@ -63,12 +63,6 @@ pub(crate) fn of_tree(system: &System, tree: &RewritingTree) -> String {
     phrase(system, &counts, |position| counts[position] > 0)
 }
 
-/// The size of the instance whose net is `net`.
-pub(crate) fn of_net(system: &System, net: &Net) -> String {
-    let mut counts = vec![0; system.types.len()];
-    net.components().iter().for_each(|component| counts[component.component_type.index()] += 1);
-    phrase(system, &counts, |position| counts[position] > 0)
-}
 
 /// The size of an instance of which only the `total` number of components is known.
 pub(crate) fn of_total(system: &System, total: usize) -> String {

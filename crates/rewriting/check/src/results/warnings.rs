@@ -344,7 +344,7 @@ fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic>
         if let Some(warning) = vacuous_instance(model, &starts) {
             return Some(warning);
         } else if probed == Err(NotBuilt::Stopped(Stop::Work)) {
-            let label = format!("a brief search found none with {}", sizes::of_net(system, &net));
+            let label = format!("a brief search found none with {}", sizes::of_tree(system, net.tree()));
             doubt.get_or_insert((model.initial_span(), label));
             break;
         }

@@ -5,8 +5,8 @@
 
 mod uniform;
 
+use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt, State, signature};
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State, signature};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
@@ -70,7 +70,7 @@ impl Start {
             NotUnfolded::TooLarge => invalid("the instance is too large"),
         })?;
 
-        match Instance::new(protocol, &net, &signature(protocol, []), budget) {
+        match Instance::represented(protocol, &net, &signature(protocol, []), Representation::of(protocol, &net), budget) {
             Ok(instance) => Start::check(&instance, written.clone(), budget),
             Err(NotBuilt::Stopped(stop)) => Err(stop.into()),
             Err(reason) => Err(invalid(reason.to_string())),
@@ -107,7 +107,7 @@ impl Start {
             Ok(false) => Err(invalid("it contradicts the declared values, `init` or `assume`")),
             Err(Halt::Fault(fault)) => Err(invalid(format!("`init` has a runtime error: {}", fault.problem))),
             Err(Halt::Stopped(stop)) => Err(stop.into()),
-            Err(Halt::Unset) => unreachable!("every slot has a value"),
+            Err(Halt::Unset | Halt::Unbound) => unreachable!("every slot has a value"),
         }
     }
 }

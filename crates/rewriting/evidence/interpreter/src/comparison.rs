@@ -13,10 +13,10 @@ mod steps;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 
+use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt, State, signature};
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State, signature};
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::{Goal, Kind};
 use paramcheck_rewriting_protocol::semantics::{self, UNIT};
@@ -224,7 +224,7 @@ impl Lowering<'_> {
         let signature =
             signature(self.protocol, self.properties.values().flat_map(|property| property.conditions()));
         let instance =
-            Instance::new(self.protocol, &net, &signature, budget).map_err(|reason| match reason {
+            Instance::represented(self.protocol, &net, &signature, Representation::of(self.protocol, &net), budget).map_err(|reason| match reason {
                 NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => Stop::Work,
                 NotBuilt::Stopped(stop) => stop,
             })?;
@@ -351,13 +351,20 @@ impl<'a> Pair<'a> {
         Ok(self.renewed().written.with_history(decoded.clone(), false)? == decoded)
     }
 
-    /// Returns an arbitrary state, which resembles `model` if that is given. There is none if a type has no value.
+    /// Returns an arbitrary state, which resembles `model` if that is given. It keeps the tables of `model`.
+/// There is none if a type has no value.
     fn vary(&self, model: Option<&State>, random: &mut Random) -> Option<State> {
         let instance = self.lowered.instance;
         let mut state = State::new();
         for slot in instance.slots.indices() {
             let ty = instance.slot_type(slot);
-            let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
+            let variable = instance.slots[slot].variable;
+if instance.has_tables(instance.protocol.cells(variable).map_or(variable, |cells| cells[0])) {
+state.push(model?[slot]);
+continue;
+}
+
+let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
             state.push(match model {
                 Some(model) if random.below(3) > 0 => model[slot],
                 _ => *random.choose(&instance.values(ty).take(MAX_CHOICES).chain(unbounded).collect_vec())?,
@@ -411,6 +418,6 @@ fn halted<T>(result: Result<T, semantics::Halt>) -> Outcome<T> {
     result.map_err(|halt| match halt {
         semantics::Halt::Fault(_) => Halt::Fault,
         semantics::Halt::Stopped(stop) => stop.into(),
-        semantics::Halt::Unset => unreachable!("every slot has a value"),
+        semantics::Halt::Unset | semantics::Halt::Unbound => unreachable!("every slot has a value"),
     })
 }

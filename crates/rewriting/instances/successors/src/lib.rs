@@ -4,12 +4,14 @@
 //! crate `program`, with one variable per slot. [`system`] gives them to the interpreter of `explicit`.
 //! [`runs`] adds the atoms and the fairness of temporal properties.
 //! [`triples`] encodes them for other verifiers.
+//! An interned instance is not grounded, but [`interpreted`].
 //! An instance without variables has a faster encoding as a Petri net: see [`nets`] and [`export`].
 //!
 //! Nothing here is trusted: the crate `check` replays every counterexample on the reference semantics.
 
 pub mod export;
 pub mod ground;
+pub mod interpreted;
 pub mod nets;
 pub mod runs;
 pub mod system;

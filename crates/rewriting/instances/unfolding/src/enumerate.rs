@@ -401,7 +401,7 @@ impl<'a> Trees<'a> {
                 nodes[parent].children.push(position);
             }
         }
-        RewritingTree { nodes }
+        RewritingTree::new(nodes)
     }
 }
 
@@ -466,5 +466,5 @@ pub fn smallest_tree(system: &System) -> Option<RewritingTree> {
         let calls: Vec<_> = rule.predicate_atoms().map(|call| (call.predicate, Some(position))).collect();
         open.extend(calls.into_iter().rev());
     }
-    Some(RewritingTree { nodes })
+    Some(RewritingTree::new(nodes))
 }

@@ -190,7 +190,7 @@ impl Net {
             starting,
             moving,
             first_of_node,
-            tree: RewritingTree { nodes: Vec::new() },
+            tree: RewritingTree::new(Vec::new()),
         }
     }
 

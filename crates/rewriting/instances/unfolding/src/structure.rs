@@ -120,7 +120,7 @@ impl Signature {
 }
 
 /// The relations of a signature in one instance.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Relations {
     positions: IndexVec<ComponentId, Position>,
     /// For each predicate of a `within` and each node, the nearest node with a rule of that predicate.
@@ -130,7 +130,7 @@ pub struct Relations {
 }
 
 /// The position of a component in the tree.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Position {
     /// The number of components to its left.
     rank: usize,

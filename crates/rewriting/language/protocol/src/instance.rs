@@ -4,11 +4,13 @@
 //! first, then those of each component. A state has one value per slot. The variables that only serve the arithmetic of
 //! natural numbers are [constants](Instance::fixed_number), and have no slots.
 
+mod interned;
 mod parameters;
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::sync::OnceLock;
 
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use itertools::Itertools;
 use paramcheck_base::define_index;
 use paramcheck_base::graph::reachable;
@@ -37,6 +39,9 @@ const MAX_SLOTS: usize = 1 << 17;
 
 /// The maximum number of participants in all interactions of an instance together.
 const MAX_PARTICIPANTS: usize = 1 << 22;
+
+pub(crate) use interned::EMPTY;
+pub use interned::{Representation, Table, Tables};
 
 /// The usual value of [`Instance::max_cases`].
 pub const MAX_CASES: usize = 8_000_000;
@@ -108,8 +113,19 @@ impl Participant {
     }
 }
 
+/// The place of a variable's values.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Storage {
+/// The variable is [arithmetic](Protocol::is_arithmetic), so its values are computed.
+Computed,
+/// Each element has a slot.
+Slots,
+/// The first indices select a slot with the handle of a [`Table`], which omits the elements with the value `absent`.
+Tables { dimensions: usize, absent: i64 },
+}
+
 /// An instance of a protocol.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Instance<'a> {
     /// The protocol.
     pub protocol: &'a Protocol,
@@ -123,7 +139,12 @@ pub struct Instance<'a> {
     pub links: IndexVec<LinkId, FxHashSet<Vec<ComponentId>>>,
     /// The maximum number of subexpressions that grounding may build.
     pub max_cases: usize,
-    /// The components of each type, as references in ascending order.
+    /// The way in which its states store the variables.
+pub representation: Representation,
+pub(crate) storage: IndexVec<VariableId, Storage>,
+/// The references to the values of each value sort, which are consecutive.
+spans: IndexVec<TypeId, Option<Range<i64>>>,
+/// The components of each type, as references in ascending order.
     members: IndexVec<TypeId, Vec<i64>>,
     /// The type of each variable. That of a parameter or a counter is narrowed by the sizes.
     types: IndexVec<VariableId, Type>,
@@ -135,7 +156,7 @@ pub struct Instance<'a> {
 }
 
 /// The transitive closure of a link. Each row is computed on demand, so that one test takes linear time.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Closure {
     successors: IndexVec<ComponentId, Vec<ComponentId>>,
     rows: IndexVec<ComponentId, OnceLock<FxHashSet<ComponentId>>>,
@@ -169,7 +190,7 @@ pub fn component(reference: i64) -> Option<ComponentId> {
 }
 
 impl<'a> Instance<'a> {
-    /// Lays out the instance whose architecture is `net`. `signature` must include every relation that will be
+    /// Lays out the flat instance whose architecture is `net`. `signature` must include every relation that will be
     /// tested; see [`signature`].
     ///
     /// # Errors
@@ -180,7 +201,14 @@ impl<'a> Instance<'a> {
         signature: &Signature,
         budget: &Budget,
     ) -> Result<Self, NotBuilt> {
-        let system = &protocol.architecture;
+Instance::represented(protocol, net, signature, Representation::Flat, budget)
+}
+
+/// Like [`Instance::new`], in any representation.
+///
+/// # Errors
+/// The instance is too large, or the budget is exhausted.
+pub fn represented(protocol: &'a Protocol, net: &'a Net, signature: &Signature, representation: Representation, budget: &Budget) -> Result<Self, NotBuilt> { let system = &protocol.architecture;
         let mut members: IndexVec<TypeId, Vec<i64>> = system.types.iter().map(|_| Vec::new()).collect();
         net.components()
             .enumerate()
@@ -191,14 +219,16 @@ impl<'a> Instance<'a> {
             slots: IndexVec::new(),
             interactions: IndexVec::new(),
             links: system.links.iter().map(|_| FxHashSet::default()).collect(),
-            max_cases: MAX_CASES,
+            max_cases: MAX_CASES, representation, storage: IndexVec::new(), spans: system.types.iter().map(|_| None).collect(),
             members,
             types: protocol.variables.iter().map(|variable| variable.ty.clone()).collect(),
             first: FxHashMap::default(),
             tree: Relations::new(system, net, signature),
             closures: system.links.iter().map(|_| OnceLock::new()).collect(),
         };
-        if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_SUBSET) {
+        instance.add_spans()?;
+instance.add_storage();
+if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_SUBSET) {
             return Err(NotBuilt::TooLarge("subsets for a parameter"));
         }
         instance.bound_parameters()?;
@@ -230,7 +260,57 @@ impl<'a> Instance<'a> {
         Ok(instance)
     }
 
-    /// Adds the links that the rules apply, and returns the initial values that their atoms give.
+    fn add_spans(&mut self) -> Result<(), NotBuilt> {
+let system = &self.protocol.architecture;
+if !self.is_interned() && !self.net.tree().excess.is_empty() {
+return Err(NotBuilt::TooManyCases(format!("its numbers, of which only the engine `explicit` handles more than {MAX_BOUND}")));
+}
+
+for (bounded, bound) in system.bounded.iter().zip_eq(system.bounds(self.net.tree())) {
+let members = &self.members[bounded.ty];
+assert_eq!(members[members.len() - 1] - members[0] + 1, members.len() as i64);
+let first = if self.is_interned() { 0 } else { members[0] };
+self.spans[bounded.ty] = Some(first..first + bounded.kind.count(bound) as i64);
+}
+Ok(())
+}
+
+fn add_storage(&mut self) {
+let protocol = self.protocol;
+for id in protocol.variables.indices() {
+self.storage.push(if protocol.is_arithmetic(id) { Storage::Computed } else { Storage::Slots });
+}
+if !self.is_interned() { return; }
+
+for (id, dimensions) in protocol.collections() {
+let absent = match &protocol.variables[id].initial {
+Initial::Number(number) => self.initial_number(id, *number),
+initial => initial.constant().expect("a collection starts empty"),
+};
+self.storage[id] = Storage::Tables { dimensions, absent };
+}
+}
+
+/// Returns the number of leading indices of a variable that select a slot.
+#[inline]
+pub(crate) fn slot_dimensions(&self, variable: VariableId) -> usize {
+match self.storage[variable] {
+Storage::Tables { dimensions, .. } => dimensions,
+Storage::Computed | Storage::Slots => self.protocol.variables[variable].indices.len(),
+}
+}
+
+/// Returns the references to the values of `ty`, if it is a value sort.
+#[inline]
+pub(crate) fn span(&self, ty: &Type) -> Option<Range<i64>> { self.spans[ty.component()?].clone() }
+
+/// Returns the component of the net that a value of `ty` refers to, if there is one.
+pub fn referent(&self, ty: &Type, value: i64) -> Option<ComponentId> {
+let is_counted = self.is_interned() && self.span(ty).is_some();
+ty.component().filter(|_| !is_counted).and_then(|_| component(value))
+}
+
+/// Adds the links that the rules apply, and returns the initial values that their atoms give.
     fn read_rules(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
         let system = &self.protocol.architecture;
         let mut brackets: IndexVec<_, Vec<_>> = system.rules.iter().map(|_| Vec::new()).collect();
@@ -300,6 +380,7 @@ impl<'a> Instance<'a> {
         initial: &Initial,
     ) -> Result<(), NotBuilt> {
         let initial = match (initial, owner) {
+_ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
             (Initial::Number(number), _) => Initial::OneOf(vec![self.initial_number(variable, *number)]),
             _ if self.protocol.counters.bounds.contains_key(&variable) => {
@@ -309,9 +390,7 @@ impl<'a> Instance<'a> {
         };
 
         let dimensions = self.protocol.variables[variable]
-            .indices
-            .iter()
-            .map(|ty| self.values(ty).collect_vec())
+            .indices[..self.slot_dimensions(variable)].iter().map(|ty| self.values(ty).collect_vec())
             .collect_vec();
         for indices in dimensions.into_iter().multi_cartesian_product() {
             if self.slots.len() == MAX_SLOTS {
@@ -334,7 +413,7 @@ impl<'a> Instance<'a> {
     /// Returns the value of a variable that is [arithmetic](Protocol::is_arithmetic), and `None` for any other.
     pub fn fixed_number(&self, variable: VariableId, owner: Option<ComponentId>) -> Option<i64> {
         match (&self.protocol.variables[variable].initial, owner) {
-            (Initial::Number(number), None) if self.protocol.is_arithmetic(variable) => {
+            (Initial::Number(number), None) if matches!(self.storage[variable], Storage::Computed) => {
                 Some(self.initial_number(variable, *number))
             }
             (Initial::Neighbor(distance), Some(owner)) => {
@@ -348,14 +427,10 @@ impl<'a> Instance<'a> {
 
     /// Returns the references to the numbers of a type, which are consecutive.
     pub fn numbers(&self, ty: &Type) -> RangeInclusive<i64> {
-        let Some(ty) = ty.component() else { unreachable!("numbers are components") };
-        let members = &self.members[ty];
-        let last = members.len() - 1;
-        assert_eq!(members[last] - members[0], last as i64);
-        members[0]..=members[last]
-    }
+        let span = self.span(ty).expect("the type is a value sort");
+span.start..=span.end - 1 }
 
-    /// Returns the type of a component.
+/// Returns the type of a component.
     pub fn type_of(&self, component: ComponentId) -> TypeId {
         self.net.components()[component].component_type
     }
@@ -393,7 +468,8 @@ impl<'a> Instance<'a> {
             Domain::Bool => (0..2, &[][..]),
             Domain::Range { low, high } => (*low..*high + 1, &[][..]),
             Domain::Enumeration(values) => (0..0, &values[..]),
-            Domain::Component(component) => (0..0, &self.members[*component][..]),
+            Domain::Component(_) if let Some(span) = self.span(ty) => (span, &[][..]),
+Domain::Component(component) => (0..0, &self.members[*component][..]),
             Domain::Subset(member) => (0..self.subsets(member), &[][..]),
             Domain::Sort(_) | Domain::Empty => (0..0, &[][..]),
         };
@@ -417,7 +493,8 @@ impl<'a> Instance<'a> {
         for (ty, index) in self.protocol.variables[variable].indices.iter().zip(indices) {
             let (position, count) = match &ty.domain {
                 Domain::Enumeration(values) => (values.binary_search(index).ok()?, values.len()),
-                Domain::Component(component_type) => (
+                Domain::Component(_) if let Some(span) = self.span(ty) => (span.contains(index).then(|| index - span.start)? as usize, (span.end - span.start) as usize),
+Domain::Component(component_type) => (
                     self.members[*component_type].binary_search(index).ok()?,
                     self.members[*component_type].len(),
                 ),

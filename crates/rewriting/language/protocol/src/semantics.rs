@@ -4,16 +4,21 @@
 //! Two states are equivalent if [`Interpreter::canonical`] maps them to the same state. A step that chooses such a
 //! value tries the values in use, and one new value for each way in which it can relate to them.
 
+mod arguments;
 mod arithmetic;
 mod disabled;
 mod entries;
 mod evaluate;
+mod intervals;
 mod names;
 mod open;
+mod relevant;
 
+use std::ops::ControlFlow;
 use std::borrow::Cow;
 use std::cell::Cell;
 
+pub use arguments::Selection;
 pub use disabled::Unmet;
 pub use entries::Entry;
 use evaluate::{Evaluator, Write};
@@ -52,7 +57,9 @@ pub enum Halt {
     Fault(Fault),
     /// The expression depends on a slot that is [`UNSET`].
     Unset,
-    /// The budget is exhausted. [`Stop::Work`] also means that there are too many steps to list.
+/// The expression needs a name whose values are still being determined.
+Unbound,
+/// The budget is exhausted. [`Stop::Work`] also means that there are too many steps to list.
     Stopped(Stop),
 }
 
@@ -106,7 +113,7 @@ impl Step {
     pub fn components(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
         let Origin::Action(action) = self.origin else { return Vec::new() };
         let pairs = instance.protocol.actions[action].parameters.iter().zip(&self.arguments);
-        pairs.filter_map(|(parameter, value)| parameter.ty.component().and(component(*value))).collect()
+        pairs.filter_map(|(parameter, value)| instance.referent(&parameter.ty, *value)).collect()
     }
 }
 
@@ -118,8 +125,7 @@ pub struct Interpreter<'a> {
     /// The number of operations since the budget was checked.
     work: Cell<u32>,
     /// See [`Interpreter::with_numbers`].
-    has_numbers: bool,
-}
+    has_numbers: bool, selection: Selection, }
 
 /// The values of each sort that a choice must take into account, with repetitions.
 pub type Known = IndexVec<SortId, Vec<i64>>;
@@ -127,10 +133,14 @@ pub type Known = IndexVec<SortId, Vec<i64>>;
 impl<'a> Interpreter<'a> {
     /// Creates an interpreter whose operations stop once `budget` is exhausted.
     pub fn new(instance: &'a Instance<'a>, budget: &Budget) -> Self {
-        Interpreter { instance, budget: budget.clone(), work: Cell::new(0), has_numbers: false }
+        Interpreter { instance, budget: budget.clone(), work: Cell::new(0), has_numbers: false, selection: Selection::All }
     }
 
-    fn tick(&self) -> Result<(), Stop> {
+    /// Returns the number of operations that the budget has not been charged for yet.
+pub fn uncharged_work(&self) -> usize { self.work.get() as usize }
+
+#[inline]
+fn tick(&self) -> Result<(), Stop> {
         self.work.set((self.work.get() + 1) % 4_096);
         if self.work.get() == 0 { self.budget.check() } else { Ok(()) }
     }
@@ -138,8 +148,8 @@ impl<'a> Interpreter<'a> {
     /// Returns the values of each sort in `state`.
     pub fn known(&self, state: &State) -> Known {
         let mut known: Known = self.instance.protocol.sorts.iter().map(|_| Vec::new()).collect();
-        for (slot, &value) in state.enumerate() {
-            note(&mut known, self.instance.slot_type(slot), value);
+        if known.is_empty() { return known; }
+for (slot, &value) in state.enumerate() { note(&mut known, self.instance.slot_type(slot), value);
         }
         known
     }
@@ -147,9 +157,7 @@ impl<'a> Interpreter<'a> {
     /// Returns the representative of a state's equivalence class. It numbers opaque values by their first
     /// occurrence and ordered values by their rank, starting at 0.
     pub fn canonical(&self, state: &State) -> State {
-        if self.has_numbers {
-            return state.clone();
-        }
+        if self.has_numbers || self.instance.protocol.sorts.is_empty() { return state.clone(); }
         let order = |(sort, values): (SortId, &Vec<i64>)| match self.instance.protocol.sorts[sort].is_ordered
         {
             true => values.iter().copied().sorted().dedup().collect_vec(),
@@ -179,7 +187,7 @@ impl<'a> Interpreter<'a> {
         {
             return Ok(self.nearby_numbers(numbers, &known[sort]));
         }
-        let mut values = self.instance.values(ty).take(MAX_STEPS + 1).collect_vec();
+        let mut values = self.selected(self.instance.intervals(ty))?;
         if let Some(sort) = ty.sort() {
             let used = known[sort].iter().copied().sorted().dedup().collect_vec();
             for (below, &value) in [0].iter().chain(&used).zip(&used) {
@@ -192,7 +200,7 @@ impl<'a> Interpreter<'a> {
                 values.push(value);
             }
             values.push((used.last().unwrap_or(&0) / UNIT + 1) * UNIT);
-        }
+self.shuffle(&mut values); }
         if values.len() > MAX_STEPS { Err(Stop::Work) } else { Ok(values) }
     }
 
@@ -208,7 +216,8 @@ impl<'a> Interpreter<'a> {
             self.tick()?;
             let Some(ty) = types.get(chosen.len()) else {
                 each(&chosen, &known)?;
-                continue;
+if let Selection::Random(_) = self.selection { break; }
+continue;
             };
             for value in self.choices(ty, &known)?.into_iter().rev() {
                 let mut known = known.clone();
@@ -242,8 +251,10 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// There are too many values.
     pub fn initial_values(&self, slot: SlotId, partial: &State) -> Result<Vec<i64>, Stop> {
-        match &self.instance.slots[slot].initial {
-            Initial::OneOf(values) => Ok(values.clone()),
+        let instance = self.instance;
+let computed = instance.protocol.value_sorts.computed_starts.get(&instance.slots[slot].variable);
+match &instance.slots[slot].initial { Initial::OneOf(values) => { let mut values = values.clone(); self.shuffle(&mut values); Ok(values) }
+_ if let Some(Ok(number)) = computed.map(|value| Evaluator::new(self, partial, &[]).value(value)) => Ok(Vec::from_iter(instance.reference_to(instance.slot_type(slot), number))),
             _ => self.choices(self.instance.slot_type(slot), &self.known(partial)),
         }
     }
@@ -289,7 +300,17 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Whether `state`, whose values have the types of their slots, is an initial state.
+    /// Returns the first of the [initial states](Interpreter::initial_states), if there is any.
+///
+/// # Errors
+/// An `init` condition has a fault, or the budget is exhausted.
+pub fn first_initial_state(&self) -> Result<Option<State>, Halt> {
+let mut first = None;
+self.initial_states(&self.partial(), &mut |state| { first = Some(state); false })?;
+Ok(first)
+}
+
+/// Whether `state`, whose values have the types of their slots, is an initial state.
     ///
     /// # Errors
     /// An `init` condition has a fault, or the budget is exhausted.
@@ -357,7 +378,14 @@ impl<'a> Interpreter<'a> {
         let protocol = self.instance.protocol;
         let action = &protocol.actions[id];
         let sums = if self.has_numbers { protocol.numbers.sums_of(&action.name) } else { &[] };
-        let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &parameter.ty);
+        if self.instance.is_interned() {
+return self.arguments(action, state, known, &mut |arguments, known| {
+let attempt = Attempt { origin: Origin::Action(id), arguments, body: Some(&action.body), state, known, guide };
+self.attempt(&attempt, &[], steps).map(ControlFlow::Continue)
+});
+}
+
+let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &parameter.ty);
         self.choose(&types.collect_vec(), known, &mut |chosen, known| {
             let mut arguments = Cow::Borrowed(chosen);
             for sum in sums {
@@ -427,17 +455,9 @@ impl<'a> Interpreter<'a> {
                 }
             };
 
-            // The last assignment to each slot takes effect.
-            let mut target = state.clone();
-            let mut open = Vec::new();
-            for Write { slot, value } in writes.into_iter().rev().unique_by(|write| write.slot) {
-                match value {
-                    Some(value) => target[slot] = value,
-                    None => open.insert(0, slot),
-                }
-            }
-
-            if let Some(guide) = guide {
+            let (mut target, open) = self.written(state, writes);
+if open.is_empty() { add(&moves, Ok(target))?; continue; }
+if let Some(guide) = guide {
                 self.imitate(guide, &open, known, &mut target)?;
                 add(&moves, Ok(target))?;
                 continue;
@@ -453,7 +473,28 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
-    /// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
+    /// Returns `state` after some assignments, of which the last to each place takes effect, and the slots that get `any`.
+fn written(&self, state: &State, mut writes: Vec<Write>) -> (State, Vec<SlotId>) {
+let mut target = state.clone();
+let mut open = Vec::new();
+for Write { slot, value, .. } in writes.extract_if(.., |write| write.key.is_empty()) {
+if target[slot] == UNSET { open.retain(|earlier| *earlier != slot); }
+open.extend(value.is_none().then_some(slot));
+target[slot] = value.unwrap_or(UNSET);
+}
+
+writes.sort_by_key(|write| write.slot);
+for changes in writes.chunk_by(|left, right| left.slot == right.slot) {
+let slot = changes[0].slot;
+let table = self.instance.table(state, slot);
+let old = table.rows().filter_map(<[i64]>::split_last).map(|(value, key)| (key, *value));
+let new = changes.iter().map(|write| (&write.key[..], write.value.expect("no table gets `any`")));
+target[slot] = self.instance.handle(slot, old.chain(new));
+}
+(target, open)
+}
+
+/// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
     /// value is only chosen to compare with the others as it does there.
     fn imitate(&self, guide: &State, open: &[SlotId], known: &Known, target: &mut State) -> Result<(), Stop> {
         let mut known = Cow::Borrowed(known);
@@ -594,6 +635,6 @@ fn faulty<T>(result: Result<T, Halt>) -> Result<Result<T, Fault>, Stop> {
         Ok(value) => Ok(Ok(value)),
         Err(Halt::Fault(fault)) => Ok(Err(fault)),
         Err(Halt::Stopped(stop)) => Err(stop),
-        Err(Halt::Unset) => unreachable!("every slot has a value"),
+        Err(Halt::Unset | Halt::Unbound) => unreachable!("every slot and every name has a value"),
     }
 }

@@ -16,8 +16,11 @@ use crate::tree::{RewritingTree, TreeNode};
 
 /// The least bound of a type for which the user gives none.
 pub const DEFAULT_BOUND: usize = 3;
-/// The greatest bound that can be selected.
+/// The greatest bound whose values a tree creates as components.
 pub const MAX_BOUND: usize = 10_000;
+
+/// The greatest bound of a type of numbers that indexes no array.
+pub const MAX_NUMBER: usize = usize::MAX >> 4;
 
 /// A component type whose components are values. These types, their predicates and their rules come last in a system.
 /// Each rule of the root, which no rule calls, ends with one atom for each of the predicates.
@@ -35,7 +38,13 @@ pub struct BoundedType {
     pub scale: usize,
     /// The greatest bound that a search may choose. It is low if the numbers index large arrays.
     pub max_searched: usize,
-    /// Whether these numbers are only the lengths of sequences, and the positions in them.
+    /// The greatest bound that can be selected.
+pub max_bound: usize,
+/// A bound well above all constants of the model, if one of them exceeds `max_searched`; otherwise 0.
+pub reach: usize,
+/// Whether the model stores such a constant, so that small bounds would leave it without some step or initial state.
+pub needs_reach: bool,
+/// Whether these numbers are only the lengths of sequences, and the positions in them.
     pub is_length: bool,
     /// Whether the model combines these numbers with a size, a count of components or a counter.
     pub is_mixed_with_size: bool,
@@ -85,10 +94,11 @@ impl BoundedType {
         self.kind == ValueKind::Natural
     }
 
-    /// Returns a bound that includes the computed initial values of `size` components, unless they are huge.
+    /// Returns a bound that includes the computed initial values of `size` components, if that is possible.
     pub fn start_bound(self, size: usize) -> usize {
         let Growth { first, step } = self.computed_start;
-        step.saturating_mul(size.saturating_sub(1)).saturating_add(first).min(self.max_searched)
+        let greatest = step.saturating_mul(size.saturating_sub(1)).saturating_add(first);
+if greatest <= self.max_searched { greatest } else if self.max_bound > MAX_BOUND { greatest.clamp(self.reach, self.max_bound) } else { self.max_searched }
     }
 
     /// Returns the bound of an instance with `count` values.
@@ -110,8 +120,7 @@ impl System {
     /// Returns the bounds that can be selected for a type. The least of them includes all its initial values.
     pub fn possible_bounds(&self, bounded: BoundedType) -> RangeInclusive<usize> {
         let fewest = &self.rules[self.predicates[bounded.predicate].rules[0]];
-        bounded.bound(fewest.instance_atoms().count())..=MAX_BOUND
-    }
+        bounded.bound(fewest.instance_atoms().count())..=bounded.max_bound }
 
     /// Returns, for each bounded type, the least possible bound that is not below `wanted`.
     pub fn bounds_from(&self, wanted: usize) -> Vec<usize> {
@@ -124,7 +133,8 @@ impl System {
         let mut bounds = self.bounds_from(DEFAULT_BOUND);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
             *bound = (bounded.greatest_constant + 1).max(bounded.start_bound(size)).max(*bound);
-            if bounded.is_mixed_with_size {
+            if bounded.needs_reach { *bound = bounded.reach.max(*bound); }
+if bounded.is_mixed_with_size {
                 *bound = size.min(bounded.max_searched).max(*bound);
             }
         }
@@ -144,8 +154,9 @@ impl System {
         let mut bounds = Vec::new();
         for bounded in &self.bounded {
             let nodes = tree.nodes.iter().filter(|node| self.rules[node.rule].head == bounded.predicate);
-            bounds.push(bounded.bound(nodes.map(|node| node.initial.len()).sum()));
-        }
+            bounds.push(bounded.bound(nodes.map(|node| node.initial.len()).sum())); }
+for (bound, excess) in bounds.iter_mut().zip(&tree.excess) { *bound += excess; }
+
         bounds
     }
 
@@ -186,20 +197,26 @@ impl System {
         for node in &mut nodes {
             node.children = node.children.iter().filter_map(|child| kept.binary_search(child).ok()).collect();
         }
-        Cow::Owned(RewritingTree { nodes })
+        Cow::Owned(RewritingTree::new(nodes))
     }
 
     /// Adds the values to a tree of [`System::without_bounds`]. The bounds must be [possible](System::possible_bounds).
     pub fn with_bounds(&self, mut tree: RewritingTree, bounds: &[usize]) -> RewritingTree {
-        for (bounded, bound) in self.bounded.iter().zip_eq(bounds) {
+        for (position, (bounded, bound)) in self.bounded.iter().zip_eq(bounds).enumerate() {
             let possible = self.possible_bounds(*bounded);
             assert!(possible.contains(bound), "the bound has been checked");
             let [fewest, more] = self.predicates[bounded.predicate].rules[..] else {
                 unreachable!("two rules create the values")
             };
 
-            let mut parent = 0;
-            for rule in std::iter::repeat_n(more, bound - possible.start()).chain([fewest]) {
+            let mut further = bound - possible.start();
+if *bound > MAX_BOUND {
+tree.excess.resize(bounds.len(), 0);
+tree.excess[position] = std::mem::take(&mut further);
+}
+
+let mut parent = 0;
+            for rule in std::iter::repeat_n(more, further).chain([fewest]) {
                 let position = tree.nodes.len();
                 let initial = self.rules[rule].instance_atoms().map(|atom| atom.initial[0]).collect();
                 tree.nodes.push(TreeNode { rule, initial, children: Vec::new() });

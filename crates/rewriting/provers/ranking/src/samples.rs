@@ -1,5 +1,6 @@
 //! Reachable states and steps of small instances of a protocol. Rankings, the equations of counters and lemmas for Z3 are fitted to them.
 
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use indexmap::IndexSet;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -246,7 +247,7 @@ fn sampled_bounds(system: &System) -> Vec<usize> {
     for &bounded in &system.bounded {
         let (initial, greatest) = system.possible_bounds(bounded).into_inner();
         let compared = bounded.greatest_constant.min(MAX_CONSTANT);
-        bounds.push((initial + BOUND).max(compared + 2).min(greatest));
+        bounds.push((initial + BOUND).max(compared + 2).min(greatest.min(MAX_BOUND)));
     }
     bounds
 }

@@ -175,6 +175,6 @@ impl Normalized {
             }
             nodes.push(TreeNode { rule: node.rule, initial: node.initial.clone(), children });
         }
-        (RewritingTree { nodes }, kept.iter().map(|&number| marking[number].clone()).collect())
+        (RewritingTree::new(nodes), kept.iter().map(|&number| marking[number].clone()).collect())
     }
 }

@@ -159,7 +159,7 @@ impl Tracks {
             }
         }
 
-        Ok((RewritingTree { nodes }, marking))
+        Ok((RewritingTree::new(nodes), marking))
     }
 }
 

@@ -13,6 +13,7 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 
+use super::system::Searchable;
 use super::safety::{Searched, Violation, search};
 use crate::Status;
 
@@ -68,7 +69,7 @@ pub(crate) fn without_doubtful(
 }
 
 /// Whether a search shows that the instance has all runs that the model has with its components.
-pub(crate) fn has_all_runs(instance: &Instance<'_>, system: &ProtocolSystem, limits: &Limits<'_>) -> bool {
+pub(crate) fn has_all_runs(instance: &Instance<'_>, system: &dyn Searchable, limits: &Limits<'_>) -> bool {
     let value_sorts = &instance.protocol.value_sorts;
     !value_sorts.has_free_start
         && value_sorts.open.clone().is_none_or(|open| {

@@ -1,5 +1,8 @@
 //! The search of one instance for violations of safety properties, on its net if it has one.
 
+use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
+use paramcheck_rewriting_successors::interpreted::Interpreted;
+use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt};
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Finding;
@@ -7,15 +10,15 @@ use paramcheck_checker::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
 use paramcheck_rewriting_successors::nets::system::search::{Reduction, symmetry_pays};
-use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
+use super::sweep::Observations;
+use super::system::Searchable;
 use crate::Status;
 use crate::instances::foreign::run_verifier;
 use crate::instances::initial::has_initial_fault;
@@ -38,16 +41,17 @@ const UNREDUCED_STATES: usize = 1_000;
 pub struct Violated {
     /// The instance.
     pub net: Net,
-    /// The run.
-    pub run: Run,
+    /// The representation of the states of the run.
+pub representation: Representation,
+/// The run.
+pub run: Run,
     /// The search that has found it, which says whether it is a shortest one.
     pub finder: Finder,
 }
 
 impl Violated {
     /// Wraps the result of a breadth-first search.
-    pub(crate) fn new(net: &Net, run: Run) -> Self {
-        Violated { net: net.clone(), run, finder: Finder::BreadthFirst }
+    pub(crate) fn new(instance: &Instance<'_>, run: Run) -> Self { Violated { net: instance.net.clone(), representation: instance.representation.clone(), run, finder: Finder::BreadthFirst }
     }
 
     /// Records that only the instances with fewer than `size` components are known to have no counterexample.
@@ -99,6 +103,7 @@ pub struct Encoded<'a> {
 enum Encoding<'a> {
     Net(Box<ExpansionNet<'a>>),
     Commands(Box<Prepared<'a>>),
+Interned(Box<Instance<'a>>, Interpreted),
 }
 
 /// A safety property with its meaning.
@@ -111,19 +116,28 @@ pub struct Wanted<'a> {
 }
 
 impl<'a> Encoded<'a> {
-    /// Returns the commands, unless a net describes the whole instance.
+    /// Returns the instance with its steps, unless a net describes it.
+pub(crate) fn system(&self) -> Option<(&Instance<'a>, &dyn Searchable)> {
+match &self.encoding {
+Encoding::Net(_) => None,
+Encoding::Commands(commands) => Some((&commands.instance, &commands.system)),
+Encoding::Interned(instance, system) => Some((instance, system)),
+}
+}
+
+/// Returns the commands, if the instance has been grounded.
     pub(crate) fn commands(&self) -> Option<&Prepared<'a>> {
         if let Encoding::Commands(commands) = &self.encoding { Some(commands) } else { None }
     }
 
     /// Whether the instance has an initial state.
     pub fn has_initial_state(&self) -> bool {
-        self.commands().is_none_or(|commands| commands.system.has_initial_state())
+        self.system().is_none_or(|(_, system)| !system.starts().is_empty())
     }
 
     /// Whether the assumptions exclude the instance, so that it has no initial state by design.
     pub(crate) fn is_excluded(&self) -> bool {
-        self.commands().is_some_and(|commands| commands.instance.parameter_values().is_empty())
+        self.system().is_some_and(|(instance, _)| instance.parameter_values().is_empty())
     }
 
     /// Searches for a counterexample to each property. Without properties, it visits all reachable states.
@@ -133,13 +147,11 @@ impl<'a> Encoded<'a> {
         reduction: Reduction,
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
-        let Prepared { instance, system } = match &self.encoding {
-            Encoding::Commands(commands) => &**commands,
-            Encoding::Net(net) => return net::search(net, wanted, reduction, limits),
-        };
+        if let Encoding::Net(net) = &self.encoding { return net::search(net, wanted, reduction, limits); }
+let (instance, system) = self.system().expect("the instance is no net");
         let violations = wanted.iter().map(|wanted| wanted.violation).collect_vec();
         search(instance, system, &violations, reduction, limits)
-            .map(|_, steps| Ok(Violated::new(self.net, Run::Steps(steps))))
+            .map(|_, steps| Ok(Violated::new(instance, Run::Steps(steps))))
     }
 
     /// Like [`Encoded::search`], with the user's reduction. By default, a large instance is reduced by symmetry if
@@ -191,8 +203,8 @@ impl<'a> Encoded<'a> {
     fn symmetry_pays(&self, wanted: &[Wanted<'_>], budget: &Budget) -> bool {
         let Prepared { instance, system } = match &self.encoding {
             Encoding::Commands(commands) => &**commands,
-            Encoding::Net(net) => {
-                let errors = net.errors(wanted);
+            Encoding::Interned(..) => return false,
+Encoding::Net(net) => { let errors = net.errors(wanted);
                 let formulas = errors.iter().map(|error| &error.formula).collect_vec();
                 return symmetry_pays(&net.expansion.system, &net.net, &formulas, budget);
             }
@@ -210,10 +222,11 @@ impl<'a> Encoded<'a> {
     ) -> Finding<Violated> {
         let Prepared { instance, system } = match &self.encoding {
             Encoding::Commands(commands) => &**commands,
-            Encoding::Net(net) => return net::run_verifier(verifier, name, net, wanted, budget),
+            Encoding::Interned(..) => unreachable!("a verifier gets a flat instance"),
+Encoding::Net(net) => return net::run_verifier(verifier, name, net, wanted, budget),
         };
         run_verifier(verifier, instance, system, &wanted.property.name, wanted.violation, budget)
-            .map(|steps| Ok(Violated::new(self.net, Run::Steps(steps))))
+            .map(|steps| Ok(Violated::new(instance, Run::Steps(steps))))
     }
 
     /// Whether a runtime error in `init` cannot be ruled out. Verifiers ignore the initial values that cause one.
@@ -244,7 +257,41 @@ impl<'a> Subject<'a> {
         Ok(encoding.map(|encoding| Encoded { net, encoding }))
     }
 
-    /// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
+    /// Like [`Self::encode`], for explicit searches alone. The instance is interned if that is likely to be faster, or if it
+/// cannot be grounded. `seen` remembers such failures.
+///
+/// # Errors
+/// An `init` condition has a runtime error.
+pub fn encode_for_search(self, net: &'a Net, goals: &[&Goal], options: &Options<'_>, seen: &mut Observations, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+// Only a flat instance has symmetry reduction, and can be shared by a cluster.
+let needs_flat = !self.can_intern() || limits.job.is_some();
+let prefers_flat = reduction(options) == Reduction::Symmetry || matches!(Representation::of(self.protocol, net), Representation::Flat);
+if needs_flat || prefers_flat {
+let flat = match seen.grounding_failure(self, net) {
+Some(why) => Err(why.clone()),
+None => self.encode(net, goals, limits)?.inspect_err(|why| seen.record_failure(self, net, why)),
+};
+if needs_flat || !matches!(&flat, Err(why) if why.reason == Reason::Unsupported) { return Ok(flat); }
+}
+self.intern(net, limits)
+}
+
+/// Prepares the search of an interned instance. The inner error is the limit that prevented it.
+///
+/// # Errors
+/// An `init` condition has a runtime error.
+pub fn intern(self, net: &'a Net, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+let instance = match self.represented(net, Some(Representation::interned()), limits.budget) {
+Ok(instance) => instance,
+Err(reason) => return Ok(Err(not_built(reason))),
+};
+match Interpreted::new(&instance, limits.max_states, limits.budget) {
+Ok(system) => Ok(Ok(Encoded { net, encoding: Encoding::Interned(instance.into(), system) })),
+Err(reason) => limit_of(reason, &instance, limits).map(Err),
+}
+}
+
+/// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
     pub(crate) fn encode_steps(
         self,
         net: &'a Net,
@@ -290,21 +337,23 @@ impl<'a> Subject<'a> {
             Ok(instance) => instance,
             Err(reason) => return Ok(Err(not_built(reason))),
         };
-        let reason = match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
-            Ok(system) => return Ok(Ok(Prepared { instance, system })),
-            Err(reason) => reason,
-        };
-        if let Some(limit) = no_system(reason, limits.max_states) {
-            return Ok(Err(limit));
-        }
+        match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
+Ok(system) => Ok(Ok(Prepared { instance, system })),
+Err(reason) => limit_of(reason, &instance, limits).map(Err),
+}
+}
+}
 
-        // The reference semantics knows where the runtime error is.
-        let interpreter = Interpreter::new(&instance, limits.budget);
-        match interpreter.initial_states(&interpreter.partial(), &mut |_| true) {
-            Err(Halt::Fault(fault)) => Err(Invalid::InitialFault(Some(fault))),
-            _ => Err(Invalid::InitialFault(None)),
-        }
-    }
+/// Returns the limit that has left an instance without a transition system, or else the runtime error of `init`.
+fn limit_of(reason: NoSystem, instance: &Instance<'_>, limits: &Limits<'_>) -> Result<Unknown, Invalid> {
+if let Some(limit) = no_system(reason, limits.max_states) { return Ok(limit); }
+
+// The reference semantics knows where the runtime error is.
+let interpreter = Interpreter::new(instance, limits.budget);
+match interpreter.initial_states(&interpreter.partial(), &mut |_| true) {
+Err(Halt::Fault(fault)) => Err(Invalid::InitialFault(Some(fault))),
+_ => Err(Invalid::InitialFault(None)),
+}
 }
 
 /// The limits of a search in one instance.

@@ -139,6 +139,6 @@ impl Translation<Violated> for &Ground<'_> {
                 }
             }
         };
-        Ok(Finding::violated(Violated::new(instance.net, confirmed)))
+        Ok(Finding::violated(Violated::new(instance, confirmed)))
     }
 }

@@ -60,9 +60,15 @@ pub fn has_initial_fault(instance: &Instance<'_>, budget: &Budget) -> Result<boo
 /// # Errors
 /// The instance is too large, or the search is inconclusive within the budget.
 pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<State>, NotBuilt> {
-    if instance.protocol.numbers.are_approximated() {
-        return Ok(Some(with_numbers(instance, budget)?));
-    }
+    // Of imported numbers, only those near the constants are tried, so a failure is inconclusive.
+let is_exact = !instance.protocol.numbers.are_approximated();
+if !is_exact || instance.is_interned() {
+return match Interpreter::new(instance, budget).with_numbers().first_initial_state() {
+Ok(state) if state.is_some() || is_exact => Ok(state),
+Err(Halt::Stopped(stop)) => Err(stop.into()),
+Ok(_) | Err(_) => Err(Stop::Work.into()),
+};
+}
 
     let command = ground::initial(instance, budget)?;
     let Some(Valuations { ranges, guard }) = Valuations::of(instance, &command) else { return Ok(None) };
@@ -89,13 +95,3 @@ pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<
     Ok(Some(state))
 }
 
-/// Searches for an initial state among the numbers near the constants, so a failure is inconclusive.
-fn with_numbers(instance: &Instance<'_>, budget: &Budget) -> Result<State, Stop> {
-    let interpreter = Interpreter::new(instance, budget).with_numbers();
-    let mut first = None;
-    let searched = interpreter.initial_states(&interpreter.partial(), &mut |state| {
-        first = Some(state);
-        false
-    });
-    if let Err(Halt::Stopped(stop)) = searched { Err(stop) } else { first.ok_or(Stop::Work) }
-}

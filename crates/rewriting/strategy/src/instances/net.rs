@@ -72,7 +72,7 @@ impl ExpansionNet<'_> {
         for transition in &trace.steps {
             run.steps.push(self.expansion.step(instance, run.last(), transition).ok_or_else(invalid)?);
         }
-        Ok(Ok(Violated::new(architecture, Run::Steps(run))))
+        Ok(Ok(Violated::new(instance, Run::Steps(run))))
     }
 }
 

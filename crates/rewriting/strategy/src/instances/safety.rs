@@ -4,9 +4,9 @@
 //! the steps their arguments and keeps the identity of opaque and ordered values. A run that the reference semantics
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
+use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
 use paramcheck_explicit::system::{Halt, Packed, StateGoal};
 use paramcheck_interface::{Bug, Reason, Unknown};
@@ -22,6 +22,7 @@ use paramcheck_rewriting_successors::system::symmetry::Quotient;
 use paramcheck_rewriting_successors::system::symmetry::families_of;
 use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 
+use super::system::Searchable;
 use super::bounds;
 use crate::Status;
 
@@ -114,7 +115,7 @@ pub fn not_built(reason: NotBuilt) -> Unknown {
     match reason {
         NotBuilt::Stopped(stop) => stop.into(),
         NotBuilt::TooLarge(_) => Unknown::new(Reason::StateLimit, reason.to_string()),
-        // All engines need the same ground commands, so neither another one nor a higher limit is worth a turn.
+        // The engines that get here need the same ground commands, so neither another one nor a higher limit is worth a turn.
         NotBuilt::TooManyCases(_) => Unknown::new(Reason::Unsupported, reason.to_string()),
     }
 }
@@ -143,20 +144,18 @@ pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
 
 /// Searches for a shortest counterexample to each property. Without properties, it visits all reachable states.
 /// The only reduction that applies is symmetry.
-pub fn search(
-    instance: &Instance<'_>,
-    system: &ProtocolSystem,
+pub fn search(instance: &Instance<'_>, system: &dyn Searchable,
     violations: &[&Violation],
     reduction: Reduction,
     limits: &Limits<'_>,
 ) -> Searched {
     bounds::without_doubtful(instance.protocol, violations, |violations| {
-        search_within_bounds(instance, system, violations, reduction, limits)
+        system.reach(instance, violations, reduction, limits)
     })
 }
 
-/// Like [`search`], but a counterexample may end in a state that is a deadlock only because of the bounds.
-fn search_within_bounds(
+/// Implements [`Searchable::reach`] for ground commands.
+pub(super) fn reach(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     violations: &[&Violation],
@@ -180,47 +179,47 @@ fn search_within_bounds(
     let quotient =
         (reduction == Reduction::Symmetry).then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
     let limits = &limits.part((&system.program, conditions.iter().flatten().collect_vec()));
-    let reached = match &quotient {
+    let mut reached = match &quotient {
         Some(quotient) => breadth_first(quotient, &goals, &limits.part("symmetry")),
         None => breadth_first(&system.interpreter, &goals, limits),
     };
-    let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
-    let mut goals = reached.goals[1..].iter();
-    let budget = limits.budget.for_evidence();
-    let found = conditions.iter().zip(violations).map(|(condition, violation)| {
-        if let Err(reason) = condition {
-            return Ok(Status::Unknown(not_built(reason.clone())));
-        }
-        let Some(goal) = goals.next() else { unreachable!("every condition has a goal") };
-        let lifted = quotient.as_ref().map(|quotient| quotient.lift(goal.run.as_ref()?));
-        let limit = limit
-            .clone()
-            .or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
-        match (lifted.as_ref().unwrap_or(&goal.run), limit) {
-            (Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
-                Ok(counterexample) => counterexample.map(Status::Violated),
-                Err(stop) => Ok(Status::Unknown(stop.into())),
-            },
-            (None, Some(limit)) => Ok(Status::Unknown(limit)),
-            (None, None) if goal.count == 0 => Ok(Status::Proved(())),
-            (None, None) => Err(Bug::new("an error state was reached without a trace")),
-        }
-    });
-    let terminated = reached.goals[0].count;
-    Searched {
-        found: found.collect(),
-        states: reached.states,
-        transitions: reached.transitions,
-        deadlocks: reached.dead - terminated,
-        terminated,
-        faulty: reached.faulty,
-        depth: reached.depth,
-        incomplete: limit,
-        bits: system.layout.bits(),
-        peak_bytes: None,
-        is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
-        families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
-    }
+    if let Some(quotient) = &quotient {
+for goal in &mut reached.goals { goal.run = goal.run.take().and_then(|run| quotient.lift(&run)); }
+}
+
+let searched = conditions.iter().zip(violations).filter(|(condition, _)| condition.is_ok()).map(|(_, violation)| *violation);
+let mut searched = concluded(instance, system, &searched.collect_vec(), &reached, limits);
+for (position, condition) in conditions.iter().enumerate() {
+if let Err(reason) = condition { searched.found.insert(position, Ok(Status::Unknown(not_built(reason.clone())))); }
+}
+Searched {
+bits: system.layout.bits(),
+is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
+families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
+..searched
+}
+}
+
+/// Rechecks the counterexamples of a search whose goals were the terminated states, and then the `violations`.
+pub(super) fn concluded(instance: &Instance<'_>, system: &dyn Searchable, violations: &[&Violation], reached: &Reached, limits: &Limits<'_>) -> Searched {
+let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
+let budget = limits.budget.for_evidence();
+let mut found = Vec::new();
+for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {
+let limit = limit.clone().or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
+found.push(match (&goal.run, limit) {
+(Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
+Ok(counterexample) => counterexample.map(Status::Violated),
+Err(stop) => Ok(Status::Unknown(stop.into())),
+},
+(None, Some(limit)) => Ok(Status::Unknown(limit)),
+(None, None) if goal.count == 0 => Ok(Status::Proved(())),
+(None, None) => Err(Bug::new("an error state was reached without a trace")),
+});
+}
+
+let terminated = reached.goals[0].count;
+Searched { found, states: reached.states, transitions: reached.transitions, deadlocks: reached.dead - terminated, terminated, faulty: reached.faulty, depth: reached.depth, incomplete: limit, bits: u64::BITS * instance.slots.len() as u32, peak_bytes: None, is_partially_reduced: false, families: Vec::new() }
 }
 
 /// Whether symmetry reduction is likely to speed up [`search`].
@@ -239,14 +238,13 @@ pub(crate) fn symmetry_pays(
 /// The interpreter's budget is exhausted.
 pub fn violates(interpreter: &Interpreter<'_>, violation: &Violation, state: &State) -> Result<bool, Stop> {
     Ok(match violation {
-        Violation::Fault => interpreter.enabled_steps(state)?.iter().any(|step| step.target.is_err()),
+        Violation::Fault => interpreter.first_step(state, &|step| step.target.is_err())?.is_some(),
         Violation::Condition(error) => interpreter.holds(error, state)? != Ok(false),
     })
 }
 
 pub(crate) fn recheck(
-    interpreter: &Interpreter<'_>,
-    system: &ProtocolSystem,
+    interpreter: &Interpreter<'_>, system: &dyn Searchable,
     run: &Run,
     violation: &Violation,
 ) -> Result<Result<Counterexample, Bug>, Stop> {
@@ -264,14 +262,13 @@ pub(crate) fn recheck(
 /// # Errors
 /// The interpreter's budget is exhausted. The inner error reports a step that the reference semantics lacks.
 pub fn lift(
-    interpreter: &Interpreter<'_>,
-    system: &ProtocolSystem,
+    interpreter: &Interpreter<'_>, system: &dyn Searchable,
     run: &Run,
 ) -> Result<Result<Counterexample, Bug>, Stop> {
     let Some((first, _)) = run.positions.first() else {
         return Ok(Err(Bug::new("the counterexample is empty")));
     };
-    let mut found = Counterexample { initial: system.unpack(first), steps: Vec::new() };
+    let mut found = Counterexample { initial: system.state(interpreter, first), steps: Vec::new() };
     match interpreter.is_initial(&found.initial) {
         Ok(true) => {}
         Err(semantics::Halt::Stopped(stop)) => return Err(stop),
@@ -283,12 +280,15 @@ pub fn lift(
         None
     };
     let mut state = found.initial.clone();
-    for ((_, action), (next, _)) in run.positions.iter().zip(run.positions[1..].iter().chain(closing)) {
-        let Some(command) = action.map(|action| &system.commands[action as usize]) else { continue };
+    for ((source, action), (next, _)) in run.positions.iter().zip(run.positions[1..].iter().chain(closing)) {
+        let Some(action) = action else { continue };
+let command = system.label(interpreter, source, *action)?;
+let next = system.state(interpreter, next);
+let wanted = interpreter.canonical(&next);
         let is_next =
-            |target: &State| system.pack(&interpreter.canonical(target)).as_ref() == Some::<&Packed>(next);
+            |target: &State| interpreter.canonical(target) == wanted;
         let mut steps =
-            interpreter.steps_toward(&state, &interpreter.known(&state), &system.unpack(next))?.into_iter();
+            interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
         let is_alike = |step: &Step| {
             step.origin == command.origin && step.components(interpreter.instance) == command.arguments
         };
@@ -308,7 +308,7 @@ pub fn lift(
 }
 
 /// Whether some values are so close that there may soon be no room for a new one between them.
-fn is_crowded(known: &Known) -> bool {
+pub(super) fn is_crowded(known: &Known) -> bool {
     let gaps = |values: &Vec<i64>| [0].iter().chain(values).copied().sorted().dedup().tuple_windows();
     known.iter().flat_map(gaps).any(|(below, above)| above - below < UNIT >> 8)
 }

@@ -36,7 +36,12 @@ pub type Counts = Vec<usize>;
 
 /// Returns the number of components of each type in the instance of `tree`.
 pub fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
-    created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]))
+    let mut counts = created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]));
+for (bounded, excess) in system.bounded.iter().zip(&tree.excess) {
+let count = &mut counts[bounded.ty.index()];
+*count = bounded.kind.count(bounded.bound(*count) + excess);
+}
+counts
 }
 
 /// Whether no count exceeds its limit.
@@ -154,7 +159,7 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     for wanted in wanted {
         let mut near = existing.keys().k_smallest_by_key(MAX_NEAR, |counts| distance(counts, &wanted));
         if let Some(counts) = near.find(|counts| is_admitted(protocol, counts)) {
-            let mut tree = RewritingTree { nodes: Vec::new() };
+            let mut tree = RewritingTree::new(Vec::new());
             existing[counts].append_to(system, &mut tree);
             trees.push(tree);
         }

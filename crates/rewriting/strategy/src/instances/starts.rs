@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
@@ -43,14 +44,14 @@ impl Starts {
             self.note(encoded.net, encoded.has_initial_state());
         }
 
-        let Some(commands) = encoded.commands().filter(|_| !self.has_start(protocol)) else { return };
-        let mut state = commands.system.first_initial_state();
+        let Some((instance, system)) = encoded.system().filter(|_| !self.has_start(protocol)) else { return };
+        let mut state = system.starts().first().map(|start| system.state(&Interpreter::new(instance, &Budget::unlimited()), start));
         if state.is_some() && protocol.numbers.are_approximated() {
-            state = initial_state(&commands.instance, &Budget::unlimited().with_work(INSTANCE_WORK))
+            state = initial_state(instance, &Budget::unlimited().with_work(INSTANCE_WORK))
                 .ok()
                 .flatten();
         }
-        self.start = state.map(|state| checked(&commands.instance, &state));
+        self.start = state.map(|state| checked(instance, &state));
     }
 
     /// Records an instance, for which it asks the SAT solver.
@@ -58,7 +59,7 @@ impl Starts {
     /// # Errors
     /// The instance is too large, or the solver has no result within the budget.
     pub fn probe(&mut self, subject: Subject<'_>, net: &Net, budget: &Budget) -> Result<(), NotBuilt> {
-        let instance = subject.instance(net, budget)?;
+        let instance = subject.represented(net, None, budget)?;
         if instance.parameter_values().is_empty() {
             return Ok(());
         }

@@ -4,6 +4,7 @@ mod unobserved;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_rewriting_protocol::instance::Instance;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase};
@@ -18,6 +19,7 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::source::Span;
 
+use super::system::Searchable;
 use self::unobserved::Frozen;
 use super::encoded::{reduction, search_limits, withdraw};
 use crate::Status;
@@ -197,9 +199,9 @@ impl Observations {
     }
 
     fn record_enabled(&mut self, encoded: &Encoded<'_>) {
-        let Some(Prepared { instance, system }) = encoded.commands() else { return };
+        let Some((instance, system)) = encoded.system() else { return };
         let counts = counts_of(&instance.protocol.architecture, encoded.net.tree());
-        for action in system.enabled_so_far().filter_map(|command| command.origin.action()).dedup() {
+        for action in system.enabled_actions() {
             self.enabled.insert(action);
             self.enabling_sizes.entry(action).or_default().insert(counts.clone());
         }
@@ -347,17 +349,12 @@ impl Sweep<'_> {
             totals.cost += EXCLUDED_COST;
             return Ok(None);
         }
-        if let Some(why) = seen.grounding_failure(self.subject, net) {
-            return Ok(Some(why.clone()));
-        }
+        
 
         let goals = queries.iter().filter(|query| query.is_open()).map(|query| query.goal).collect_vec();
-        let encoded = &match self.subject.encode(net, &goals, limits)? {
+        let encoded = &match self.subject.encode_for_search(net, &goals, &self.options, seen, limits)? {
             Ok(encoded) => encoded,
-            Err(limit) => {
-                seen.record_failure(self.subject, net, &limit);
-                return Ok(Some(limit));
-            }
+            Err(limit) => return Ok(Some(limit)),
         };
         totals.instances += 1;
         totals.has_initial_state |= encoded.has_initial_state();
@@ -437,12 +434,12 @@ impl Sweep<'_> {
         totals: &mut Totals,
     ) -> Result<Option<Searched<Violated>>, Invalid> {
         let grounded;
-        let commands = match encoded.commands() {
+        let commands = match encoded.system() {
             _ if open.is_empty() => return Ok(None),
             Some(commands) => Ok(commands),
             None => {
                 grounded = self.subject.prepare(encoded.net, limits)?;
-                grounded.as_ref()
+                grounded.as_ref().map(|Prepared { instance, system }| (instance, system as &dyn Searchable))
             }
         };
 
@@ -470,7 +467,7 @@ impl Sweep<'_> {
             };
             totals.has_fault |= reachable.faulty > 0;
             let is_complete = open.iter().any(|query| !query.may_lack_runs)
-                && commands.is_ok_and(|Prepared { instance, system }| has_all_runs(instance, system, limits));
+                && commands.is_ok_and(|(instance, system)| has_all_runs(instance, system, limits));
             for query in open {
                 query.may_lack_runs |= !is_complete;
                 query.tally.add(reachable);
@@ -484,7 +481,7 @@ impl Sweep<'_> {
         &self,
         query: &mut Query<'_>,
         temporal: &Temporal,
-        Prepared { instance, system }: &Prepared<'_>,
+        (instance, system): (&Instance<'_>, &dyn Searchable),
         limits: &Limits<'_>,
         totals: &mut Totals,
     ) -> Result<Found<Violated>, Invalid> {
@@ -501,7 +498,7 @@ impl Sweep<'_> {
             totals.has_fault |= checked.has_fault;
             if query.assumptions.len() == 1 || !matches!(checked.status, Ok(Status::Violated(_))) {
                 totals.cost += checked.states;
-                let violated = |lasso| Ok(Violated::new(instance.net, Run::Lasso(lasso)));
+                let violated = |lasso| Ok(Violated::new(instance, Run::Lasso(lasso)));
                 return Ok(checked.status.and_then(|status| status.try_map(violated)));
             }
 

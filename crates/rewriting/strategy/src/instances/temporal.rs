@@ -27,6 +27,7 @@ use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
 use rustc_hash::FxHashSet;
 
+use super::system::{Question, Searchable};
 use super::safety::{Counterexample, Found, incomplete, lift, not_built};
 use crate::Status;
 
@@ -73,7 +74,7 @@ const MAX_ALTERNATIVES: usize = 8;
 /// the model.
 pub fn check(
     instance: &Instance<'_>,
-    system: &ProtocolSystem,
+    system: &dyn Searchable,
     obligations: &[Obligation],
     assumption: &Assumption,
     limits: &Limits<'_>,
@@ -120,7 +121,7 @@ pub fn check(
 /// Searches for a counterexample. If the bounds may have caused it, searches again for one that avoids open states.
 fn check_obligation(
     instance: &Instance<'_>,
-    system: &ProtocolSystem,
+    system: &dyn Searchable,
     obligation: &Obligation,
     assumption: &Assumption,
     limits: &Limits<'_>,
@@ -149,7 +150,7 @@ fn check_obligation(
 
 fn search_obligation(
     instance: &Instance<'_>,
-    system: &ProtocolSystem,
+    system: &dyn Searchable,
     obligation: &Obligation,
     assumption: &Assumption,
     limits: &Limits<'_>,
@@ -162,18 +163,11 @@ fn search_obligation(
     let is_possibility = matches!(obligation.demand, Demand::Possible(_));
     // A goal remains possible even where a run may end.
     let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
-    let runs = match runs(instance, system, &atoms, assumption, limits.budget) {
-        Ok(runs) => runs,
+    let question = Question { formula: &formula, atoms: &atoms, assumption, is_possibility };
+let report = match system.decide(instance, &question, limits) { Ok(report) => report,
         Err(reason) => {
             return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
         }
-    };
-    let stored = &Stored::within(&runs, limits);
-    let report = match is_possibility {
-        true => closed_set(&Product::new(stored, &Avoids(None)), formula::Atom(0), limits).report,
-        // A cache would make the threads of a safety search take turns.
-        false if is_safety(&formula) => ltl(&runs, &formula, limits),
-        false => ltl(stored, &formula, limits),
     };
     let has_fault = matches!(report.result, SearchResult::Fault(_));
     let status = match report.result {
@@ -184,7 +178,7 @@ fn search_obligation(
         SearchResult::Unknown(reason) => Ok(Status::Unknown(incomplete(reason, limits.max_states))),
         SearchResult::Violated(run) => {
             let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
-            recheck(&interpreter, system, &without_choices(runs.fired(&run)), obligation, assumption)
+            recheck(&interpreter, system, &run, obligation, assumption)
                 .unwrap_or_else(|stop| Ok(Status::Unknown(stop.into())))
         }
     };
@@ -193,7 +187,7 @@ fn search_obligation(
 
 pub(crate) fn recheck(
     interpreter: &Interpreter<'_>,
-    system: &ProtocolSystem,
+    system: &dyn Searchable,
     run: &paramcheck_explicit::result::Run,
     obligation: &Obligation,
     assumption: &Assumption,

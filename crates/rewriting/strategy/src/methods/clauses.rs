@@ -308,6 +308,6 @@ impl<'p, 's> Search<'p, 's> {
         if is_doubtful(interpreter, task.violation(), run.last())? {
             return Err(Ending::Exhausted);
         }
-        Ok(Violated { finder: Finder::RandomWalk, ..Violated::new(net, Run::Steps(run)) }.into())
+        Ok(Violated { finder: Finder::RandomWalk, ..Violated::new(instance, Run::Steps(run)) }.into())
     }
 }

@@ -171,7 +171,7 @@ impl Expansion {
         let system = &protocol.architecture;
         let added = usize::from(system.rules.get(tree.nodes[0].rule).is_none());
         let nodes = tree.nodes[added..].iter().map(|node| first_start(system, node, |child| child - added));
-        RewritingTree { nodes: nodes.collect() }
+        RewritingTree::new(nodes.collect())
     }
 
     /// Returns the instance of the expansion `system` that corresponds to an instance of the protocol's architecture. Each
@@ -186,7 +186,7 @@ impl Expansion {
 
         let added = nodes.len();
         nodes.extend(tree.nodes.iter().map(|node| first_start(system, node, |child| child + added)));
-        RewritingTree { nodes }
+        RewritingTree::new(nodes)
     }
 }
 

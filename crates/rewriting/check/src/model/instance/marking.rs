@@ -26,7 +26,7 @@ pub(crate) fn parse_marking(system: &System, net: &Net, text: &str) -> Result<Ma
         let Some((id, component)) = net.components().enumerate().find(|(_, known)| known.name == name) else {
             let help = format!(
                 "it has {}; the components of each type are numbered from 1",
-                sizes::of_net(system, net)
+                sizes::of_tree(system, net.tree())
             );
             return Err(invalid(format!("--marking: the instance has no component `{name}`"), help));
         };

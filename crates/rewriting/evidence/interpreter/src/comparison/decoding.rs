@@ -52,8 +52,8 @@ pub(super) fn architecture<'a>(
     }
 
     for value_sort in &instance.protocol.value_sorts.types {
-        let capacity = instance.values(&Domain::Component(value_sort.ty).into()).count();
-        architecture.capacities.insert(&system.types[value_sort.ty].name, capacity as i64);
+        
+        architecture.capacities.insert(&system.types[value_sort.ty].name, instance.size(value_sort.ty));
     }
     Ok(architecture)
 }
@@ -131,8 +131,11 @@ enum Layout<'a> {
         element: Type<'a>,
         cells: Vec<Layout<'a>>,
     },
-    Optional {
-        flag: SlotId,
+    /// A table with a row for each member of this type.
+Members(SlotId, Type<'a>),
+/// A sequence whose `cell` has a table in place of each scalar.
+Tables { length: SlotId, cell: Box<Layout<'a>> },
+Optional { flag: SlotId,
         ty: Type<'a>,
         content: Box<Layout<'a>>,
     },
@@ -142,7 +145,8 @@ impl Layout<'_> {
     /// Returns all slots.
     fn slots(&self) -> Vec<SlotId> {
         match self {
-            Layout::Scalar(slot) => vec![*slot],
+            Layout::Scalar(slot) | Layout::Members(slot, _) => vec![*slot],
+Layout::Tables { length, cell } => [vec![*length], cell.slots()].concat(),
             Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
             Layout::Set(members) => members.iter().map(|(_, slot)| *slot).collect(),
             Layout::Sequence { length, cells, .. } => {
@@ -243,7 +247,8 @@ impl<'a> Decoder<'a> {
                 Ok(Layout::Optional { flag, ty: (**ty).clone(), content })
             }
             Type::Set(ty) => {
-                let mut slots = Vec::new();
+if let Ok(slot) = take(address) { return Ok(Layout::Members(slot, (**ty).clone())); }
+let mut slots = Vec::new();
                 for member in ty.values(architecture.universe(0), &[])? {
                     let slot = take(&address.extended("", &scalars(ty, &member)))?;
                     slots.push((member, slot));
@@ -252,6 +257,12 @@ impl<'a> Decoder<'a> {
             }
             Type::Sequence(element) => {
                 let length = take(address)?;
+let fields = self.instance.protocol.cells(self.instance.slots[length].variable).unwrap_or_default();
+if fields.iter().any(|field| self.instance.has_tables(*field)) {
+let cell = self.layout(&address.extended("[]", &[]), element, architecture, unused)?;
+return Ok(Layout::Tables { length, cell: cell.into() });
+}
+
                 let mut cells = Vec::new();
                 for position in Type::Natural(NAT).values(architecture.universe(0), &[])? {
                     cells.push(self.layout(
@@ -283,7 +294,7 @@ impl<'a> Decoder<'a> {
     /// Ends each sequence before its first invalid element, and resets its unused cells. Likewise for optional values.
     fn normalize(&self, layout: &Layout<'a>, state: &mut instance::State) {
         match layout {
-            Layout::Scalar(_) | Layout::Set(_) => {}
+            Layout::Scalar(_) | Layout::Set(_) | Layout::Members(..) | Layout::Tables { .. } => {}
             Layout::Optional { flag, ty, content } => {
                 self.normalize(content, state);
                 if state[*flag] == 0 || !ty.contains(&self.stored(content, state)) {
@@ -295,7 +306,7 @@ impl<'a> Decoder<'a> {
             Layout::Record(fields) => fields.iter().for_each(|(_, field)| self.normalize(field, state)),
             Layout::Sequence { length, element, cells } => {
                 cells.iter().for_each(|cell| self.normalize(cell, state));
-                let used = &cells[..self.number(state[*length])];
+                let used = &cells[..self.length(*length, state)];
                 let valid =
                     used.iter().take_while(|cell| element.contains(&self.stored(cell, state))).count();
                 let numbers = self.instance.values(self.instance.slot_type(*length)).collect_vec();
@@ -312,25 +323,34 @@ impl<'a> Decoder<'a> {
         state[slot] = values[0];
     }
 
-    /// Returns the number of a member of a value sort.
-    fn number(&self, value: i64) -> usize {
-        self.instance.ordinal(component(value).expect("a number is never `none`"))
-    }
+/// Returns the length of a sequence that `slot` stores.
+fn length(&self, slot: SlotId, state: &instance::State) -> usize { (state[slot] - self.instance.zero(self.instance.slot_type(slot))) as usize }
 
     pub(super) fn state(&self, state: &instance::State) -> State<'a> {
         self.elements.iter().map(|(_, layout)| self.stored(layout, state)).collect()
     }
 
-    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> {
-        match layout {
-            Layout::Scalar(slot) => self.scalar(self.instance.slot_type(*slot), state[*slot]),
+    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> { self.stored_at(layout, state, &[]) }
+
+/// Returns a value whose scalars have this `key` in their tables, if they have any.
+fn stored_at(&self, layout: &Layout<'a>, state: &instance::State, key: &[i64]) -> Value<'a> {
+let instance = self.instance;
+match layout {
+Layout::Scalar(slot) => self.scalar(instance.slot_type(*slot), instance.element(state, *slot, key)),
+Layout::Tables { length, cell } => Value::Sequence((0..state[*length]).map(|position| self.stored_at(cell, state, &[position])).collect()),
+Layout::Members(slot, member) => {
+let instance::Slot { variable, indices, .. } = &instance.slots[*slot];
+let types = &instance.protocol.variables[*variable].indices[indices.len()..];
+let decode = |row: &[i64]| assembled(member, &mut types.iter().zip(row).map(|(ty, field)| self.scalar(ty, *field)));
+Value::Set(instance.table(state, *slot).rows().map(decode).collect())
+}
             Layout::Record(fields) => {
-                Value::Record(fields.iter().map(|(name, field)| (*name, self.stored(field, state))).collect())
+                Value::Record(fields.iter().map(|(name, field)| (*name, self.stored_at(field, state, key))).collect())
             }
-            Layout::Optional { flag, .. } if state[*flag] == 0 => Value::None,
-            Layout::Optional { content, .. } => self.stored(content, state),
+            Layout::Optional { flag, .. } if instance.element(state, *flag, key) == 0 => Value::None,
+            Layout::Optional { content, .. } => self.stored_at(content, state, key),
             Layout::Sequence { length, cells, .. } => {
-                let used = &cells[..self.number(state[*length])];
+                let used = &cells[..self.length(*length, state)];
                 Value::Sequence(used.iter().map(|cell| self.stored(cell, state)).collect())
             }
             Layout::Set(slots) => {
@@ -350,7 +370,7 @@ impl<'a> Decoder<'a> {
                 Value::Integer(value - self.instance.zero(ty))
             }
             Domain::Component(value_sort) if protocol.is_value_sort(ty) && value != NONE => {
-                Value::Opaque(&protocol.architecture.types[*value_sort].name, self.number(value) as i64)
+                Value::Opaque(&protocol.architecture.types[*value_sort].name, value - self.instance.zero(ty))
             }
             Domain::Component(_) => {
                 component(value).map_or(Value::None, |id| Value::Component(self.position(id)))
@@ -421,4 +441,12 @@ pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
         (Type::Optional(ty), _) => [vec![Value::Bool(true)], scalars(ty, value)].concat(),
         _ => vec![value.clone()],
     }
+}
+
+/// Returns the member of a set whose fields are the next `scalars`.
+fn assembled<'a>(ty: &Type<'a>, scalars: &mut dyn Iterator<Item = Value<'a>>) -> Value<'a> {
+match ty {
+Type::Record(fields) => Value::Record(fields.iter().map(|(name, ty)| (*name, assembled(ty, scalars))).collect()),
+_ => scalars.next().expect("a row has all fields"),
+}
 }

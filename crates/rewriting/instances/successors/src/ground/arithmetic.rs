@@ -8,8 +8,7 @@ use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, ExprKind, Type, UNB
 
 use super::terms::{Grounder, Term};
 
-/// The rejection of an instance in which a number may not fit the machine's.
-const OVERFLOW: NotBuilt = NotBuilt::TooLarge("digits in a computed number, which may exceed 2^61");
+
 
 impl Grounder<'_> {
     /// Grounds `expression`, which applies `operator` to `both`.
@@ -42,17 +41,12 @@ impl Grounder<'_> {
             Arithmetic::Divide if is_nonnegative => Expression::binary(Operator::Divide, left, right),
             Arithmetic::Modulo if is_nonnegative => Expression::binary(Operator::Remainder, left, right),
             Arithmetic::Divide => {
-                // Adding a multiple of the divisor makes the dividend nonnegative.
-                let [factor, divisor] = both.each_ref().map(|operand| self.magnitude(operand));
-                if factor.saturating_mul(divisor) >= UNBOUNDED {
-                    return Err(OVERFLOW);
-                }
-                let multiple = Expression::binary(Operator::Multiply, number(factor), self.copy(&right)?);
-                let dividend = Expression::binary(Operator::Add, left, multiple);
-                let quotient = Expression::binary(Operator::Divide, dividend, right);
-                Expression::binary(Operator::Subtract, quotient, number(factor))
-            }
-            Arithmetic::Modulo => self.modulo(left, &right)?,
+                // Without its remainder, the dividend needs no rounding.
+let dividend = self.copy(&left)?;
+let multiple = Expression::binary(Operator::Subtract, left, self.modulo(dividend, &right)?);
+Expression::binary(Operator::Divide, multiple, right)
+}
+Arithmetic::Modulo => self.modulo(left, &right)?,
         };
         Ok(Term { value, fault: any(faults) })
     }
@@ -66,10 +60,7 @@ impl Grounder<'_> {
 
     /// Rejects the instance if the result of a computation or a sum may overflow in it.
     pub(super) fn check_magnitude(&self, number: &Expr) -> Result<(), NotBuilt> {
-        if number.ty.is_unbounded_range() && self.magnitude(number) >= UNBOUNDED {
-            return Err(OVERFLOW);
-        }
-        Ok(())
+        if number.ty.is_unbounded_range() && self.magnitude(number) >= UNBOUNDED { return Err(NotBuilt::TooManyCases("a computed number, which may exceed 2^61".to_owned())); } Ok(())
     }
 
     /// Returns a bound on the absolute value of a number or a condition in this instance.

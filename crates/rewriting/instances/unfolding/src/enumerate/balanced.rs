@@ -49,7 +49,7 @@ pub fn balanced_tree(system: &System, size: usize, budget: &Budget) -> Result<Op
         }
         open.extend(children.into_iter().rev().map(|child| (child, parent)));
     }
-    Ok(Some(RewritingTree { nodes }))
+    Ok(Some(RewritingTree::new(nodes)))
 }
 
 /// Chooses the top of a subtree: a chain of passing rules, and then one other rule. Returns them with the children.

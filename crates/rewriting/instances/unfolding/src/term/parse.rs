@@ -107,7 +107,7 @@ impl<'a> Parser<'a> {
             if open.is_empty() {
                 let message = || format!("unexpected {} after the end of the tree", self.found());
                 return match self.input.is_at_end() {
-                    true => Ok(RewritingTree { nodes: self.nodes }),
+                    true => Ok(RewritingTree::new(self.nodes)),
                     false => Err(problem(message(), self.here(), "expected the end of the term")),
                 };
             }

@@ -71,7 +71,7 @@ fn a_very_deep_tree_is_unfolded() {
         nodes.push(TreeNode { rule: RuleId::new(2), initial: vec![state(0)], children: vec![position + 1] });
     }
     nodes.push(TreeNode { rule: RuleId::new(1), initial: vec![state(0), state(1)], children: vec![] });
-    let tree = RewritingTree { nodes };
+    let tree = RewritingTree::new(nodes);
     assert_eq!(check_tree(&system, &tree), Ok(()));
     let net = unfold(&system, &tree);
     assert_eq!(net.components().len(), depth + 1);
@@ -84,7 +84,7 @@ fn invalid_trees_are_rejected() {
     let broken = |change: &dyn Fn(&mut Vec<TreeNode>)| {
         let mut nodes = tree.nodes.clone();
         change(&mut nodes);
-        check_tree(&system, &RewritingTree { nodes })
+        check_tree(&system, &RewritingTree::new(nodes))
     };
     assert_eq!(broken(&|_| ()), Ok(()));
     assert_eq!(broken(&|nodes| nodes.clear()), Err(TreeError::Empty));

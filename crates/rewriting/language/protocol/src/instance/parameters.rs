@@ -12,7 +12,7 @@ const MAX_COMBINATIONS: i128 = 1 << 18;
 impl Instance<'_> {
     /// Returns the number of components of a type.
     pub fn size(&self, ty: TypeId) -> i64 {
-        self.members[ty].len() as i64
+        self.spans[ty].as_ref().map_or(self.members[ty].len() as i64, |span| span.end - span.start)
     }
 
     /// Returns the unknowns of the assumptions, given the values of the parameters.

@@ -74,7 +74,7 @@ pub(super) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: 
     } else if number.unsigned_abs() > MAX_BOUND as u64 {
         let range = if number < 0 { format!("{number}..0") } else { format!("0..{number}") };
         (
-            format!("this value is beyond the greatest bound, which is {MAX_BOUND}"),
+            format!("only a whole variable can start beyond {MAX_BOUND}, in its declaration"),
             format!("use a range such as `{range}`"),
         )
     } else {

@@ -1,5 +1,6 @@
 //! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
 
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
@@ -367,7 +368,8 @@ impl<'a> Lowerer<'a> {
         }
     }
 
-    /// Returns the initial value of a declared variable, if it is an unbounded number that depends on sizes or parameters.
+    /// Returns the initial value of a declared variable, if it is an unbounded number that depends on sizes or parameters,
+/// or that no tree creates.
     fn computed_number(&mut self, variable: VariableId, written: &Expression) -> Lowering<Option<Expr>> {
         let declarations = self.scope.protocol;
         let declared @ DataType::Scalar(ty) = &declarations.names.declared[&variable] else {
@@ -379,7 +381,8 @@ impl<'a> Lowerer<'a> {
 
         self.enter_declaration(variable, written.span);
         let Value::Scalar(number) = self.scope.typed(written, declared)? else { return Ok(None) };
-        if matches!(number.kind, ExprKind::Constant(_)) || !is_fixed(declarations, &number) {
+        let is_small = matches!(number.kind, ExprKind::Constant(value) if value.unsigned_abs() <= MAX_BOUND as u64);
+if is_small || !is_fixed(declarations, &number) {
             return Ok(None);
         }
 

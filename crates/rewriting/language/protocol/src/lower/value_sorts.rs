@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use paramcheck_rewriting_rules::bounds::{MAX_BOUND, BoundedType, ValueKind};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_rules::bounds::{BoundedType, ValueKind};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::Lowered;
 use paramcheck_rewriting_rules::lower::lower_architecture;
@@ -164,7 +164,7 @@ impl<'a> Extension<'a> {
                 kind: *kind,
                 greatest_constant: 0,
                 scale: 0,
-                max_searched: 0,
+                max_searched: 0, max_bound: MAX_BOUND, reach: 0, needs_reach: false,
                 is_length: false,
                 is_mixed_with_size: false,
                 computed_start: Default::default(),

@@ -4,7 +4,7 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 
-use crate::instance::{Instance, Slot, SlotId, State, component};
+use crate::instance::{EMPTY, Instance, Slot, SlotId, State, component};
 use crate::model::notation::{DataType, Elements};
 use crate::model::{FLAG, VariableId};
 use crate::print::list_items;
@@ -28,7 +28,7 @@ impl Instance<'_> {
     /// Returns the entries, in the order of their slots.
     pub fn entries(&self) -> Vec<Entry> {
         let is_same_entry = |left: &Slot, right: &Slot| {
-            let dimensions = self.protocol.dimensions(left.variable);
+            let dimensions = self.protocol.dimensions(left.variable).min(left.indices.len());
             left.variable == right.variable
                 && left.owner == right.owner
                 && left.indices[..dimensions] == right.indices[..dimensions]
@@ -70,7 +70,7 @@ impl Instance<'_> {
             let variable = VariableId::new(flag.variable.index() + offset);
             let mut indices = flag.indices.clone();
             let mut count = 1;
-            for field in &self.protocol.variables[variable].indices[flag.indices.len()..] {
+            for field in &self.protocol.variables[variable].indices[flag.indices.len()..self.slot_dimensions(variable)] {
                 indices.extend(self.values(field).next());
                 count *= self.values(field).count();
             }
@@ -92,6 +92,7 @@ impl Instance<'_> {
     pub fn unused_value(&self, slot: SlotId) -> i64 {
         let ty = self.slot_type(slot);
         match self.protocol.unused_value(ty) {
+_ if self.has_tables(self.slots[slot].variable) => EMPTY,
             0 if self.protocol.is_value_sort(ty) => {
                 self.value_named(ty, "0").expect("every instance has the number 0")
             }
@@ -99,13 +100,15 @@ impl Instance<'_> {
         }
     }
 
-    /// Returns the slots of an entry. A sequence has its length, and then the fields of each element.
+    /// Returns the slots of an entry. A sequence has its length, and then the fields of each element,
+/// or else one table for each field.
     pub fn entry_slots(&self, entry: Entry) -> impl Iterator<Item = SlotId> + use<> {
         let mut fields = Vec::new();
         if let Some(Elements { cells, .. }) = self.elements(entry) {
             let Slot { owner, indices, .. } = &self.slots[entry.first];
-            for (position, cell) in self.values(self.slot_type(entry.first)).cartesian_product(cells) {
-                let slot = self.slot(*cell, *owner, &[indices, &[position][..]].concat());
+            let positions = if self.is_tabled(entry) { vec![None] } else { self.values(self.slot_type(entry.first)).map(Some).collect() };
+for (position, cell) in positions.into_iter().cartesian_product(cells) {
+                let slot = self.slot(*cell, *owner, &[indices, position.as_slice()].concat());
                 fields.push(slot.expect("every position has a cell"));
             }
         }
@@ -117,7 +120,13 @@ impl Instance<'_> {
         (entry.first.index()..entry.first.index() + entry.count).map(SlotId::new).chain(fields)
     }
 
-    fn elements(&self, entry: Entry) -> Option<&Elements> {
+    /// Whether an entry is a set or a sequence whose content is in tables.
+pub fn is_tabled(&self, entry: Entry) -> bool {
+let content = self.elements(entry).map_or(self.slots[entry.first].variable, |elements| elements.cells[0]);
+self.has_tables(content)
+}
+
+fn elements(&self, entry: Entry) -> Option<&Elements> {
         self.protocol.names.notation.sequences.get(&self.slots[entry.first].variable)
     }
 
@@ -140,18 +149,24 @@ impl Instance<'_> {
             return self.optional_text(entry, leaves.collect());
         }
         if let Some(Elements { ty, .. }) = self.elements(entry) {
-            let Some(length) = component(state[entry.first]) else { unreachable!("a length is a number") };
-            let mut fields = self
-                .entry_slots(entry)
-                .skip(1)
-                .map(|slot| self.value_name(self.slot_type(slot), state[slot]));
-            return format!("[{}]", (0..self.ordinal(length)).map(|_| ty.text(&mut fields)).join(", "));
-        }
-        if !entry.is_set {
+            let length = state[entry.first] - self.zero(self.slot_type(entry.first));
+let slots = self.entry_slots(entry).skip(1).collect_vec();
+let fields = if self.is_tabled(entry) {
+let cells = (0..length).cartesian_product(slots);
+cells.map(|(position, slot)| (slot, self.element(state, slot, &[position]))).collect_vec()
+} else { slots.into_iter().map(|slot| (slot, state[slot])).collect_vec() };
+let mut names = fields.into_iter().map(|(slot, value)| self.value_name(self.slot_type(slot), value));
+return format!("[{}]", (0..length).map(|_| ty.text(&mut names)).join(", "));
+}
+if self.is_tabled(entry) {
+let table = self.table(state, entry.first);
+return format!("{{{}}}", table.rows().map(|row| self.member_name(entry.first, row)).join(", "));
+}
+if !entry.is_set {
             return self.value_name(self.slot_type(entry.first), state[entry.first]);
         }
         let mut members =
-            self.entry_slots(entry).filter(|slot| state[*slot] != 0).map(|slot| self.member_name(slot));
+            self.entry_slots(entry).filter(|slot| state[*slot] != 0).map(|slot| self.member_name(slot, &[]));
         format!("{{{}}}", members.join(", "))
     }
 
@@ -167,9 +182,11 @@ impl Instance<'_> {
             return self.value_named(self.slot_type(entry.first), text).map(|value| vec![value]);
         }
         let mut rest = text.strip_prefix('{')?.strip_suffix('}')?;
-        let mut values = Vec::new();
+if self.is_tabled(entry) { return Some(vec![self.table_named(entry.first, rest)?]); }
+
+let mut values = Vec::new();
         for slot in self.entry_slots(entry) {
-            let after = rest.strip_prefix(self.member_name(slot).as_str());
+            let after = rest.strip_prefix(self.member_name(slot, &[]).as_str());
             let after =
                 after.and_then(|after| if after.is_empty() { Some(after) } else { after.strip_prefix(", ") });
             values.push(after.is_some().into());
@@ -178,7 +195,19 @@ impl Instance<'_> {
         rest.is_empty().then_some(values)
     }
 
-    /// Like [`Instance::entry_named`], for an optional value.
+    /// Returns the handle of the set for `slot` with the members in this list.
+fn table_named(&self, slot: SlotId, list: &str) -> Option<i64> {
+let variable = self.slots[slot].variable;
+let member = self.protocol.names.notation.parts[&variable].member.as_ref()?;
+let mut keys = Vec::new();
+for item in list_items(list) {
+let fields = member.scalars().into_iter().zip(member.leaf_texts(item)?);
+keys.push(fields.map(|(ty, text)| self.value_named(ty, text?)).collect::<Option<Vec<_>>>()?);
+}
+Some(self.handle(slot, keys.iter().map(|key| (&key[..], 1))))
+}
+
+/// Like [`Instance::entry_named`], for an optional value.
     fn optional_named(&self, entry: Entry, ty: &DataType, text: &str) -> Option<Vec<i64>> {
         let mut values = Vec::new();
         for (leaf, text) in self.entry_leaves(entry).into_iter().zip_eq(ty.leaf_texts(text)?) {
@@ -201,7 +230,15 @@ impl Instance<'_> {
 
         let mut values = vec![length];
         for (position, slot) in self.entry_slots(entry).skip(1).enumerate() {
-            values.push(match fields.get(position) {
+            if self.is_tabled(entry) {
+let mut rows = Vec::new();
+for (at, text) in (0..).zip(fields.iter().skip(position).step_by(elements.cells.len())) {
+if let Some(text) = text { rows.push(([at], self.value_named(self.slot_type(slot), text)?)); }
+}
+values.push(self.handle(slot, rows.iter().map(|(key, value)| (&key[..], *value))));
+continue;
+}
+values.push(match fields.get(position) {
                 Some(Some(field)) => self.value_named(self.slot_type(slot), field)?,
                 _ => self.unused_value(slot),
             });
@@ -209,8 +246,11 @@ impl Instance<'_> {
         Some(values)
     }
 
-    fn member_name(&self, slot: SlotId) -> String {
-        let name = self.protocol.member_text(self.slots[slot].variable, &self.index_names(slot));
-        name.expect("the slot belongs to a set")
-    }
+/// Formats the member for a slot of a set, or for a `row` of its table.
+fn member_name(&self, slot: SlotId, row: &[i64]) -> String {
+let Slot { variable, indices, .. } = &self.slots[slot];
+let typed = self.protocol.variables[*variable].indices.iter().zip(indices.iter().chain(row));
+let names = typed.map(|(ty, index)| self.value_name(ty, *index)).collect_vec();
+self.protocol.member_text(*variable, &names).expect("the slot belongs to a set")
+}
 }

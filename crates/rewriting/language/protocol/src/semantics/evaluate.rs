@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+use paramcheck_rewriting_rules::error::structure::Relation::Left;
+use smallvec::SmallVec;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
@@ -12,12 +14,10 @@ use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
 
+use crate::model::{Initial, Relation, ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Local, NONE, Place, Quantifier, Statement};
+use crate::instance::{Storage, SlotId, State, component};
 use super::{Fault, Halt, Interpreter, UNSET};
-use crate::instance::{SlotId, State, component};
 use crate::model::value_sorts::NO_ELEMENT;
-use crate::model::{
-    ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Local, NONE, Place, Quantifier, Statement,
-};
 
 /// The runtime error of a natural number below 0, which is encoded as `none`.
 const NEGATIVE: &str = "the number is negative";
@@ -25,27 +25,32 @@ const NEGATIVE: &str = "the number is negative";
 /// The outcome of a number that does not fit 64 bits: the evaluation gives up.
 const OVERFLOW: Stop = Stop::Work;
 
+/// Some indices of an element.
+pub(super) type Key = SmallVec<[i64; 4]>;
+
 /// An assignment that a block has executed.
 pub(super) struct Write {
     pub(super) slot: SlotId,
+/// The indices within the table, if the slot holds a handle.
+pub(super) key: Key,
     /// The value; `None` for `any`.
     pub(super) value: Option<i64>,
 }
 
 /// A state, and the values of the local names.
 pub(super) struct Evaluator<'a> {
-    interpreter: &'a Interpreter<'a>,
-    state: &'a State,
-    locals: Vec<i64>,
+    pub(super) interpreter: &'a Interpreter<'a>, pub(super) state: &'a State,
+/// The value of each name, or [`UNSET`].
+pub(super) locals: SmallVec<[i64; 32]>,
 }
 
 impl<'a> Evaluator<'a> {
     pub(super) fn new(interpreter: &'a Interpreter<'a>, state: &'a State, arguments: &[i64]) -> Self {
-        Evaluator { interpreter, state, locals: arguments.to_vec() }
+        Evaluator { interpreter, state, locals: SmallVec::from_slice(arguments) }
     }
 
-    fn bind(&mut self, local: &Local, value: i64) {
-        self.locals.resize(self.locals.len().max(local.id.index() + 1), UNSET);
+    pub(super) fn bind(&mut self, local: &Local, value: i64) {
+        if self.locals.len() <= local.id.index() { self.locals.resize(local.id.index() + 1, UNSET); }
         self.locals[local.id.index()] = value;
     }
 
@@ -75,8 +80,7 @@ impl<'a> Evaluator<'a> {
 
     fn quantified(&mut self, quantifier: Quantifier, local: &Local, body: &Expr) -> Result<bool, Halt> {
         let decisive = quantifier == Quantifier::Exists;
-        let mut result = Ok(!decisive);
-        for value in self.interpreter.instance.values(&local.ty) {
+        let mut result = Ok(!decisive); for value in self.range(local, body, (!decisive).into())? {
             self.bind(local, value);
             match self.holds(body) {
                 Ok(value) if value == decisive => result = Ok(decisive),
@@ -89,15 +93,34 @@ impl<'a> Evaluator<'a> {
     }
 
     fn sum(&mut self, local: &Local, body: &Expr) -> Result<i64, Halt> {
-        let mut sum: i64 = 0;
-        for value in self.interpreter.instance.values(&local.ty) {
+        if let Some(count) = self.distance_to_end(local, body)? { return Ok(count); }
+
+let mut sum: i64 = 0; for value in self.range(local, body, 0)? {
             self.bind(local, value);
             sum = sum.checked_add(self.value(body)?).ok_or(OVERFLOW)?;
         }
         Ok(sum)
     }
 
-    fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+    /// Returns the count of the numbers `local` that satisfy `order`, if these are all below or all above some number.
+fn distance_to_end(&mut self, local: &Local, order: &Expr) -> Result<Option<i64>, Halt> {
+let instance = self.interpreter.instance;
+let Some([low, high]) = self.ordered_numbers(order).filter(|_| instance.is_interned()) else { return Ok(None) };
+let (name, other) = if low.is_local(local.id) { (low, high) } else { (high, low) };
+if !name.is_local(local.id) || other.uses(&[local.id]) { return Ok(None); }
+
+let (first, last) = instance.numbers(&local.ty).into_inner();
+Ok(Some(match self.value(other)? { NONE => 0, limit if low.is_local(local.id) => limit - first, limit => last - limit }))
+}
+
+/// Returns the operands of `left of`, if they are values of one value sort.
+pub(super) fn ordered_numbers<'e>(&self, condition: &'e Expr) -> Option<[&'e Expr; 2]> {
+let ExprKind::Related(Relation::Tree(Left), both) = &condition.kind else { return None };
+self.interpreter.instance.span(&both[0].ty)?;
+(both[0].ty.component() == both[1].ty.component()).then(|| [&both[0], &both[1]])
+}
+
+fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
         Ok(compare(comparison, self.value(left)?, self.value(right)?))
     }
 
@@ -119,8 +142,7 @@ impl<'a> Evaluator<'a> {
     fn bounds(&mut self, expression: &Expr) -> Result<RangeInclusive<i64>, Halt> {
         match &expression.kind {
             ExprKind::Sum(local, body) => {
-                let mut sum = 0..=0;
-                for value in self.interpreter.instance.values(&local.ty) {
+                let mut sum = 0..=0; for value in self.range(local, body, 0)? {
                     self.bind(local, value);
                     sum = interval(Arithmetic::Add, sum, self.bounds(body)?)?;
                 }
@@ -153,16 +175,13 @@ impl<'a> Evaluator<'a> {
 
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
-            ExprKind::Local(local) => self.locals[local.index()],
-            ExprKind::Read(place) if instance.protocol.is_arithmetic(place.variable) => {
-                let constant = instance.fixed_number(place.variable, self.owner(place)?);
-                constant.expect("the variable is arithmetic")
-            }
-            ExprKind::Read(place) => {
-                Some(self.state[self.slot(place)?]).filter(|value| *value != UNSET).ok_or(Halt::Unset)?
-            }
-
-            ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::Local(local) => match self.locals[local.index()] { UNSET => return Err(Halt::Unbound), value => value },
+            ExprKind::Read(place) if matches!(instance.storage[place.variable], Storage::Computed) => self.computed(place)?,
+ExprKind::Read(place) => {
+let (slot, key) = self.address(place)?;
+match instance.element(self.state, slot, &key) { UNSET => return Err(Halt::Unset), value => value }
+}
+ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
             ExprKind::Present(flag) => self.require(flag, expression.span).map(|()| 1)?,
             ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
             ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
@@ -199,10 +218,14 @@ impl<'a> Evaluator<'a> {
                 let members = instance.members_of(&both[0].ty, self.value(&both[0])?);
                 i64::from(members.contains(&self.value(&both[1])?))
             }
-            ExprKind::Related(relation, arguments) => {
+            ExprKind::Related(..) if let Some([low, high]) = self.ordered_numbers(expression) => {
+let low = self.value(low)?;
+i64::from(low < self.value(high)? && low != NONE)
+}
+ExprKind::Related(relation, arguments) => {
                 let references =
                     arguments.iter().map(|argument| self.value(argument)).collect::<Result<Vec<_>, _>>()?;
-                let components: Option<Vec<_>> = references.into_iter().map(component).collect();
+                let components: Option<Vec<_>> = arguments.iter().zip(references).map(|(argument, value)| instance.referent(&argument.ty, value)).collect();
                 i64::from(components.is_some_and(|components| instance.holds(*relation, &components)))
             }
 
@@ -217,12 +240,26 @@ impl<'a> Evaluator<'a> {
                 i64::from(holds.ok_or(Stop::Work)?)
             }
             ExprKind::Deadlock => i64::from(
-                !interpreter.is_final(self.state) && interpreter.enabled_steps(self.state)?.is_empty(),
+                !interpreter.is_final(self.state) && interpreter.first_step(self.state, &|_| true)?.is_none(),
             ),
         })
     }
 
-    /// Fails unless the optional value with this flag, which is used at `span`, is present.
+    /// Evaluates a read of a variable that is [arithmetic](crate::model::Protocol::is_arithmetic).
+fn computed(&mut self, place: &Place) -> Result<i64, Halt> {
+let instance = self.interpreter.instance;
+let variable = &instance.protocol.variables[place.variable];
+let (Initial::Neighbor(distance), Some(number)) = (&variable.initial, &place.owner) else {
+return Ok(instance.fixed_number(place.variable, None).expect("the variable is arithmetic"));
+};
+
+let number = self.value(number)?;
+if number == NONE { return Err(fault(place, if *distance > 0 { NO_ELEMENT } else { NEGATIVE }.to_owned())); }
+let neighbor = number + *distance as i64;
+Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NONE })
+}
+
+/// Fails unless the optional value with this flag, which is used at `span`, is present.
     fn require(&mut self, flag: &Expr, span: Span) -> Result<(), Halt> {
         if self.holds(flag)? {
             return Ok(());
@@ -230,10 +267,9 @@ impl<'a> Evaluator<'a> {
 
         let mut problem = ABSENT.to_owned();
         if let Some(Expr { kind: ExprKind::Read(place), .. }) = flag.conjuncts().first() {
-            let slot = self.slot(place)?;
-            if self.state[slot] == 0 {
+            let (slot, key) = self.address(place)?; if self.interpreter.instance.element(self.state, slot, &key) == 0 {
                 problem =
-                    format!("{} is none", self.interpreter.instance.slot_name(slot).trim_end_matches(FLAG));
+                    format!("{} is none", self.interpreter.instance.place_name(slot, &key).trim_end_matches(FLAG));
             }
         }
         Err(Halt::Fault(Fault { span, problem }))
@@ -257,22 +293,20 @@ impl<'a> Evaluator<'a> {
             return Ok(Some(owner));
         }
 
-        if let Some(natural) = instance.protocol.natural(&reference.ty) {
-            let problem = if place.variable == natural.up { NO_ELEMENT } else { NEGATIVE };
-            return Err(fault(place, problem.to_owned()));
-        }
         let name = match &reference.kind {
-            ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
+            ExprKind::Read(inner) => { let (slot, key) = self.address(inner)?; instance.place_name(slot, &key) }
             _ => "the reference".to_owned(),
         };
         Err(fault(place, format!("{name} is none")))
     }
 
-    fn slot(&mut self, place: &Place) -> Result<SlotId, Halt> {
+    /// Returns the slot of a place, and its indices within the table of that slot.
+#[inline]
+fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
         let instance = self.interpreter.instance;
         let owner = self.owner(place)?;
 
-        let mut indices = Vec::new();
+        let mut indices = Key::new();
         for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
             let value = self.value(index)?;
             if !ty.contains(value) {
@@ -291,7 +325,9 @@ impl<'a> Evaluator<'a> {
             indices.push(value);
         }
 
-        Ok(instance.slot(place.variable, owner, &indices).expect("the indices are in their types"))
+        let (leading, key) = indices.split_at(instance.slot_dimensions(place.variable));
+let slot = instance.slot(place.variable, owner, leading).expect("the indices are in their types");
+Ok((slot, Key::from_slice(key)))
     }
 
     /// Appends the assignments of `block` to `writes`, in the order of execution.
@@ -300,11 +336,10 @@ impl<'a> Evaluator<'a> {
         for statement in block {
             match statement {
                 Statement::Assign { place, value: None } => {
-                    writes.push(Write { slot: self.slot(place)?, value: None })
+                    let (slot, key) = self.address(place)?; writes.push(Write { slot, key, value: None });
                 }
                 Statement::Assign { place, value: Some(expression) } => {
-                    let slot = self.slot(place)?;
-                    let value = self.value(expression)?;
+                    let (slot, key) = self.address(place)?; let value = self.value(expression)?;
                     let ty = instance.slot_type(slot);
                     if !ty.contains(value) {
                         if instance.protocol.natural(ty).is_some() {
@@ -315,7 +350,7 @@ impl<'a> Evaluator<'a> {
                         let ty = instance.protocol.type_name(ty);
                         return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
                     }
-                    writes.push(Write { slot, value: Some(value) });
+                    writes.push(Write { slot, key, value: Some(value) });
                 }
 
                 Statement::Fail(span, problem) => {
@@ -330,8 +365,7 @@ impl<'a> Evaluator<'a> {
                     let branch = if self.holds(condition)? { then } else { otherwise };
                     self.execute(branch, writes)?;
                 }
-                Statement::For(local, body) => {
-                    for value in instance.values(&local.ty) {
+                Statement::For(local, body) => { for value in self.rounds(local, body, writes)? {
                         self.interpreter.tick()?;
                         self.bind(local, value);
                         self.execute(body, writes)?;
@@ -343,8 +377,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Binds `local` to the first value for which `body` has the value `truth`, and returns it.
-    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
-        for value in self.interpreter.instance.values(&local.ty) {
+    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> { for value in self.range(local, body, (!truth).into())? {
             self.bind(local, value);
             if self.holds(body)? == truth {
                 return Ok(Some(value));
@@ -406,7 +439,7 @@ impl<'a> Evaluator<'a> {
             ExprKind::Sum(local, body)
                 if condition.is_count() && instance.protocol.natural(&local.ty).is_none() =>
             {
-                for value in instance.values(&local.ty).filter(|_| local.ty.component().is_some()) {
+                for value in self.range(local, body, 0)?.filter(|_| local.ty.component().is_some()) {
                     self.bind(local, value);
                     if self.holds(body)? {
                         found.push(instance.value_name(&local.ty, value));
@@ -449,7 +482,7 @@ fn record_text(leaves: &[(&str, String)]) -> String {
     format!("{{{}}}", fields.join(", "))
 }
 
-fn compare(comparison: Comparison, left: i64, right: i64) -> bool {
+pub(super) fn compare(comparison: Comparison, left: i64, right: i64) -> bool {
     match comparison {
         Comparison::Equal => left == right,
         Comparison::NotEqual => left != right,

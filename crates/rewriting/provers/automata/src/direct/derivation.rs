@@ -76,7 +76,7 @@ impl Derivation {
     ) -> Result<Self, Stop> {
         let mut pace = budget.pace();
         let mut derivation =
-            Derivation { steps: vec![], tree: RewritingTree { nodes: vec![] }, marking: vec![] };
+            Derivation { steps: vec![], tree: RewritingTree::new(vec![]), marking: vec![] };
         let first =
             Pending { symbol: grammar.root, configuration: root, node: None, child: None, parent: None };
         let mut stack = vec![first];

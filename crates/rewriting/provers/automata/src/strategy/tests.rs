@@ -140,7 +140,7 @@ fn the_first_proof_ends_the_run() {
 #[test]
 fn potential_counterexamples_skip_retries() {
     let candidate = || {
-        let tree = RewritingTree { nodes: vec![] };
+        let tree = RewritingTree::new(vec![]);
         QueryResult::PotentialCounterexample(tree, TreeMarking::default())
     };
     assert_snapshot!(log(candidate), @r"

@@ -57,7 +57,7 @@ impl<'a> Frozen<'a> {
         seen: &mut Observations,
     ) -> Result<(), Invalid> {
         let subject = self.subject();
-        match subject.encode(net, &[query.goal], limits)? {
+        match subject.encode_for_search(net, &[query.goal], &self.whole.options, seen, limits)? {
             Ok(encoded) => {
                 Sweep { subject, ..self.whole }.check_temporal(
                     &encoded,
@@ -117,12 +117,12 @@ impl<'a> Frozen<'a> {
         limits: &Limits<'_>,
     ) -> Result<Found<Violated>, Invalid> {
         let unknown = |why| Ok(Ok(Status::Unknown(why)));
-        let Prepared { instance, system } = &match self.subject().prepare(net, limits)? {
-            Ok(prepared) => prepared,
-            Err(limit) => return unknown(limit),
-        };
+        let subject = Subject { trivial: None, ..self.subject() };
+let encoded = match subject.encode_for_search(net, &[], &self.whole.options, &mut Observations::default(), limits)? { Ok(encoded) => encoded, Err(limit) => return unknown(limit), };
+let (instance, system) = encoded.system().expect("the subject has no nets");
+let whole = self.whole.subject.represented(net, Some(instance.representation.clone()), limits.budget);
         let (whole, obligations) =
-            match (self.whole.subject.instance(net, limits.budget), obligations(instance, self.temporal)?) {
+            match (whole, obligations(instance, self.temporal)?) {
                 (Ok(whole), Ok(obligations)) => (whole, obligations),
                 (Err(reason), _) | (_, Err(reason)) => return unknown(not_built(reason)),
             };
@@ -135,7 +135,7 @@ impl<'a> Frozen<'a> {
         };
         let interpreter = Interpreter::new(&whole, &limits.budget.for_evidence());
         Ok(Ok(match self.extended(&interpreter, &found, &obligations, assumption) {
-            Ok(Some(extended)) => Status::Violated(Violated::new(net, Run::Lasso(extended))),
+            Ok(Some(extended)) => Status::Violated(Violated::new(&whole, Run::Lasso(extended))),
             Ok(None) => Status::Proved(()),
             Err(stop) => Status::Unknown(stop.into()),
         }))

@@ -107,7 +107,7 @@ fn initial_states(interpreter: &Interpreter<'_>, values: &Values) -> Result<Vec<
         match interpreter.is_initial(&state) {
             Ok(true) => checked.push(state),
             Err(Halt::Stopped(stop)) => return Err(stop),
-            Ok(false) | Err(Halt::Fault(_) | Halt::Unset) => {}
+            Ok(false) | Err(Halt::Fault(_) | Halt::Unset | Halt::Unbound) => {}
         }
     }
     Ok(checked)

@@ -89,7 +89,7 @@ fn tree_along(system: &System, path: &[RuleId]) -> Option<RewritingTree> {
             open.push((call, if Some(number) == onward { rest } else { &[] }, Some(position)));
         }
     }
-    Some(RewritingTree { nodes }).filter(|tree| tree.size() <= MAX_SMALL_SIZE)
+    Some(RewritingTree::new(nodes)).filter(|tree| tree.size() <= MAX_SMALL_SIZE)
 }
 
 /// Returns a node whose components start in the first of their initial states.
