@@ -163,7 +163,13 @@ fn a_liveness_proof_on_the_control_expansion_is_checked_against_that_expansion()
     let endless = file(&folder, "endless.rws", text.replace("b when n >= 2", "a when n >= 2"));
     assert_eq!(certify(&endless, &path)[0].code, 1);
 
+    assert_eq!(read_json(&path)["proof"]["coarse"], true);
+
+    // This loop ends only because of `n`, which the control expansion forgets.
+    let model = file(&folder, "counting.rws", text.replace("b when n < 2;", "a when n < 2 { n += 1; }"));
+    assert_eq!(run(&[&model, "-p", "stops", "--skip", "ranking", "--certificate", &path]).code, 0);
     let mut forged = read_json(&path);
-    assert_eq!(std::mem::replace(&mut forged["proof"]["coarse"], json!(false)), true);
+    assert_eq!(forged["proof"]["kind"], "liveness");
+    forged["proof"] = json!({ "kind": "expansion", "coarse": true, "proof": forged["proof"] });
     assert_eq!(certify(&model, &file(&folder, "forged.json", forged.to_string()))[0].code, 1);
 }

@@ -9,7 +9,7 @@
 //! [`INSTRUCTIONS`], the block is written to the scratch folder before the next command runs.
 //!
 //! Each page is one test, which is in the thorough tier unless the page has the line [`QUICK`]. Every command runs.
-//! The blocks directly below a line [`NEEDS_OTHERS`] form a second test, which is ignored by default.
+//! The blocks directly below a line [`NEEDS_OTHERS`] form a second test, which is ignored by default. Only they see Z3.
 //! The scratch folder of the page [`UPSTREAM`] also has every upstream model.
 //!
 //! `PARAMCHECK_UPDATE=1` rewrites the output on the selected pages wherever it differs.
@@ -19,7 +19,7 @@ use std::ops::Range;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale::Tier;
@@ -148,10 +148,28 @@ fn scratch_folder(name: &str) -> PathBuf {
     place
 }
 
+/// A folder with a link to every program on the `PATH` except Z3, which a check uses without being asked.
+static PROGRAMS_WITHOUT_Z3: LazyLock<PathBuf> = LazyLock::new(|| {
+    let links = folder(&format!("programs-{}", std::process::id()));
+    for source in std::env::split_paths(&std::env::var_os("PATH").unwrap()) {
+        for program in fs::read_dir(source).into_iter().flatten().flatten() {
+            let link = links.join(program.file_name());
+            if program.file_name() != "z3" && !link.is_symlink() {
+                symlink(program.path(), link).unwrap();
+            }
+        }
+    }
+    links
+});
+
 /// The lines that a command prints on both streams.
-fn execute(command: &str, place: &Path, with_exit_code: bool) -> Vec<String> {
+fn execute(Call { command, needs, .. }: &Call, place: &Path, with_exit_code: bool) -> Vec<String> {
     let program = Path::new(env!("CARGO_BIN_EXE_paramcheck")).parent().unwrap();
-    let path = format!("{}:{}", program.display(), std::env::var("PATH").unwrap());
+    let others = match needs {
+        Needs::Shell => PROGRAMS_WITHOUT_Z3.display().to_string(),
+        Needs::OtherPrograms => std::env::var("PATH").unwrap(),
+    };
+    let path = format!("{}:{others}", program.display());
     let mut shell = Command::new("sh");
     shell.args(["-c", &format!("{{ {command}\n}} 2>&1")]).env("PATH", &path).current_dir(place);
     for variable in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS"] {
@@ -215,7 +233,7 @@ fn differences(page: &str, needs: Needs) -> Vec<(Call, Vec<String>)> {
         apply_edits(&lines[next_line..call.output.start], &place);
         next_line = call.output.end;
         if call.needs == needs {
-            let printed = execute(&call.command, &place, is_test);
+            let printed = execute(&call, &place, is_test);
             if !agrees(&lines[call.output.clone()], &printed) {
                 found.push((call, printed));
             }

@@ -323,7 +323,7 @@ impl<'a> CommandInterpreter<'a> {
         };
         let effect = match self.simulator.values().filter(|_| position > self.simulator.choices()) {
             Some(values) => {
-                text::changes(self.simulator.variables(), &values, &step, self.margins.indented(4))
+                text::changes(self.simulator.variables(), &[], &values, &step, self.margins.indented(4))
             }
             None => self.state(false),
         };

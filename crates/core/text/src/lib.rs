@@ -33,6 +33,7 @@ pub mod diagnostic;
 pub mod document;
 pub mod dot;
 pub mod line;
+pub mod list;
 pub mod names;
 pub mod nearest;
 pub mod printable;

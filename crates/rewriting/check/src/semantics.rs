@@ -7,7 +7,6 @@ pub(crate) mod validation;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
-use paramcheck_rewriting_protocol::semantics::{Selection, Entry, Fault, Interpreter, Origin, Step, UNSET};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
@@ -21,6 +20,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, S
 use paramcheck_rewriting_protocol::model::{Domain, Expr, VariableId};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
+use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Selection, Step, UNSET};
 use paramcheck_rewriting_rules::rule;
 use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::instances::bounds::is_doubtful;
@@ -227,7 +227,10 @@ impl<'a> Reference<'a> {
     /// The end of a counterexample whose last state is `last`.
     pub(crate) fn end(&self, last: &State) -> End {
         // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
-        match self.interpreter.first_step(last, &|_| true) { Ok(None) if self.interpreter.is_open(last) != Ok(false) => End::Open, Ok(None) if self.interpreter.is_terminated(last) => End::Terminated, Ok(None) => End::Deadlock,
+        match self.interpreter.first_step(last, &|_| true) {
+            Ok(None) if self.interpreter.is_open(last) != Ok(false) => End::Open,
+            Ok(None) if self.interpreter.is_terminated(last) => End::Terminated,
+            Ok(None) => End::Deadlock,
             _ => End::Open,
         }
     }
@@ -284,7 +287,8 @@ impl<'a> Reference<'a> {
         let mut witnesses = Vec::new();
         match violation {
             Violation::Fault => {
-                if let Ok(Some(step @ Step { target: Err(fault), .. })) = &self.interpreter.first_step(&last, &|step| step.target.is_err())
+                if let Ok(Some(step @ Step { target: Err(fault), .. })) =
+                    &self.interpreter.first_step(&last, &|step| step.target.is_err())
                 {
                     end = End::Fault { message: self.describe(&last, step, fault) };
                     remarks.push(fault_position(&self.model.core.source, fault.span));
@@ -463,7 +467,11 @@ impl Semantics for Reference<'_> {
             pictures::locations(&self.model.core.system, instance.net, &instance.marking(&state.values));
         let pointer = |(slot, &value): (SlotId, &i64)| {
             let is_reference = !instance.has_tables(instance.slots[slot].variable);
-Pointer::new(instance, slot, instance.referent(instance.slot_type(slot), value).filter(|_| is_reference)?)
+            Pointer::new(
+                instance,
+                slot,
+                instance.referent(instance.slot_type(slot), value).filter(|_| is_reference)?,
+            )
         };
         keys.extend(state.values.enumerate().filter_map(pointer).map(Pointer::key));
         keys
@@ -552,8 +560,17 @@ Pointer::new(instance, slot, instance.referent(instance.slot_type(slot), value).
                 self.fill(&mut guide, entry, &values);
             }
         }
-        let numbers = wanted.event.label.split([' ', ',', '(', ')', '}']).filter_map(|word| word.parse().ok()).collect();
-Ok(self.interpreter.selecting(Selection::Numbers(numbers)).steps_toward(&state.values, &known, &guide)?)
+        let numbers = wanted
+            .event
+            .label
+            .split([' ', ',', '(', ')', '}'])
+            .filter_map(|word| word.parse().ok())
+            .collect();
+        Ok(self.interpreter.selecting(Selection::Numbers(numbers)).steps_toward(
+            &state.values,
+            &known,
+            &guide,
+        )?)
     }
 
     fn is_terminated(&self, state: &Concrete) -> bool {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt, signature};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Fairness as Level, Property, PropertyId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, signature};
 use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
@@ -124,21 +124,30 @@ impl<'a> Subject<'a> {
     }
 
     /// Like [`Subject::instance`], in the given representation, or else in [the better one](Representation::of).
-///
-/// # Errors
-/// The instance is too large, or the budget is exhausted.
-pub fn represented(self, net: &'a Net, representation: Option<Representation>, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
-let representation = representation.unwrap_or_else(|| Representation::of(self.protocol, net));
-Instance::represented(self.protocol, net, &self.signature(self.goals), representation, budget)
-}
+    ///
+    /// # Errors
+    /// The instance is too large, or the budget is exhausted.
+    pub fn represented(
+        self,
+        net: &'a Net,
+        representation: Option<Representation>,
+        budget: &Budget,
+    ) -> Result<Instance<'a>, NotBuilt> {
+        let representation = representation.unwrap_or_else(|| Representation::of(self.protocol, net));
+        Instance::represented(self.protocol, net, &self.signature(self.goals), representation, budget)
+    }
 
-/// Whether an interned instance may help where a flat one has failed.
-pub fn can_intern(self) -> bool { self.trivial.is_none() && !self.protocol.numbers.are_approximated() }
+    /// Whether an interned instance may help where a flat one has failed.
+    pub fn can_intern(self) -> bool {
+        self.trivial.is_none() && !self.protocol.numbers.are_approximated()
+    }
 
-/// Whether no values of the parameters satisfy the assumptions in this instance.
+    /// Whether no values of the parameters satisfy the assumptions in this instance.
     pub fn excludes(self, net: &'a Net, budget: &Budget) -> bool {
         self.protocol.parameters.conditions > 0
-            && self.represented(net, None, budget).is_ok_and(|instance| instance.parameter_values().is_empty())
+            && self
+                .represented(net, None, budget)
+                .is_ok_and(|instance| instance.parameter_values().is_empty())
     }
 
     /// Whether `goal` is `fault`, and holds by the types.

@@ -44,16 +44,17 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
         if is_full || count <= 2 * SHOWN_STEPS + 1 { 0..0 } else { SHOWN_STEPS..count - SHOWN_STEPS };
     let mut values = trace.initial.clone();
     for (position, step) in trace.steps.iter().enumerate() {
+        let before = (!omitted.contains(&position)).then(|| values.clone());
         step.apply(&mut values);
         if trace.end == (End::Loop { from: position }) {
             text += &margins.wrap("cycle, repeated forever:");
         }
-        if !omitted.contains(&position) {
+        if let Some(before) = before {
             let number = (position + 1).to_string();
             text += &margins.indented(digits - number.len()).wrap(&format!("{number}. {}", step.event.label));
             text += &match is_full {
                 true => state(variables, &values, true, margins.indented(digits + 4)),
-                false => changes(variables, &values, step, margins.indented(digits + 4)),
+                false => changes(variables, &before, &values, step, margins.indented(digits + 4)),
             };
         } else if position == omitted.start {
             text += &margins.wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")));
@@ -99,6 +100,7 @@ fn rows<'a>(
     let shown = (0..variables.len().min(values.len())).filter(|&index| is_full || !variables[index].internal);
     let binding = |index: usize| Binding {
         name: variables[index].name.clone().unwrap_or_default(),
+        operator: "=",
         value: values[index].to_string(),
         is_changed: is_changed(index),
     };
@@ -135,12 +137,29 @@ fn final_state(trace: &Trace, values: &[Value], margins: Margins) -> String {
     margins.wrap(heading) + &abridged(&rows, margins.indented(2))
 }
 
-/// Formats the values that a step changes, grouped by agent. `values` is the state after the step.
-pub(crate) fn changes(variables: &[Variable], values: &[Value], step: &Step, margins: Margins) -> String {
+/// Formats the values that a step changes, grouped by agent. `values` is the state after the step. If the state
+/// `before` it is not empty, a set shows only the members that it gains and loses.
+pub(crate) fn changes(
+    variables: &[Variable],
+    before: &[Value],
+    values: &[Value],
+    step: &Step,
+    margins: Margins,
+) -> String {
     let is_changed = |index| step.changes.binary_search_by_key(&index, |change| change.variable).is_ok();
     let mut rows = rows(variables, values, false, is_changed);
     for row in &mut rows {
-        row.bindings.retain(|binding| binding.is_changed);
+        for binding in std::mem::take(&mut row.bindings).into_iter().filter(|binding| binding.is_changed) {
+            let is_its_set = |it: &Variable| {
+                it.is_channel && it.agent == row.agent && it.name.as_ref() == Some(&binding.name)
+            };
+            let change =
+                step.changes.iter().find(|change| variables.get(change.variable).is_some_and(is_its_set));
+            match change.and_then(|change| before.get(change.variable)) {
+                Some(old) => row.bindings.extend(binding.since(&old.to_string())),
+                None => row.bindings.push(binding),
+            }
+        }
     }
     abridged(&rows, margins)
 }

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant, Phase};
 use paramcheck_checker::{counting, export};
@@ -11,6 +10,7 @@ use paramcheck_interface::{Detail, Failure, Options, Scope, StateSpace, Unknown}
 use paramcheck_program::Structure;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
 use paramcheck_rewriting_strategy::instances::initial::has_initial_fault;
+use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_rewriting_successors::export::instance::encode;
 use paramcheck_rewriting_successors::ground;

@@ -4,7 +4,7 @@
 //! safe because the parser limits the depth of expressions and blocks.
 
 use paramcheck_interface::editor::SymbolKind;
-use paramcheck_rewriting_protocol::lower::FUNCTIONS;
+use paramcheck_rewriting_protocol::lower::Function;
 use paramcheck_rewriting_syntax::ast::CountTerm;
 use paramcheck_rewriting_syntax::ast::data::{
     Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator,
@@ -217,7 +217,7 @@ impl<'a> Indexer<'a> {
             }
             // A sequence counts as the type of its elements, so the result has that of the first argument.
             Kind::Call(name, arguments)
-                if FUNCTIONS.contains(&name.text.as_str()) && !self.builder.has(LINK, &name.text) =>
+                if Function::named(&name.text).is_some() && !self.builder.has(LINK, &name.text) =>
             {
                 self.values(arguments.iter().skip(1));
                 return self.value(arguments.first()?);

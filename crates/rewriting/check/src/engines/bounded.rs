@@ -2,20 +2,20 @@
 //!
 //! Nothing is proved. Random runs need neither the initial states nor the successors of a state to be listed.
 
-use paramcheck_rewriting_strategy::instances::interned::InternedSpace;
-use paramcheck_base::index::IndexVec;
-use paramcheck_checker::{Space, Declined, Finding, Limits, commands, needs_all_runs};
-use paramcheck_rewriting_protocol::instance::{NotBuilt, Representation, Instance};
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verdict::programs::bounded;
 use paramcheck_checker::verdict::simulation::simulate;
+use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_runs};
 use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Finder, Violated, search_limits};
 use paramcheck_rewriting_strategy::instances::ground::{Ground, Task};
 use paramcheck_rewriting_strategy::instances::initial::initial_state;
+use paramcheck_rewriting_strategy::instances::interned::InternedSpace;
 use paramcheck_rewriting_strategy::instances::safety::not_built;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::subject::obligations;
@@ -115,34 +115,54 @@ impl Bounded<'_> {
         budget: &Budget,
     ) -> Result<Vec<Finding<Violated>>, Declined> {
         let subject = self.model.subject();
-let instance = &subject.represented(net, None, budget).map_err(not_built)?;
-if matches!(initial_state(instance, budget), Ok(None)) { return Ok(Vec::new()); }
-let all_tasks = || open.iter().map(|property| tasks(self.model, instance, property.goal)).flatten_ok().try_collect();
+        let instance = &subject.represented(net, None, budget).map_err(not_built)?;
+        if matches!(initial_state(instance, budget), Ok(None)) {
+            return Ok(Vec::new());
+        }
+        let all_tasks = || {
+            open.iter().map(|property| tasks(self.model, instance, property.goal)).flatten_ok().try_collect()
+        };
 
-if !instance.is_interned() {
-match Ground::new(instance, all_tasks()?, budget) {
-Ok(ground) => return self.search(&*commands::space(Box::new(&ground), &self.options, budget)?, &ground.tasks, net, open, budget),
-Err(NotBuilt::TooManyCases(_)) if subject.can_intern() => {}
-Err(reason) => return Err(not_built(reason).into()),
-}
-}
+        if !instance.is_interned() {
+            match Ground::new(instance, all_tasks()?, budget) {
+                Ok(ground) => {
+                    return self.search(
+                        &*commands::space(Box::new(&ground), &self.options, budget)?,
+                        &ground.tasks,
+                        net,
+                        open,
+                        budget,
+                    );
+                }
+                Err(NotBuilt::TooManyCases(_)) if subject.can_intern() => {}
+                Err(reason) => return Err(not_built(reason).into()),
+            }
+        }
 
-let instance = &subject.represented(net, Some(Representation::interned()), budget).map_err(not_built)?;
-let space = InternedSpace { instance, tasks: all_tasks()?, budget };
-self.search(&space, &space.tasks, net, open, budget)
-}
+        let instance =
+            &subject.represented(net, Some(Representation::interned()), budget).map_err(not_built)?;
+        let space = InternedSpace { instance, tasks: all_tasks()?, budget };
+        self.search(&space, &space.tasks, net, open, budget)
+    }
 
-/// Searches the instance of `net`, which has one task for each open property.
-fn search(&self, space: &dyn Space<Violated>, tasks: &IndexVec<PropertyId, Task>, net: &Net, open: &[&mut Progress<'_>], budget: &Budget) -> Result<Vec<Finding<Violated>>, Declined> {
-assert_eq!(tasks.len(), open.len(), "only liveness has several obligations");
-let options = &self.options;
-let ids = tasks.indices().collect_vec();
-if options.simulate.is_some() {
-let fault = ids.iter().copied().find(|id| matches!(tasks[*id], Task::Safety(Violation::Fault)));
-return simulate(space, &ids, fault, options, budget);
-}
+    /// Searches the instance of `net`, which has one task for each open property.
+    fn search(
+        &self,
+        space: &dyn Space<Violated>,
+        tasks: &IndexVec<PropertyId, Task>,
+        net: &Net,
+        open: &[&mut Progress<'_>],
+        budget: &Budget,
+    ) -> Result<Vec<Finding<Violated>>, Declined> {
+        assert_eq!(tasks.len(), open.len(), "only liveness has several obligations");
+        let options = &self.options;
+        let ids = tasks.indices().collect_vec();
+        if options.simulate.is_some() {
+            let fault = ids.iter().copied().find(|id| matches!(tasks[*id], Task::Safety(Violation::Fault)));
+            return simulate(space, &ids, fault, options, budget);
+        }
 
-let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
+        let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
         let mut findings = Vec::new();
         for (id, property) in ids.into_iter().zip(open) {
             findings.push(match space.search(id, &limits.part((property.id, options.max_steps))) {

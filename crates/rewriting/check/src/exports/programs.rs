@@ -84,8 +84,11 @@ pub(super) fn emit(
         return expansion::emit(model, &unfolded.tree, format, about, budget);
     }
 
-    let mut notes =
-        format!("instance:  {}; {}\n", of_tree(system, instance.net.tree()), print_term(system, &unfolded.tree));
+    let mut notes = format!(
+        "instance:  {}; {}\n",
+        of_tree(system, instance.net.tree()),
+        print_term(system, &unfolded.tree)
+    );
     if omits_fault(model, format, about) {
         notes += export::FAULT_CAVEAT;
     }

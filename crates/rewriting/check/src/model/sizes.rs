@@ -63,7 +63,6 @@ pub(crate) fn of_tree(system: &System, tree: &RewritingTree) -> String {
     phrase(system, &counts, |position| counts[position] > 0)
 }
 
-
 /// The size of an instance of which only the `total` number of components is known.
 pub(crate) fn of_total(system: &System, total: usize) -> String {
     match per_type(system, total) {

@@ -55,7 +55,11 @@ impl<'a> Valuation<'a> {
     pub(crate) fn new(instance: &'a Instance<'a>, about: &About<'_>) -> Result<Self, Bug> {
         let initial = |slot: SlotId| match &instance.slots[slot].initial {
             Initial::OneOf(_) if instance.protocol.is_set(instance.slots[slot].variable) => "{}".to_owned(),
-            _ if instance.protocol.cells(instance.slots[slot].variable).is_some() || instance.has_tables(instance.slots[slot].variable) => "[]".to_owned(),
+            _ if instance.protocol.cells(instance.slots[slot].variable).is_some()
+                || instance.has_tables(instance.slots[slot].variable) =>
+            {
+                "[]".to_owned()
+            }
             Initial::OneOf(values) if values.len() == 1 => {
                 instance.value_name(instance.slot_type(slot), values[0])
             }
@@ -124,9 +128,11 @@ impl<'a> Valuation<'a> {
     pub(super) fn full_collection(&self, slot: SlotId) -> String {
         let instance = self.instance;
         let entry = self.entries[self.position(slot)];
-        if instance.entry_leaves(entry).into_iter().any(|leaf| instance.is_tabled(leaf)) { return self.values[slot].clone(); }
+        if instance.entry_leaves(entry).into_iter().any(|leaf| instance.is_tabled(leaf)) {
+            return self.values[slot].clone();
+        }
 
-let mut state: IndexVec<SlotId, i64> = self.values.iter().map(|_| 1).collect();
+        let mut state: IndexVec<SlotId, i64> = self.values.iter().map(|_| 1).collect();
         for slot in instance.entry_slots(entry) {
             let ty = instance.slot_type(slot);
             state[slot] = match ty.domain {

@@ -31,7 +31,8 @@ pub(crate) fn result(
     budget: &Budget,
 ) -> Result<Refuted, Bug> {
     // The search has laid out this instance before, and a counterexample must not be lost.
-    let instance = || model.subject().represented(&net, Some(representation), &Budget::unlimited()).map_err(Bug::new);
+    let instance =
+        || model.subject().represented(&net, Some(representation), &Budget::unlimited()).map_err(Bug::new);
     let mut result = match (run, goal) {
         (Run::Lasso(lasso), Goal::Temporal(temporal)) => {
             return refuted(model, property, temporal, &instance()?, lasso, budget);

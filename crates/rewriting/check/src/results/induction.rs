@@ -99,6 +99,7 @@ fn is_initial(instance: &Instance<'_>, entry: Entry, state: &State) -> bool {
 
 fn bindings(instance: &Instance<'_>, entries: &[Entry], state: &State) -> Vec<Binding> {
     let binding = |&entry: &Entry| Binding {
+        operator: "=",
         name: instance.entry_name(entry),
         value: instance.entry_value(entry, state),
         is_changed: !is_initial(instance, entry, state),

@@ -5,8 +5,8 @@
 
 mod uniform;
 
-use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt, State, signature};
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State, signature};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
@@ -70,7 +70,13 @@ impl Start {
             NotUnfolded::TooLarge => invalid("the instance is too large"),
         })?;
 
-        match Instance::represented(protocol, &net, &signature(protocol, []), Representation::of(protocol, &net), budget) {
+        match Instance::represented(
+            protocol,
+            &net,
+            &signature(protocol, []),
+            Representation::of(protocol, &net),
+            budget,
+        ) {
             Ok(instance) => Start::check(&instance, written.clone(), budget),
             Err(NotBuilt::Stopped(stop)) => Err(stop.into()),
             Err(reason) => Err(invalid(reason.to_string())),

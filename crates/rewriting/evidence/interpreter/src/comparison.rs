@@ -13,10 +13,10 @@ mod steps;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 
-use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt, State, signature};
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State, signature};
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::{Goal, Kind};
 use paramcheck_rewriting_protocol::semantics::{self, UNIT};
@@ -223,11 +223,17 @@ impl Lowering<'_> {
             })?;
         let signature =
             signature(self.protocol, self.properties.values().flat_map(|property| property.conditions()));
-        let instance =
-            Instance::represented(self.protocol, &net, &signature, Representation::of(self.protocol, &net), budget).map_err(|reason| match reason {
-                NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => Stop::Work,
-                NotBuilt::Stopped(stop) => stop,
-            })?;
+        let instance = Instance::represented(
+            self.protocol,
+            &net,
+            &signature,
+            Representation::of(self.protocol, &net),
+            budget,
+        )
+        .map_err(|reason| match reason {
+            NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_) => Stop::Work,
+            NotBuilt::Stopped(stop) => stop,
+        })?;
 
         run(Pair::new(declarations, &instance, budget)?, &self.properties)
     }
@@ -352,19 +358,19 @@ impl<'a> Pair<'a> {
     }
 
     /// Returns an arbitrary state, which resembles `model` if that is given. It keeps the tables of `model`.
-/// There is none if a type has no value.
+    /// There is none if a type has no value.
     fn vary(&self, model: Option<&State>, random: &mut Random) -> Option<State> {
         let instance = self.lowered.instance;
         let mut state = State::new();
         for slot in instance.slots.indices() {
             let ty = instance.slot_type(slot);
             let variable = instance.slots[slot].variable;
-if instance.has_tables(instance.protocol.cells(variable).map_or(variable, |cells| cells[0])) {
-state.push(model?[slot]);
-continue;
-}
+            if instance.has_tables(instance.protocol.cells(variable).map_or(variable, |cells| cells[0])) {
+                state.push(model?[slot]);
+                continue;
+            }
 
-let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
+            let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
             state.push(match model {
                 Some(model) if random.below(3) > 0 => model[slot],
                 _ => *random.choose(&instance.values(ty).take(MAX_CHOICES).chain(unbounded).collect_vec())?,

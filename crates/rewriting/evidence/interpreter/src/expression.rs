@@ -484,6 +484,7 @@ pub(crate) fn any<T>(
 /// Applies a built-in function.
 pub(crate) fn function<'a>(name: &str, arguments: Vec<Value<'a>>) -> Outcome<Value<'a>> {
     let result = match (name, &arguments[..]) {
+        ("abs", [number]) => Some(Value::Integer(number.clone().integer()?.checked_abs().ok_or(TOO_LARGE)?)),
         ("min", _) => arguments.into_iter().min(),
         ("max", _) => arguments.into_iter().max(),
         ("head", [Value::Sequence(all)]) => all.first().cloned(),

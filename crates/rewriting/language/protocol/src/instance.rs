@@ -10,12 +10,12 @@ mod parameters;
 use std::ops::{Range, RangeInclusive};
 use std::sync::OnceLock;
 
-use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use itertools::Itertools;
 use paramcheck_base::define_index;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Move, Net};
 use paramcheck_rewriting_unfolding::structure::{Relations, Signature};
@@ -116,12 +116,12 @@ impl Participant {
 /// The place of a variable's values.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Storage {
-/// The variable is [arithmetic](Protocol::is_arithmetic), so its values are computed.
-Computed,
-/// Each element has a slot.
-Slots,
-/// The first indices select a slot with the handle of a [`Table`], which omits the elements with the value `absent`.
-Tables { dimensions: usize, absent: i64 },
+    /// The variable is [arithmetic](Protocol::is_arithmetic), so its values are computed.
+    Computed,
+    /// Each element has a slot.
+    Slots,
+    /// The first indices select a slot with the handle of a [`Table`], which omits the elements with the value `absent`.
+    Tables { dimensions: usize, absent: i64 },
 }
 
 /// An instance of a protocol.
@@ -140,11 +140,11 @@ pub struct Instance<'a> {
     /// The maximum number of subexpressions that grounding may build.
     pub max_cases: usize,
     /// The way in which its states store the variables.
-pub representation: Representation,
-pub(crate) storage: IndexVec<VariableId, Storage>,
-/// The references to the values of each value sort, which are consecutive.
-spans: IndexVec<TypeId, Option<Range<i64>>>,
-/// The components of each type, as references in ascending order.
+    pub representation: Representation,
+    pub(crate) storage: IndexVec<VariableId, Storage>,
+    /// The references to the values of each value sort, which are consecutive.
+    spans: IndexVec<TypeId, Option<Range<i64>>>,
+    /// The components of each type, as references in ascending order.
     members: IndexVec<TypeId, Vec<i64>>,
     /// The type of each variable. That of a parameter or a counter is narrowed by the sizes.
     types: IndexVec<VariableId, Type>,
@@ -201,14 +201,21 @@ impl<'a> Instance<'a> {
         signature: &Signature,
         budget: &Budget,
     ) -> Result<Self, NotBuilt> {
-Instance::represented(protocol, net, signature, Representation::Flat, budget)
-}
+        Instance::represented(protocol, net, signature, Representation::Flat, budget)
+    }
 
-/// Like [`Instance::new`], in any representation.
-///
-/// # Errors
-/// The instance is too large, or the budget is exhausted.
-pub fn represented(protocol: &'a Protocol, net: &'a Net, signature: &Signature, representation: Representation, budget: &Budget) -> Result<Self, NotBuilt> { let system = &protocol.architecture;
+    /// Like [`Instance::new`], in any representation.
+    ///
+    /// # Errors
+    /// The instance is too large, or the budget is exhausted.
+    pub fn represented(
+        protocol: &'a Protocol,
+        net: &'a Net,
+        signature: &Signature,
+        representation: Representation,
+        budget: &Budget,
+    ) -> Result<Self, NotBuilt> {
+        let system = &protocol.architecture;
         let mut members: IndexVec<TypeId, Vec<i64>> = system.types.iter().map(|_| Vec::new()).collect();
         net.components()
             .enumerate()
@@ -219,7 +226,10 @@ pub fn represented(protocol: &'a Protocol, net: &'a Net, signature: &Signature, 
             slots: IndexVec::new(),
             interactions: IndexVec::new(),
             links: system.links.iter().map(|_| FxHashSet::default()).collect(),
-            max_cases: MAX_CASES, representation, storage: IndexVec::new(), spans: system.types.iter().map(|_| None).collect(),
+            max_cases: MAX_CASES,
+            representation,
+            storage: IndexVec::new(),
+            spans: system.types.iter().map(|_| None).collect(),
             members,
             types: protocol.variables.iter().map(|variable| variable.ty.clone()).collect(),
             first: FxHashMap::default(),
@@ -227,8 +237,8 @@ pub fn represented(protocol: &'a Protocol, net: &'a Net, signature: &Signature, 
             closures: system.links.iter().map(|_| OnceLock::new()).collect(),
         };
         instance.add_spans()?;
-instance.add_storage();
-if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_SUBSET) {
+        instance.add_storage();
+        if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_SUBSET) {
             return Err(NotBuilt::TooLarge("subsets for a parameter"));
         }
         instance.bound_parameters()?;
@@ -261,56 +271,62 @@ if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_
     }
 
     fn add_spans(&mut self) -> Result<(), NotBuilt> {
-let system = &self.protocol.architecture;
-if !self.is_interned() && !self.net.tree().excess.is_empty() {
-return Err(NotBuilt::TooManyCases(format!("its numbers, of which only the engine `explicit` handles more than {MAX_BOUND}")));
-}
+        let system = &self.protocol.architecture;
+        if !self.is_interned() && !self.net.tree().excess.is_empty() {
+            return Err(NotBuilt::TooManyCases(format!(
+                "its numbers, of which only the engine `explicit` handles more than {MAX_BOUND}"
+            )));
+        }
 
-for (bounded, bound) in system.bounded.iter().zip_eq(system.bounds(self.net.tree())) {
-let members = &self.members[bounded.ty];
-assert_eq!(members[members.len() - 1] - members[0] + 1, members.len() as i64);
-let first = if self.is_interned() { 0 } else { members[0] };
-self.spans[bounded.ty] = Some(first..first + bounded.kind.count(bound) as i64);
-}
-Ok(())
-}
+        for (bounded, bound) in system.bounded.iter().zip_eq(system.bounds(self.net.tree())) {
+            let members = &self.members[bounded.ty];
+            assert_eq!(members[members.len() - 1] - members[0] + 1, members.len() as i64);
+            let first = if self.is_interned() { 0 } else { members[0] };
+            self.spans[bounded.ty] = Some(first..first + bounded.kind.count(bound) as i64);
+        }
+        Ok(())
+    }
 
-fn add_storage(&mut self) {
-let protocol = self.protocol;
-for id in protocol.variables.indices() {
-self.storage.push(if protocol.is_arithmetic(id) { Storage::Computed } else { Storage::Slots });
-}
-if !self.is_interned() { return; }
+    fn add_storage(&mut self) {
+        let protocol = self.protocol;
+        for id in protocol.variables.indices() {
+            self.storage.push(if protocol.is_arithmetic(id) { Storage::Computed } else { Storage::Slots });
+        }
+        if !self.is_interned() {
+            return;
+        }
 
-for (id, dimensions) in protocol.collections() {
-let absent = match &protocol.variables[id].initial {
-Initial::Number(number) => self.initial_number(id, *number),
-initial => initial.constant().expect("a collection starts empty"),
-};
-self.storage[id] = Storage::Tables { dimensions, absent };
-}
-}
+        for (id, dimensions) in protocol.collections() {
+            let absent = match &protocol.variables[id].initial {
+                Initial::Number(number) => self.initial_number(id, *number),
+                initial => initial.constant().expect("a collection starts empty"),
+            };
+            self.storage[id] = Storage::Tables { dimensions, absent };
+        }
+    }
 
-/// Returns the number of leading indices of a variable that select a slot.
-#[inline]
-pub(crate) fn slot_dimensions(&self, variable: VariableId) -> usize {
-match self.storage[variable] {
-Storage::Tables { dimensions, .. } => dimensions,
-Storage::Computed | Storage::Slots => self.protocol.variables[variable].indices.len(),
-}
-}
+    /// Returns the number of leading indices of a variable that select a slot.
+    #[inline]
+    pub(crate) fn slot_dimensions(&self, variable: VariableId) -> usize {
+        match self.storage[variable] {
+            Storage::Tables { dimensions, .. } => dimensions,
+            Storage::Computed | Storage::Slots => self.protocol.variables[variable].indices.len(),
+        }
+    }
 
-/// Returns the references to the values of `ty`, if it is a value sort.
-#[inline]
-pub(crate) fn span(&self, ty: &Type) -> Option<Range<i64>> { self.spans[ty.component()?].clone() }
+    /// Returns the references to the values of `ty`, if it is a value sort.
+    #[inline]
+    pub(crate) fn span(&self, ty: &Type) -> Option<Range<i64>> {
+        self.spans[ty.component()?].clone()
+    }
 
-/// Returns the component of the net that a value of `ty` refers to, if there is one.
-pub fn referent(&self, ty: &Type, value: i64) -> Option<ComponentId> {
-let is_counted = self.is_interned() && self.span(ty).is_some();
-ty.component().filter(|_| !is_counted).and_then(|_| component(value))
-}
+    /// Returns the component of the net that a value of `ty` refers to, if there is one.
+    pub fn referent(&self, ty: &Type, value: i64) -> Option<ComponentId> {
+        let is_counted = self.is_interned() && self.span(ty).is_some();
+        ty.component().filter(|_| !is_counted).and_then(|_| component(value))
+    }
 
-/// Adds the links that the rules apply, and returns the initial values that their atoms give.
+    /// Adds the links that the rules apply, and returns the initial values that their atoms give.
     fn read_rules(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
         let system = &self.protocol.architecture;
         let mut brackets: IndexVec<_, Vec<_>> = system.rules.iter().map(|_| Vec::new()).collect();
@@ -380,7 +396,7 @@ ty.component().filter(|_| !is_counted).and_then(|_| component(value))
         initial: &Initial,
     ) -> Result<(), NotBuilt> {
         let initial = match (initial, owner) {
-_ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
+            _ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
             (Initial::Number(number), _) => Initial::OneOf(vec![self.initial_number(variable, *number)]),
             _ if self.protocol.counters.bounds.contains_key(&variable) => {
@@ -389,8 +405,9 @@ _ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
             _ => initial.clone(),
         };
 
-        let dimensions = self.protocol.variables[variable]
-            .indices[..self.slot_dimensions(variable)].iter().map(|ty| self.values(ty).collect_vec())
+        let dimensions = self.protocol.variables[variable].indices[..self.slot_dimensions(variable)]
+            .iter()
+            .map(|ty| self.values(ty).collect_vec())
             .collect_vec();
         for indices in dimensions.into_iter().multi_cartesian_product() {
             if self.slots.len() == MAX_SLOTS {
@@ -428,9 +445,10 @@ _ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
     /// Returns the references to the numbers of a type, which are consecutive.
     pub fn numbers(&self, ty: &Type) -> RangeInclusive<i64> {
         let span = self.span(ty).expect("the type is a value sort");
-span.start..=span.end - 1 }
+        span.start..=span.end - 1
+    }
 
-/// Returns the type of a component.
+    /// Returns the type of a component.
     pub fn type_of(&self, component: ComponentId) -> TypeId {
         self.net.components()[component].component_type
     }
@@ -469,7 +487,7 @@ span.start..=span.end - 1 }
             Domain::Range { low, high } => (*low..*high + 1, &[][..]),
             Domain::Enumeration(values) => (0..0, &values[..]),
             Domain::Component(_) if let Some(span) = self.span(ty) => (span, &[][..]),
-Domain::Component(component) => (0..0, &self.members[*component][..]),
+            Domain::Component(component) => (0..0, &self.members[*component][..]),
             Domain::Subset(member) => (0..self.subsets(member), &[][..]),
             Domain::Sort(_) | Domain::Empty => (0..0, &[][..]),
         };
@@ -493,8 +511,11 @@ Domain::Component(component) => (0..0, &self.members[*component][..]),
         for (ty, index) in self.protocol.variables[variable].indices.iter().zip(indices) {
             let (position, count) = match &ty.domain {
                 Domain::Enumeration(values) => (values.binary_search(index).ok()?, values.len()),
-                Domain::Component(_) if let Some(span) = self.span(ty) => (span.contains(index).then(|| index - span.start)? as usize, (span.end - span.start) as usize),
-Domain::Component(component_type) => (
+                Domain::Component(_) if let Some(span) = self.span(ty) => (
+                    span.contains(index).then(|| index - span.start)? as usize,
+                    (span.end - span.start) as usize,
+                ),
+                Domain::Component(component_type) => (
                     self.members[*component_type].binary_search(index).ok()?,
                     self.members[*component_type].len(),
                 ),

@@ -24,6 +24,8 @@ mod equality;
 pub(crate) mod expression;
 mod faults;
 mod filters;
+mod forwarding;
+mod functions;
 pub mod hints;
 pub mod history;
 mod numbers;
@@ -46,12 +48,12 @@ use std::collections::BTreeMap;
 
 pub use counts::compare_count;
 use expression::Scope;
+pub use functions::Function;
 use paramcheck_rewriting_rules::lower::{Constants, expand_shape};
 use paramcheck_rewriting_syntax::{ast, parse};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::Span;
-pub use sequences::FUNCTIONS;
 pub use temporal::{lower_ltl, lower_response};
 
 use crate::lint;

@@ -1,6 +1,7 @@
 //! Formats the types, values and places of a lowered protocol in the notation of its text.
 
 use itertools::Itertools;
+use paramcheck_text::list::list_items;
 
 use crate::model::notation::{DataType, Elements};
 use crate::model::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
@@ -77,20 +78,6 @@ impl DataType {
             DataType::Scalar(_) | DataType::Set(_) | DataType::Sequence(_) => Some(vec![Some(text)]),
         }
     }
-}
-
-/// Splits a list at the commas that are not inside brackets.
-pub(crate) fn list_items(list: &str) -> Vec<&str> {
-    let mut depth = 0_isize;
-    let is_separator = |character| {
-        match character {
-            '{' | '[' => depth += 1,
-            '}' | ']' => depth -= 1,
-            _ => {}
-        }
-        character == ',' && depth == 0
-    };
-    list.split_terminator(is_separator).map(str::trim_start).collect()
 }
 
 impl Protocol {

@@ -14,9 +14,9 @@ mod names;
 mod open;
 mod relevant;
 
-use std::ops::ControlFlow;
 use std::borrow::Cow;
 use std::cell::Cell;
+use std::ops::ControlFlow;
 
 pub use arguments::Selection;
 pub use disabled::Unmet;
@@ -57,9 +57,9 @@ pub enum Halt {
     Fault(Fault),
     /// The expression depends on a slot that is [`UNSET`].
     Unset,
-/// The expression needs a name whose values are still being determined.
-Unbound,
-/// The budget is exhausted. [`Stop::Work`] also means that there are too many steps to list.
+    /// The expression needs a name whose values are still being determined.
+    Unbound,
+    /// The budget is exhausted. [`Stop::Work`] also means that there are too many steps to list.
     Stopped(Stop),
 }
 
@@ -125,7 +125,9 @@ pub struct Interpreter<'a> {
     /// The number of operations since the budget was checked.
     work: Cell<u32>,
     /// See [`Interpreter::with_numbers`].
-    has_numbers: bool, selection: Selection, }
+    has_numbers: bool,
+    selection: Selection,
+}
 
 /// The values of each sort that a choice must take into account, with repetitions.
 pub type Known = IndexVec<SortId, Vec<i64>>;
@@ -133,14 +135,22 @@ pub type Known = IndexVec<SortId, Vec<i64>>;
 impl<'a> Interpreter<'a> {
     /// Creates an interpreter whose operations stop once `budget` is exhausted.
     pub fn new(instance: &'a Instance<'a>, budget: &Budget) -> Self {
-        Interpreter { instance, budget: budget.clone(), work: Cell::new(0), has_numbers: false, selection: Selection::All }
+        Interpreter {
+            instance,
+            budget: budget.clone(),
+            work: Cell::new(0),
+            has_numbers: false,
+            selection: Selection::All,
+        }
     }
 
     /// Returns the number of operations that the budget has not been charged for yet.
-pub fn uncharged_work(&self) -> usize { self.work.get() as usize }
+    pub fn uncharged_work(&self) -> usize {
+        self.work.get() as usize
+    }
 
-#[inline]
-fn tick(&self) -> Result<(), Stop> {
+    #[inline]
+    fn tick(&self) -> Result<(), Stop> {
         self.work.set((self.work.get() + 1) % 4_096);
         if self.work.get() == 0 { self.budget.check() } else { Ok(()) }
     }
@@ -148,8 +158,11 @@ fn tick(&self) -> Result<(), Stop> {
     /// Returns the values of each sort in `state`.
     pub fn known(&self, state: &State) -> Known {
         let mut known: Known = self.instance.protocol.sorts.iter().map(|_| Vec::new()).collect();
-        if known.is_empty() { return known; }
-for (slot, &value) in state.enumerate() { note(&mut known, self.instance.slot_type(slot), value);
+        if known.is_empty() {
+            return known;
+        }
+        for (slot, &value) in state.enumerate() {
+            note(&mut known, self.instance.slot_type(slot), value);
         }
         known
     }
@@ -157,7 +170,9 @@ for (slot, &value) in state.enumerate() { note(&mut known, self.instance.slot_ty
     /// Returns the representative of a state's equivalence class. It numbers opaque values by their first
     /// occurrence and ordered values by their rank, starting at 0.
     pub fn canonical(&self, state: &State) -> State {
-        if self.has_numbers || self.instance.protocol.sorts.is_empty() { return state.clone(); }
+        if self.has_numbers || self.instance.protocol.sorts.is_empty() {
+            return state.clone();
+        }
         let order = |(sort, values): (SortId, &Vec<i64>)| match self.instance.protocol.sorts[sort].is_ordered
         {
             true => values.iter().copied().sorted().dedup().collect_vec(),
@@ -200,7 +215,8 @@ for (slot, &value) in state.enumerate() { note(&mut known, self.instance.slot_ty
                 values.push(value);
             }
             values.push((used.last().unwrap_or(&0) / UNIT + 1) * UNIT);
-self.shuffle(&mut values); }
+            self.shuffle(&mut values);
+        }
         if values.len() > MAX_STEPS { Err(Stop::Work) } else { Ok(values) }
     }
 
@@ -216,8 +232,10 @@ self.shuffle(&mut values); }
             self.tick()?;
             let Some(ty) = types.get(chosen.len()) else {
                 each(&chosen, &known)?;
-if let Selection::Random(_) = self.selection { break; }
-continue;
+                if let Selection::Random(_) = self.selection {
+                    break;
+                }
+                continue;
             };
             for value in self.choices(ty, &known)?.into_iter().rev() {
                 let mut known = known.clone();
@@ -252,9 +270,18 @@ continue;
     /// There are too many values.
     pub fn initial_values(&self, slot: SlotId, partial: &State) -> Result<Vec<i64>, Stop> {
         let instance = self.instance;
-let computed = instance.protocol.value_sorts.computed_starts.get(&instance.slots[slot].variable);
-match &instance.slots[slot].initial { Initial::OneOf(values) => { let mut values = values.clone(); self.shuffle(&mut values); Ok(values) }
-_ if let Some(Ok(number)) = computed.map(|value| Evaluator::new(self, partial, &[]).value(value)) => Ok(Vec::from_iter(instance.reference_to(instance.slot_type(slot), number))),
+        let computed = instance.protocol.value_sorts.computed_starts.get(&instance.slots[slot].variable);
+        match &instance.slots[slot].initial {
+            Initial::OneOf(values) => {
+                let mut values = values.clone();
+                self.shuffle(&mut values);
+                Ok(values)
+            }
+            _ if let Some(Ok(number)) =
+                computed.map(|value| Evaluator::new(self, partial, &[]).value(value)) =>
+            {
+                Ok(Vec::from_iter(instance.reference_to(instance.slot_type(slot), number)))
+            }
             _ => self.choices(self.instance.slot_type(slot), &self.known(partial)),
         }
     }
@@ -301,16 +328,19 @@ _ if let Some(Ok(number)) = computed.map(|value| Evaluator::new(self, partial, &
     }
 
     /// Returns the first of the [initial states](Interpreter::initial_states), if there is any.
-///
-/// # Errors
-/// An `init` condition has a fault, or the budget is exhausted.
-pub fn first_initial_state(&self) -> Result<Option<State>, Halt> {
-let mut first = None;
-self.initial_states(&self.partial(), &mut |state| { first = Some(state); false })?;
-Ok(first)
-}
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn first_initial_state(&self) -> Result<Option<State>, Halt> {
+        let mut first = None;
+        self.initial_states(&self.partial(), &mut |state| {
+            first = Some(state);
+            false
+        })?;
+        Ok(first)
+    }
 
-/// Whether `state`, whose values have the types of their slots, is an initial state.
+    /// Whether `state`, whose values have the types of their slots, is an initial state.
     ///
     /// # Errors
     /// An `init` condition has a fault, or the budget is exhausted.
@@ -379,13 +409,20 @@ Ok(first)
         let action = &protocol.actions[id];
         let sums = if self.has_numbers { protocol.numbers.sums_of(&action.name) } else { &[] };
         if self.instance.is_interned() {
-return self.arguments(action, state, known, &mut |arguments, known| {
-let attempt = Attempt { origin: Origin::Action(id), arguments, body: Some(&action.body), state, known, guide };
-self.attempt(&attempt, &[], steps).map(ControlFlow::Continue)
-});
-}
+            return self.arguments(action, state, known, &mut |arguments, known| {
+                let attempt = Attempt {
+                    origin: Origin::Action(id),
+                    arguments,
+                    body: Some(&action.body),
+                    state,
+                    known,
+                    guide,
+                };
+                self.attempt(&attempt, &[], steps).map(ControlFlow::Continue)
+            });
+        }
 
-let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &parameter.ty);
+        let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &parameter.ty);
         self.choose(&types.collect_vec(), known, &mut |chosen, known| {
             let mut arguments = Cow::Borrowed(chosen);
             for sum in sums {
@@ -456,8 +493,11 @@ let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &
             };
 
             let (mut target, open) = self.written(state, writes);
-if open.is_empty() { add(&moves, Ok(target))?; continue; }
-if let Some(guide) = guide {
+            if open.is_empty() {
+                add(&moves, Ok(target))?;
+                continue;
+            }
+            if let Some(guide) = guide {
                 self.imitate(guide, &open, known, &mut target)?;
                 add(&moves, Ok(target))?;
                 continue;
@@ -474,27 +514,29 @@ if let Some(guide) = guide {
     }
 
     /// Returns `state` after some assignments, of which the last to each place takes effect, and the slots that get `any`.
-fn written(&self, state: &State, mut writes: Vec<Write>) -> (State, Vec<SlotId>) {
-let mut target = state.clone();
-let mut open = Vec::new();
-for Write { slot, value, .. } in writes.extract_if(.., |write| write.key.is_empty()) {
-if target[slot] == UNSET { open.retain(|earlier| *earlier != slot); }
-open.extend(value.is_none().then_some(slot));
-target[slot] = value.unwrap_or(UNSET);
-}
+    fn written(&self, state: &State, mut writes: Vec<Write>) -> (State, Vec<SlotId>) {
+        let mut target = state.clone();
+        let mut open = Vec::new();
+        for Write { slot, value, .. } in writes.extract_if(.., |write| write.key.is_empty()) {
+            if target[slot] == UNSET {
+                open.retain(|earlier| *earlier != slot);
+            }
+            open.extend(value.is_none().then_some(slot));
+            target[slot] = value.unwrap_or(UNSET);
+        }
 
-writes.sort_by_key(|write| write.slot);
-for changes in writes.chunk_by(|left, right| left.slot == right.slot) {
-let slot = changes[0].slot;
-let table = self.instance.table(state, slot);
-let old = table.rows().filter_map(<[i64]>::split_last).map(|(value, key)| (key, *value));
-let new = changes.iter().map(|write| (&write.key[..], write.value.expect("no table gets `any`")));
-target[slot] = self.instance.handle(slot, old.chain(new));
-}
-(target, open)
-}
+        writes.sort_by_key(|write| write.slot);
+        for changes in writes.chunk_by(|left, right| left.slot == right.slot) {
+            let slot = changes[0].slot;
+            let table = self.instance.table(state, slot);
+            let old = table.rows().filter_map(<[i64]>::split_last).map(|(value, key)| (key, *value));
+            let new = changes.iter().map(|write| (&write.key[..], write.value.expect("no table gets `any`")));
+            target[slot] = self.instance.handle(slot, old.chain(new));
+        }
+        (target, open)
+    }
 
-/// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
+    /// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
     /// value is only chosen to compare with the others as it does there.
     fn imitate(&self, guide: &State, open: &[SlotId], known: &Known, target: &mut State) -> Result<(), Stop> {
         let mut known = Cow::Borrowed(known);

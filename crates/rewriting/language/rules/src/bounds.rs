@@ -39,12 +39,12 @@ pub struct BoundedType {
     /// The greatest bound that a search may choose. It is low if the numbers index large arrays.
     pub max_searched: usize,
     /// The greatest bound that can be selected.
-pub max_bound: usize,
-/// A bound well above all constants of the model, if one of them exceeds `max_searched`; otherwise 0.
-pub reach: usize,
-/// Whether the model stores such a constant, so that small bounds would leave it without some step or initial state.
-pub needs_reach: bool,
-/// Whether these numbers are only the lengths of sequences, and the positions in them.
+    pub max_bound: usize,
+    /// A bound well above all constants of the model, if one of them exceeds `max_searched`; otherwise 0.
+    pub reach: usize,
+    /// Whether the model stores such a constant, so that small bounds would leave it without some step or initial state.
+    pub needs_reach: bool,
+    /// Whether these numbers are only the lengths of sequences, and the positions in them.
     pub is_length: bool,
     /// Whether the model combines these numbers with a size, a count of components or a counter.
     pub is_mixed_with_size: bool,
@@ -98,7 +98,13 @@ impl BoundedType {
     pub fn start_bound(self, size: usize) -> usize {
         let Growth { first, step } = self.computed_start;
         let greatest = step.saturating_mul(size.saturating_sub(1)).saturating_add(first);
-if greatest <= self.max_searched { greatest } else if self.max_bound > MAX_BOUND { greatest.clamp(self.reach, self.max_bound) } else { self.max_searched }
+        if greatest <= self.max_searched {
+            greatest
+        } else if self.max_bound > MAX_BOUND {
+            greatest.clamp(self.reach, self.max_bound)
+        } else {
+            self.max_searched
+        }
     }
 
     /// Returns the bound of an instance with `count` values.
@@ -120,7 +126,8 @@ impl System {
     /// Returns the bounds that can be selected for a type. The least of them includes all its initial values.
     pub fn possible_bounds(&self, bounded: BoundedType) -> RangeInclusive<usize> {
         let fewest = &self.rules[self.predicates[bounded.predicate].rules[0]];
-        bounded.bound(fewest.instance_atoms().count())..=bounded.max_bound }
+        bounded.bound(fewest.instance_atoms().count())..=bounded.max_bound
+    }
 
     /// Returns, for each bounded type, the least possible bound that is not below `wanted`.
     pub fn bounds_from(&self, wanted: usize) -> Vec<usize> {
@@ -133,8 +140,10 @@ impl System {
         let mut bounds = self.bounds_from(DEFAULT_BOUND);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
             *bound = (bounded.greatest_constant + 1).max(bounded.start_bound(size)).max(*bound);
-            if bounded.needs_reach { *bound = bounded.reach.max(*bound); }
-if bounded.is_mixed_with_size {
+            if bounded.needs_reach {
+                *bound = bounded.reach.max(*bound);
+            }
+            if bounded.is_mixed_with_size {
                 *bound = size.min(bounded.max_searched).max(*bound);
             }
         }
@@ -154,8 +163,11 @@ if bounded.is_mixed_with_size {
         let mut bounds = Vec::new();
         for bounded in &self.bounded {
             let nodes = tree.nodes.iter().filter(|node| self.rules[node.rule].head == bounded.predicate);
-            bounds.push(bounded.bound(nodes.map(|node| node.initial.len()).sum())); }
-for (bound, excess) in bounds.iter_mut().zip(&tree.excess) { *bound += excess; }
+            bounds.push(bounded.bound(nodes.map(|node| node.initial.len()).sum()));
+        }
+        for (bound, excess) in bounds.iter_mut().zip(&tree.excess) {
+            *bound += excess;
+        }
 
         bounds
     }
@@ -210,12 +222,12 @@ for (bound, excess) in bounds.iter_mut().zip(&tree.excess) { *bound += excess; }
             };
 
             let mut further = bound - possible.start();
-if *bound > MAX_BOUND {
-tree.excess.resize(bounds.len(), 0);
-tree.excess[position] = std::mem::take(&mut further);
-}
+            if *bound > MAX_BOUND {
+                tree.excess.resize(bounds.len(), 0);
+                tree.excess[position] = std::mem::take(&mut further);
+            }
 
-let mut parent = 0;
+            let mut parent = 0;
             for rule in std::iter::repeat_n(more, further).chain([fewest]) {
                 let position = tree.nodes.len();
                 let initial = self.rules[rule].instance_atoms().map(|atom| atom.initial[0]).collect();

@@ -11,9 +11,9 @@ use crate::rule::RuleId;
 pub struct RewritingTree {
     /// The nodes.
     pub nodes: Vec<TreeNode>,
-/// For each [bounded type](crate::bounds), the part of its bound for which no node creates values. The list is empty
-/// unless some bound exceeds [`MAX_BOUND`](crate::bounds::MAX_BOUND).
-pub excess: Vec<usize>,
+    /// For each [bounded type](crate::bounds), the part of its bound for which no node creates values. The list is empty
+    /// unless some bound exceeds [`MAX_BOUND`](crate::bounds::MAX_BOUND).
+    pub excess: Vec<usize>,
 }
 
 /// A node of a rewriting tree.
@@ -28,8 +28,10 @@ pub struct TreeNode {
 }
 
 impl RewritingTree {
-/// Returns the tree whose nodes create all values.
-pub fn new(nodes: Vec<TreeNode>) -> Self { RewritingTree { nodes, excess: Vec::new() } }
+    /// Returns the tree whose nodes create all values.
+    pub fn new(nodes: Vec<TreeNode>) -> Self {
+        RewritingTree { nodes, excess: Vec::new() }
+    }
 
     /// Returns the number of components in the instance.
     pub fn size(&self) -> usize {

@@ -1,6 +1,5 @@
 //! Reachable states and steps of small instances of a protocol. Rankings, the equations of counters and lemmas for Z3 are fitted to them.
 
-use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use indexmap::IndexSet;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -9,6 +8,7 @@ use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::model::{LinkId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_rules::system::System;

@@ -13,8 +13,8 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 
-use super::system::Searchable;
 use super::safety::{Searched, Violation, search};
+use super::system::Searchable;
 use crate::Status;
 
 /// The result for an instance whose only counterexamples end in doubtful states.

@@ -1,8 +1,5 @@
 //! The search of one instance for violations of safety properties, on its net if it has one.
 
-use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
-use paramcheck_rewriting_successors::interpreted::Interpreted;
-use paramcheck_rewriting_protocol::instance::{Representation, Instance, NotBuilt};
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Finding;
@@ -10,9 +7,12 @@ use paramcheck_checker::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
+use paramcheck_rewriting_successors::interpreted::Interpreted;
 use paramcheck_rewriting_successors::nets::system::search::{Reduction, symmetry_pays};
+use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
@@ -42,16 +42,22 @@ pub struct Violated {
     /// The instance.
     pub net: Net,
     /// The representation of the states of the run.
-pub representation: Representation,
-/// The run.
-pub run: Run,
+    pub representation: Representation,
+    /// The run.
+    pub run: Run,
     /// The search that has found it, which says whether it is a shortest one.
     pub finder: Finder,
 }
 
 impl Violated {
     /// Wraps the result of a breadth-first search.
-    pub(crate) fn new(instance: &Instance<'_>, run: Run) -> Self { Violated { net: instance.net.clone(), representation: instance.representation.clone(), run, finder: Finder::BreadthFirst }
+    pub(crate) fn new(instance: &Instance<'_>, run: Run) -> Self {
+        Violated {
+            net: instance.net.clone(),
+            representation: instance.representation.clone(),
+            run,
+            finder: Finder::BreadthFirst,
+        }
     }
 
     /// Records that only the instances with fewer than `size` components are known to have no counterexample.
@@ -103,7 +109,7 @@ pub struct Encoded<'a> {
 enum Encoding<'a> {
     Net(Box<ExpansionNet<'a>>),
     Commands(Box<Prepared<'a>>),
-Interned(Box<Instance<'a>>, Interpreted),
+    Interned(Box<Instance<'a>>, Interpreted),
 }
 
 /// A safety property with its meaning.
@@ -117,15 +123,15 @@ pub struct Wanted<'a> {
 
 impl<'a> Encoded<'a> {
     /// Returns the instance with its steps, unless a net describes it.
-pub(crate) fn system(&self) -> Option<(&Instance<'a>, &dyn Searchable)> {
-match &self.encoding {
-Encoding::Net(_) => None,
-Encoding::Commands(commands) => Some((&commands.instance, &commands.system)),
-Encoding::Interned(instance, system) => Some((instance, system)),
-}
-}
+    pub(crate) fn system(&self) -> Option<(&Instance<'a>, &dyn Searchable)> {
+        match &self.encoding {
+            Encoding::Net(_) => None,
+            Encoding::Commands(commands) => Some((&commands.instance, &commands.system)),
+            Encoding::Interned(instance, system) => Some((instance, system)),
+        }
+    }
 
-/// Returns the commands, if the instance has been grounded.
+    /// Returns the commands, if the instance has been grounded.
     pub(crate) fn commands(&self) -> Option<&Prepared<'a>> {
         if let Encoding::Commands(commands) = &self.encoding { Some(commands) } else { None }
     }
@@ -147,8 +153,10 @@ Encoding::Interned(instance, system) => Some((instance, system)),
         reduction: Reduction,
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
-        if let Encoding::Net(net) = &self.encoding { return net::search(net, wanted, reduction, limits); }
-let (instance, system) = self.system().expect("the instance is no net");
+        if let Encoding::Net(net) = &self.encoding {
+            return net::search(net, wanted, reduction, limits);
+        }
+        let (instance, system) = self.system().expect("the instance is no net");
         let violations = wanted.iter().map(|wanted| wanted.violation).collect_vec();
         search(instance, system, &violations, reduction, limits)
             .map(|_, steps| Ok(Violated::new(instance, Run::Steps(steps))))
@@ -204,7 +212,8 @@ let (instance, system) = self.system().expect("the instance is no net");
         let Prepared { instance, system } = match &self.encoding {
             Encoding::Commands(commands) => &**commands,
             Encoding::Interned(..) => return false,
-Encoding::Net(net) => { let errors = net.errors(wanted);
+            Encoding::Net(net) => {
+                let errors = net.errors(wanted);
                 let formulas = errors.iter().map(|error| &error.formula).collect_vec();
                 return symmetry_pays(&net.expansion.system, &net.net, &formulas, budget);
             }
@@ -223,7 +232,7 @@ Encoding::Net(net) => { let errors = net.errors(wanted);
         let Prepared { instance, system } = match &self.encoding {
             Encoding::Commands(commands) => &**commands,
             Encoding::Interned(..) => unreachable!("a verifier gets a flat instance"),
-Encoding::Net(net) => return net::run_verifier(verifier, name, net, wanted, budget),
+            Encoding::Net(net) => return net::run_verifier(verifier, name, net, wanted, budget),
         };
         run_verifier(verifier, instance, system, &wanted.property.name, wanted.violation, budget)
             .map(|steps| Ok(Violated::new(instance, Run::Steps(steps))))
@@ -258,40 +267,52 @@ impl<'a> Subject<'a> {
     }
 
     /// Like [`Self::encode`], for explicit searches alone. The instance is interned if that is likely to be faster, or if it
-/// cannot be grounded. `seen` remembers such failures.
-///
-/// # Errors
-/// An `init` condition has a runtime error.
-pub fn encode_for_search(self, net: &'a Net, goals: &[&Goal], options: &Options<'_>, seen: &mut Observations, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
-// Only a flat instance has symmetry reduction, and can be shared by a cluster.
-let needs_flat = !self.can_intern() || limits.job.is_some();
-let prefers_flat = reduction(options) == Reduction::Symmetry || matches!(Representation::of(self.protocol, net), Representation::Flat);
-if needs_flat || prefers_flat {
-let flat = match seen.grounding_failure(self, net) {
-Some(why) => Err(why.clone()),
-None => self.encode(net, goals, limits)?.inspect_err(|why| seen.record_failure(self, net, why)),
-};
-if needs_flat || !matches!(&flat, Err(why) if why.reason == Reason::Unsupported) { return Ok(flat); }
-}
-self.intern(net, limits)
-}
+    /// cannot be grounded. `seen` remembers such failures.
+    ///
+    /// # Errors
+    /// An `init` condition has a runtime error.
+    pub fn encode_for_search(
+        self,
+        net: &'a Net,
+        goals: &[&Goal],
+        options: &Options<'_>,
+        seen: &mut Observations,
+        limits: &Limits<'_>,
+    ) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+        // Only a flat instance has symmetry reduction, and can be shared by a cluster.
+        let needs_flat = !self.can_intern() || limits.job.is_some();
+        let prefers_flat = reduction(options) == Reduction::Symmetry
+            || matches!(Representation::of(self.protocol, net), Representation::Flat);
+        if needs_flat || prefers_flat {
+            let flat = match seen.grounding_failure(self, net) {
+                Some(why) => Err(why.clone()),
+                None => {
+                    self.encode(net, goals, limits)?.inspect_err(|why| seen.record_failure(self, net, why))
+                }
+            };
+            if needs_flat || !matches!(&flat, Err(why) if why.reason == Reason::Unsupported) {
+                return Ok(flat);
+            }
+        }
+        self.intern(net, limits)
+    }
 
-/// Prepares the search of an interned instance. The inner error is the limit that prevented it.
-///
-/// # Errors
-/// An `init` condition has a runtime error.
-pub fn intern(self, net: &'a Net, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
-let instance = match self.represented(net, Some(Representation::interned()), limits.budget) {
-Ok(instance) => instance,
-Err(reason) => return Ok(Err(not_built(reason))),
-};
-match Interpreted::new(&instance, limits.max_states, limits.budget) {
-Ok(system) => Ok(Ok(Encoded { net, encoding: Encoding::Interned(instance.into(), system) })),
-Err(reason) => limit_of(reason, &instance, limits).map(Err),
-}
-}
+    /// Prepares the search of an interned instance. The inner error is the limit that prevented it.
+    ///
+    /// # Errors
+    /// An `init` condition has a runtime error.
+    pub fn intern(self, net: &'a Net, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+        let instance = match self.represented(net, Some(Representation::interned()), limits.budget) {
+            Ok(instance) => instance,
+            Err(reason) => return Ok(Err(not_built(reason))),
+        };
+        match Interpreted::new(&instance, limits.max_states, limits.budget) {
+            Ok(system) => Ok(Ok(Encoded { net, encoding: Encoding::Interned(instance.into(), system) })),
+            Err(reason) => limit_of(reason, &instance, limits).map(Err),
+        }
+    }
 
-/// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
+    /// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
     pub(crate) fn encode_steps(
         self,
         net: &'a Net,
@@ -338,22 +359,24 @@ Err(reason) => limit_of(reason, &instance, limits).map(Err),
             Err(reason) => return Ok(Err(not_built(reason))),
         };
         match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
-Ok(system) => Ok(Ok(Prepared { instance, system })),
-Err(reason) => limit_of(reason, &instance, limits).map(Err),
-}
-}
+            Ok(system) => Ok(Ok(Prepared { instance, system })),
+            Err(reason) => limit_of(reason, &instance, limits).map(Err),
+        }
+    }
 }
 
 /// Returns the limit that has left an instance without a transition system, or else the runtime error of `init`.
 fn limit_of(reason: NoSystem, instance: &Instance<'_>, limits: &Limits<'_>) -> Result<Unknown, Invalid> {
-if let Some(limit) = no_system(reason, limits.max_states) { return Ok(limit); }
+    if let Some(limit) = no_system(reason, limits.max_states) {
+        return Ok(limit);
+    }
 
-// The reference semantics knows where the runtime error is.
-let interpreter = Interpreter::new(instance, limits.budget);
-match interpreter.initial_states(&interpreter.partial(), &mut |_| true) {
-Err(Halt::Fault(fault)) => Err(Invalid::InitialFault(Some(fault))),
-_ => Err(Invalid::InitialFault(None)),
-}
+    // The reference semantics knows where the runtime error is.
+    let interpreter = Interpreter::new(instance, limits.budget);
+    match interpreter.initial_states(&interpreter.partial(), &mut |_| true) {
+        Err(Halt::Fault(fault)) => Err(Invalid::InitialFault(Some(fault))),
+        _ => Err(Invalid::InitialFault(None)),
+    }
 }
 
 /// The limits of a search in one instance.

@@ -61,14 +61,14 @@ pub fn has_initial_fault(instance: &Instance<'_>, budget: &Budget) -> Result<boo
 /// The instance is too large, or the search is inconclusive within the budget.
 pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<State>, NotBuilt> {
     // Of imported numbers, only those near the constants are tried, so a failure is inconclusive.
-let is_exact = !instance.protocol.numbers.are_approximated();
-if !is_exact || instance.is_interned() {
-return match Interpreter::new(instance, budget).with_numbers().first_initial_state() {
-Ok(state) if state.is_some() || is_exact => Ok(state),
-Err(Halt::Stopped(stop)) => Err(stop.into()),
-Ok(_) | Err(_) => Err(Stop::Work.into()),
-};
-}
+    let is_exact = !instance.protocol.numbers.are_approximated();
+    if !is_exact || instance.is_interned() {
+        return match Interpreter::new(instance, budget).with_numbers().first_initial_state() {
+            Ok(state) if state.is_some() || is_exact => Ok(state),
+            Err(Halt::Stopped(stop)) => Err(stop.into()),
+            Ok(_) | Err(_) => Err(Stop::Work.into()),
+        };
+    }
 
     let command = ground::initial(instance, budget)?;
     let Some(Valuations { ranges, guard }) = Valuations::of(instance, &command) else { return Ok(None) };
@@ -94,4 +94,3 @@ Ok(_) | Err(_) => Err(Stop::Work.into()),
     }
     Ok(Some(state))
 }
-

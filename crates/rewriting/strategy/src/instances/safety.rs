@@ -4,9 +4,9 @@
 //! the steps their arguments and keeps the identity of opaque and ordered values. A run that the reference semantics
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
-use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
+use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
 use paramcheck_explicit::system::{Halt, Packed, StateGoal};
 use paramcheck_interface::{Bug, Reason, Unknown};
@@ -22,8 +22,8 @@ use paramcheck_rewriting_successors::system::symmetry::Quotient;
 use paramcheck_rewriting_successors::system::symmetry::families_of;
 use paramcheck_rewriting_successors::system::{NoSystem, ProtocolSystem};
 
-use super::system::Searchable;
 use super::bounds;
+use super::system::Searchable;
 use crate::Status;
 
 /// The number of permutations from which symmetry reduction pays. It is lower than for nets, whose steps are cheaper.
@@ -144,7 +144,9 @@ pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
 
 /// Searches for a shortest counterexample to each property. Without properties, it visits all reachable states.
 /// The only reduction that applies is symmetry.
-pub fn search(instance: &Instance<'_>, system: &dyn Searchable,
+pub fn search(
+    instance: &Instance<'_>,
+    system: &dyn Searchable,
     violations: &[&Violation],
     reduction: Reduction,
     limits: &Limits<'_>,
@@ -184,42 +186,71 @@ pub(super) fn reach(
         None => breadth_first(&system.interpreter, &goals, limits),
     };
     if let Some(quotient) = &quotient {
-for goal in &mut reached.goals { goal.run = goal.run.take().and_then(|run| quotient.lift(&run)); }
-}
+        for goal in &mut reached.goals {
+            goal.run = goal.run.take().and_then(|run| quotient.lift(&run));
+        }
+    }
 
-let searched = conditions.iter().zip(violations).filter(|(condition, _)| condition.is_ok()).map(|(_, violation)| *violation);
-let mut searched = concluded(instance, system, &searched.collect_vec(), &reached, limits);
-for (position, condition) in conditions.iter().enumerate() {
-if let Err(reason) = condition { searched.found.insert(position, Ok(Status::Unknown(not_built(reason.clone())))); }
-}
-Searched {
-bits: system.layout.bits(),
-is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
-families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
-..searched
-}
+    let searched = conditions
+        .iter()
+        .zip(violations)
+        .filter(|(condition, _)| condition.is_ok())
+        .map(|(_, violation)| *violation);
+    let mut searched = concluded(instance, system, &searched.collect_vec(), &reached, limits);
+    for (position, condition) in conditions.iter().enumerate() {
+        if let Err(reason) = condition {
+            searched.found.insert(position, Ok(Status::Unknown(not_built(reason.clone()))));
+        }
+    }
+    Searched {
+        bits: system.layout.bits(),
+        is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
+        families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
+        ..searched
+    }
 }
 
 /// Rechecks the counterexamples of a search whose goals were the terminated states, and then the `violations`.
-pub(super) fn concluded(instance: &Instance<'_>, system: &dyn Searchable, violations: &[&Violation], reached: &Reached, limits: &Limits<'_>) -> Searched {
-let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
-let budget = limits.budget.for_evidence();
-let mut found = Vec::new();
-for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {
-let limit = limit.clone().or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
-found.push(match (&goal.run, limit) {
-(Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
-Ok(counterexample) => counterexample.map(Status::Violated),
-Err(stop) => Ok(Status::Unknown(stop.into())),
-},
-(None, Some(limit)) => Ok(Status::Unknown(limit)),
-(None, None) if goal.count == 0 => Ok(Status::Proved(())),
-(None, None) => Err(Bug::new("an error state was reached without a trace")),
-});
-}
+pub(super) fn concluded(
+    instance: &Instance<'_>,
+    system: &dyn Searchable,
+    violations: &[&Violation],
+    reached: &Reached,
+    limits: &Limits<'_>,
+) -> Searched {
+    let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
+    let budget = limits.budget.for_evidence();
+    let mut found = Vec::new();
+    for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {
+        let limit = limit
+            .clone()
+            .or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
+        found.push(match (&goal.run, limit) {
+            (Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
+                Ok(counterexample) => counterexample.map(Status::Violated),
+                Err(stop) => Ok(Status::Unknown(stop.into())),
+            },
+            (None, Some(limit)) => Ok(Status::Unknown(limit)),
+            (None, None) if goal.count == 0 => Ok(Status::Proved(())),
+            (None, None) => Err(Bug::new("an error state was reached without a trace")),
+        });
+    }
 
-let terminated = reached.goals[0].count;
-Searched { found, states: reached.states, transitions: reached.transitions, deadlocks: reached.dead - terminated, terminated, faulty: reached.faulty, depth: reached.depth, incomplete: limit, bits: u64::BITS * instance.slots.len() as u32, peak_bytes: None, is_partially_reduced: false, families: Vec::new() }
+    let terminated = reached.goals[0].count;
+    Searched {
+        found,
+        states: reached.states,
+        transitions: reached.transitions,
+        deadlocks: reached.dead - terminated,
+        terminated,
+        faulty: reached.faulty,
+        depth: reached.depth,
+        incomplete: limit,
+        bits: u64::BITS * instance.slots.len() as u32,
+        peak_bytes: None,
+        is_partially_reduced: false,
+        families: Vec::new(),
+    }
 }
 
 /// Whether symmetry reduction is likely to speed up [`search`].
@@ -244,7 +275,8 @@ pub fn violates(interpreter: &Interpreter<'_>, violation: &Violation, state: &St
 }
 
 pub(crate) fn recheck(
-    interpreter: &Interpreter<'_>, system: &dyn Searchable,
+    interpreter: &Interpreter<'_>,
+    system: &dyn Searchable,
     run: &Run,
     violation: &Violation,
 ) -> Result<Result<Counterexample, Bug>, Stop> {
@@ -262,7 +294,8 @@ pub(crate) fn recheck(
 /// # Errors
 /// The interpreter's budget is exhausted. The inner error reports a step that the reference semantics lacks.
 pub fn lift(
-    interpreter: &Interpreter<'_>, system: &dyn Searchable,
+    interpreter: &Interpreter<'_>,
+    system: &dyn Searchable,
     run: &Run,
 ) -> Result<Result<Counterexample, Bug>, Stop> {
     let Some((first, _)) = run.positions.first() else {
@@ -282,13 +315,11 @@ pub fn lift(
     let mut state = found.initial.clone();
     for ((source, action), (next, _)) in run.positions.iter().zip(run.positions[1..].iter().chain(closing)) {
         let Some(action) = action else { continue };
-let command = system.label(interpreter, source, *action)?;
-let next = system.state(interpreter, next);
-let wanted = interpreter.canonical(&next);
-        let is_next =
-            |target: &State| interpreter.canonical(target) == wanted;
-        let mut steps =
-            interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
+        let command = system.label(interpreter, source, *action)?;
+        let next = system.state(interpreter, next);
+        let wanted = interpreter.canonical(&next);
+        let is_next = |target: &State| interpreter.canonical(target) == wanted;
+        let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
         let is_alike = |step: &Step| {
             step.origin == command.origin && step.components(interpreter.instance) == command.arguments
         };

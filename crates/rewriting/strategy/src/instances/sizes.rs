@@ -37,11 +37,11 @@ pub type Counts = Vec<usize>;
 /// Returns the number of components of each type in the instance of `tree`.
 pub fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
     let mut counts = created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]));
-for (bounded, excess) in system.bounded.iter().zip(&tree.excess) {
-let count = &mut counts[bounded.ty.index()];
-*count = bounded.kind.count(bounded.bound(*count) + excess);
-}
-counts
+    for (bounded, excess) in system.bounded.iter().zip(&tree.excess) {
+        let count = &mut counts[bounded.ty.index()];
+        *count = bounded.kind.count(bounded.bound(*count) + excess);
+    }
+    counts
 }
 
 /// Whether no count exceeds its limit.

@@ -4,11 +4,11 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::enumerate::balanced_tree;
 use paramcheck_rewriting_unfolding::net::Net;
@@ -45,11 +45,12 @@ impl Starts {
         }
 
         let Some((instance, system)) = encoded.system().filter(|_| !self.has_start(protocol)) else { return };
-        let mut state = system.starts().first().map(|start| system.state(&Interpreter::new(instance, &Budget::unlimited()), start));
+        let mut state = system
+            .starts()
+            .first()
+            .map(|start| system.state(&Interpreter::new(instance, &Budget::unlimited()), start));
         if state.is_some() && protocol.numbers.are_approximated() {
-            state = initial_state(instance, &Budget::unlimited().with_work(INSTANCE_WORK))
-                .ok()
-                .flatten();
+            state = initial_state(instance, &Budget::unlimited().with_work(INSTANCE_WORK)).ok().flatten();
         }
         self.start = state.map(|state| checked(instance, &state));
     }

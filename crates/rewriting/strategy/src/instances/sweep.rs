@@ -4,13 +4,13 @@ mod unobserved;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_rewriting_protocol::instance::Instance;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
-use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::Strength;
@@ -19,9 +19,9 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::source::Span;
 
-use super::system::Searchable;
 use self::unobserved::Frozen;
 use super::encoded::{reduction, search_limits, withdraw};
+use super::system::Searchable;
 use crate::Status;
 use crate::fairness::strongest;
 use crate::instances::bounds::has_all_runs;
@@ -349,7 +349,6 @@ impl Sweep<'_> {
             totals.cost += EXCLUDED_COST;
             return Ok(None);
         }
-        
 
         let goals = queries.iter().filter(|query| query.is_open()).map(|query| query.goal).collect_vec();
         let encoded = &match self.subject.encode_for_search(net, &goals, &self.options, seen, limits)? {
@@ -469,7 +468,8 @@ impl Sweep<'_> {
             let is_complete = open.iter().any(|query| !query.may_lack_runs)
                 && commands.is_ok_and(|(instance, system)| has_all_runs(instance, system, limits));
             for query in open {
-                query.may_lack_runs |= !is_complete;
+                query.may_lack_runs |=
+                    !is_complete || ranges_beyond_bounds(self.subject.protocol, query.goal);
                 query.tally.add(reachable);
             }
         }
@@ -507,4 +507,10 @@ impl Sweep<'_> {
             }
         }
     }
+}
+
+/// Whether a liveness property is about each value of a type of which an instance has only some.
+fn ranges_beyond_bounds(protocol: &Protocol, goal: &Goal) -> bool {
+    let Goal::Temporal(Temporal::Response(response)) = goal else { return false };
+    response.locals.iter().any(|local| protocol.is_value_sort(&local.ty))
 }

@@ -2,22 +2,22 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_explicit::result::{Limits, Report, SearchResult};
-use paramcheck_explicit::system::{Action, Halt, Packed, StateGoal};
+use paramcheck_explicit::breadth_first::breadth_first;
+use paramcheck_explicit::closed::closed_set;
+use paramcheck_explicit::labeled::Labeled;
 use paramcheck_explicit::ltl::{is_safety, ltl};
+use paramcheck_explicit::monitor::Avoids;
+use paramcheck_explicit::product::Product;
+use paramcheck_explicit::result::{Limits, Report, SearchResult};
+use paramcheck_explicit::stored::Stored;
+use paramcheck_explicit::system::{Action, Halt, Packed, StateGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State};
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Selection};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Label, Obligation, numbered_atoms};
-use paramcheck_rewriting_successors::nets::system::search::Reduction;
-use paramcheck_explicit::breadth_first::breadth_first;
-use paramcheck_explicit::closed::closed_set;
-use paramcheck_explicit::labeled::Labeled;
-use paramcheck_explicit::monitor::Avoids;
-use paramcheck_explicit::product::Product;
-use paramcheck_explicit::stored::Stored;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_successors::interpreted::{self, Interpreted};
+use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::runs::{runs, without_choices};
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_temporal::formula::{self, Formula};
@@ -26,108 +26,159 @@ use super::safety::{self, Searched, Violation};
 
 /// A transition system of an instance. Each method takes that instance, or an interpreter of it.
 pub trait Searchable {
-/// Returns the initial states.
-fn starts(&self) -> &[Packed];
+    /// Returns the initial states.
+    fn starts(&self) -> &[Packed];
 
-/// Returns a state of the reference semantics for one of the search.
-fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State;
+    /// Returns a state of the reference semantics for one of the search.
+    fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State;
 
-/// Identifies a step from `source`.
-///
-/// # Errors
-/// The budget is exhausted.
-fn label(&self, interpreter: &Interpreter<'_>, source: &Packed, action: Action) -> Result<Label, Stop>;
+    /// Identifies a step from `source`.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    fn label(&self, interpreter: &Interpreter<'_>, source: &Packed, action: Action) -> Result<Label, Stop>;
 
-/// Returns the actions that have been enabled in some state that was expanded.
-fn enabled_actions(&self) -> Vec<ActionId>;
+    /// Returns the actions that have been enabled in some state that was expanded.
+    fn enabled_actions(&self) -> Vec<ActionId>;
 
-/// Like [`safety::search`], but a counterexample may end in a state that is a deadlock only because of the bounds.
-fn reach(&self, instance: &Instance<'_>, violations: &[&Violation], reduction: Reduction, limits: &Limits<'_>) -> Searched;
+    /// Like [`safety::search`], but a counterexample may end in a state that is a deadlock only because of the bounds.
+    fn reach(
+        &self,
+        instance: &Instance<'_>,
+        violations: &[&Violation],
+        reduction: Reduction,
+        limits: &Limits<'_>,
+    ) -> Searched;
 
-/// Searches for a run that violates a temporal property. The run is not rechecked.
-///
-/// # Errors
-/// An atom is too large, or the budget is exhausted.
-fn decide(&self, instance: &Instance<'_>, question: &Question<'_>, limits: &Limits<'_>) -> Result<Report, NotBuilt>;
+    /// Searches for a run that violates a temporal property. The run is not rechecked.
+    ///
+    /// # Errors
+    /// An atom is too large, or the budget is exhausted.
+    fn decide(
+        &self,
+        instance: &Instance<'_>,
+        question: &Question<'_>,
+        limits: &Limits<'_>,
+    ) -> Result<Report, NotBuilt>;
 }
 
 /// One obligation of a temporal property, with numbered atoms.
 pub struct Question<'a> {
-pub(super) formula: &'a Formula<formula::Atom>,
-pub(super) atoms: &'a [Atom],
-pub(super) assumption: &'a Assumption,
-/// Whether the only atom must remain reachable.
-pub(super) is_possibility: bool,
+    pub(super) formula: &'a Formula<formula::Atom>,
+    pub(super) atoms: &'a [Atom],
+    pub(super) assumption: &'a Assumption,
+    /// Whether the only atom must remain reachable.
+    pub(super) is_possibility: bool,
 }
 
 impl Question<'_> {
-fn decide(&self, runs: &impl Labeled<State = Packed, Unit: Sync>, limits: &Limits<'_>) -> Report {
-let stored = &Stored::within(runs, limits);
-match self.is_possibility {
-true => closed_set(&Product::new(stored, &Avoids(None)), formula::Atom(0), limits).report,
-// A cache would make the threads of a safety search take turns.
-false if is_safety(self.formula) => ltl(runs, self.formula, limits),
-false => ltl(stored, self.formula, limits),
-}
-}
+    fn decide(&self, runs: &impl Labeled<State = Packed, Unit: Sync>, limits: &Limits<'_>) -> Report {
+        let stored = &Stored::within(runs, limits);
+        match self.is_possibility {
+            true => closed_set(&Product::new(stored, &Avoids(None)), formula::Atom(0), limits).report,
+            // A cache would make the threads of a safety search take turns.
+            false if is_safety(self.formula) => ltl(runs, self.formula, limits),
+            false => ltl(stored, self.formula, limits),
+        }
+    }
 }
 
 impl Searchable for ProtocolSystem {
-fn starts(&self) -> &[Packed] { &self.interpreter.initial }
+    fn starts(&self) -> &[Packed] {
+        &self.interpreter.initial
+    }
 
-fn state(&self, _: &Interpreter<'_>, packed: &Packed) -> State { self.unpack(packed) }
+    fn state(&self, _: &Interpreter<'_>, packed: &Packed) -> State {
+        self.unpack(packed)
+    }
 
-fn label(&self, _: &Interpreter<'_>, _: &Packed, action: Action) -> Result<Label, Stop> { Ok(self.commands[action as usize].clone()) }
+    fn label(&self, _: &Interpreter<'_>, _: &Packed, action: Action) -> Result<Label, Stop> {
+        Ok(self.commands[action as usize].clone())
+    }
 
-fn enabled_actions(&self) -> Vec<ActionId> { self.enabled_so_far().filter_map(|command| command.origin.action()).dedup().collect() }
+    fn enabled_actions(&self) -> Vec<ActionId> {
+        self.enabled_so_far().filter_map(|command| command.origin.action()).dedup().collect()
+    }
 
-fn reach(&self, instance: &Instance<'_>, violations: &[&Violation], reduction: Reduction, limits: &Limits<'_>) -> Searched {
-safety::reach(instance, self, violations, reduction, limits)
-}
+    fn reach(
+        &self,
+        instance: &Instance<'_>,
+        violations: &[&Violation],
+        reduction: Reduction,
+        limits: &Limits<'_>,
+    ) -> Searched {
+        safety::reach(instance, self, violations, reduction, limits)
+    }
 
-fn decide(&self, instance: &Instance<'_>, question: &Question<'_>, limits: &Limits<'_>) -> Result<Report, NotBuilt> {
-let runs = runs(instance, self, question.atoms, question.assumption, limits.budget)?;
-let mut report = question.decide(&runs, limits);
-if let SearchResult::Violated(run) = &mut report.result { *run = without_choices(runs.fired(run)); }
-Ok(report)
-}
+    fn decide(
+        &self,
+        instance: &Instance<'_>,
+        question: &Question<'_>,
+        limits: &Limits<'_>,
+    ) -> Result<Report, NotBuilt> {
+        let runs = runs(instance, self, question.atoms, question.assumption, limits.budget)?;
+        let mut report = question.decide(&runs, limits);
+        if let SearchResult::Violated(run) = &mut report.result {
+            *run = without_choices(runs.fired(run));
+        }
+        Ok(report)
+    }
 }
 
 /// Handles depend on the order in which tables are created, so one thread searches alone.
 fn alone<'a>(limits: &Limits<'a>) -> Limits<'a> {
-Limits { threads: 1, job: None, memory: limits.memory.map(|bytes| bytes / 2), ..*limits }
+    Limits { threads: 1, job: None, memory: limits.memory.map(|bytes| bytes / 2), ..*limits }
 }
 
 impl Searchable for Interpreted {
-fn starts(&self) -> &[Packed] { &self.initial }
+    fn starts(&self) -> &[Packed] {
+        &self.initial
+    }
 
-fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State { interpreted::unpack(interpreter, packed) }
+    fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State {
+        interpreted::unpack(interpreter, packed)
+    }
 
-fn label(&self, interpreter: &Interpreter<'_>, source: &Packed, action: Action) -> Result<Label, Stop> {
-Ok(interpreted::steps(interpreter, source)?[action as usize].label(interpreter.instance))
-}
+    fn label(&self, interpreter: &Interpreter<'_>, source: &Packed, action: Action) -> Result<Label, Stop> {
+        Ok(interpreted::steps(interpreter, source)?[action as usize].label(interpreter.instance))
+    }
 
-fn enabled_actions(&self) -> Vec<ActionId> { self.enabled_so_far().collect() }
+    fn enabled_actions(&self) -> Vec<ActionId> {
+        self.enabled_so_far().collect()
+    }
 
-fn reach(&self, instance: &Instance<'_>, violations: &[&Violation], _: Reduction, limits: &Limits<'_>) -> Searched {
-let runs = &self.runs(instance, &[], &Assumption::PerComponent(Strength::Progress), limits);
-let is_terminated = |packed: &Packed| {
-let interpreter = &Interpreter::new(instance, limits.budget);
-let state = &self.state(interpreter, packed);
-interpreter.is_terminated(state) || interpreter.is_open(state) != Ok(false)
-};
+    fn reach(
+        &self,
+        instance: &Instance<'_>,
+        violations: &[&Violation],
+        _: Reduction,
+        limits: &Limits<'_>,
+    ) -> Searched {
+        let runs = &self.runs(instance, &[], &Assumption::PerComponent(Strength::Progress), limits);
+        let is_terminated = |packed: &Packed| {
+            let interpreter = &Interpreter::new(instance, limits.budget);
+            let state = &self.state(interpreter, packed);
+            interpreter.is_terminated(state) || interpreter.is_open(state) != Ok(false)
+        };
 
-let mut goals = vec![StateGoal::of_dead(is_terminated).counted()];
-for violation in violations {
-goals.push(match violation {
-Violation::Fault => StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
-Violation::Condition(error) => StateGoal::new(move |state, _| runs.satisfies(error, state).ok()),
-});
-}
-safety::concluded(instance, self, violations, &breadth_first(runs, &goals, &alone(limits)), limits)
-}
+        let mut goals = vec![StateGoal::of_dead(is_terminated).counted()];
+        for violation in violations {
+            goals.push(match violation {
+                Violation::Fault => StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
+                Violation::Condition(error) => {
+                    StateGoal::new(move |state, _| runs.satisfies(error, state).ok())
+                }
+            });
+        }
+        safety::concluded(instance, self, violations, &breadth_first(runs, &goals, &alone(limits)), limits)
+    }
 
-fn decide(&self, instance: &Instance<'_>, question: &Question<'_>, limits: &Limits<'_>) -> Result<Report, NotBuilt> {
-Ok(question.decide(&self.runs(instance, question.atoms, question.assumption, limits), &alone(limits)))
-}
+    fn decide(
+        &self,
+        instance: &Instance<'_>,
+        question: &Question<'_>,
+        limits: &Limits<'_>,
+    ) -> Result<Report, NotBuilt> {
+        Ok(question.decide(&self.runs(instance, question.atoms, question.assumption, limits), &alone(limits)))
+    }
 }

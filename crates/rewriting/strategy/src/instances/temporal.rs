@@ -27,8 +27,8 @@ use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
 use rustc_hash::FxHashSet;
 
-use super::system::{Question, Searchable};
 use super::safety::{Counterexample, Found, incomplete, lift, not_built};
+use super::system::{Question, Searchable};
 use crate::Status;
 
 /// A run that violates a temporal property.
@@ -164,7 +164,8 @@ fn search_obligation(
     // A goal remains possible even where a run may end.
     let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
     let question = Question { formula: &formula, atoms: &atoms, assumption, is_possibility };
-let report = match system.decide(instance, &question, limits) { Ok(report) => report,
+    let report = match system.decide(instance, &question, limits) {
+        Ok(report) => report,
         Err(reason) => {
             return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
         }

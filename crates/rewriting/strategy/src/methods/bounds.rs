@@ -46,10 +46,9 @@ struct Job {
 
 /// Whether the searches are worth delaying the provers.
 fn is_due(system: &System, task: &Task<'_>, turn: &Turn<'_>) -> bool {
-    let has_large_constant = system
-        .bounded
-        .iter()
-        .any(|bounded| bounded.scale.max(bounded.reach).max(bounded.start_bound(USUAL_COUNT)) >= LARGE_CONSTANT);
+    let has_large_constant = system.bounded.iter().any(|bounded| {
+        bounded.scale.max(bounded.reach).max(bounded.start_bound(USUAL_COUNT)) >= LARGE_CONSTANT
+    });
     match task.goal {
         Goal::Safety(_) => has_large_constant || turn.is_last(),
         Goal::Temporal(_) => has_large_constant && turn.round >= FIRST_ROUND,
@@ -60,9 +59,13 @@ fn first_jobs(problem: &Problem<'_>, task: &Task<'_>) -> VecDeque<Job> {
     let system = problem.subject.architecture();
     let bounds = doubled(system, system.beyond_constants(system.bounds_from(USUAL_COUNT)));
     let small = telling_instances(problem.subject.protocol, USUAL_COUNT);
-    let far = bounds.iter().zip_eq(&system.bounded).map(|(bound, bounded)| bounded.reach.max(*bound)).collect_vec();
-let pairs = small.iter().cartesian_product([&bounds, &far]);
-let trees = pairs.map(|(tree, bounds)| system.with_initial_values(&system.rebounded(tree, bounds))).unique().collect_vec();
+    let far =
+        bounds.iter().zip_eq(&system.bounded).map(|(bound, bounded)| bounded.reach.max(*bound)).collect_vec();
+    let pairs = small.iter().cartesian_product([&bounds, &far]);
+    let trees = pairs
+        .map(|(tree, bounds)| system.with_initial_values(&system.rebounded(tree, bounds)))
+        .unique()
+        .collect_vec();
 
     let random = matches!(task.goal, Goal::Safety(_)).then_some(Probe::RandomRuns);
     let mut jobs = VecDeque::new();

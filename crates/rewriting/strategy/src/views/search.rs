@@ -2,13 +2,13 @@
 
 use std::ops::RangeInclusive;
 
-use paramcheck_interface::{Failure, Bug, Options, Reason, Unknown};
-use paramcheck_base::index::IndexVec;
-use paramcheck_checker::verdict::simulation::simulate;
-use paramcheck_rewriting_protocol::instance::Representation;
 use itertools::Itertools;
+use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
+use paramcheck_checker::verdict::simulation::simulate;
 use paramcheck_checker::verifiers::Verifier;
+use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
+use paramcheck_rewriting_protocol::instance::Representation;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
@@ -16,11 +16,11 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
-use crate::instances::ground;
-use crate::instances::interned::InternedSpace;
 use crate::fairness::strongest;
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
+use crate::instances::ground;
+use crate::instances::interned::InternedSpace;
 use crate::instances::safety::not_built;
 use crate::instances::sizes::{is_within, telling_instances};
 use crate::instances::starts::Starts;
@@ -178,10 +178,11 @@ impl<'s> Problem<'s> {
         };
 
         let states = states.min(self.tuning.sweep_states()) as u64;
-let is_flat = matches!(Representation::of(self.subject.protocol, net), Representation::Flat) && self.seen.borrow().grounding_failure(self.subject, net).is_none();
-if probe == Probe::RandomRuns && self.subject.can_intern() && !is_flat {
-return metered(budget, INSTANCES, |budget| self.walk(net, query.goal, states, budget));
-}
+        let is_flat = matches!(Representation::of(self.subject.protocol, net), Representation::Flat)
+            && self.seen.borrow().grounding_failure(self.subject, net).is_none();
+        if probe == Probe::RandomRuns && self.subject.can_intern() && !is_flat {
+            return metered(budget, INSTANCES, |budget| self.walk(net, query.goal, states, budget));
+        }
 
         let options =
             Options { max_work: Some(states.saturating_mul(work_per_state)), ..self.sweep(1).options };
@@ -190,21 +191,29 @@ return metered(budget, INSTANCES, |budget| self.walk(net, query.goal, states, bu
     }
 
     /// Takes random runs of an interned instance, with up to this number of `steps` in all.
-fn walk(&self, net: &Net, goal: &Goal, steps: u64, budget: &Budget) -> Searched {
-let instance = self.subject.represented(net, Some(Representation::interned()), budget);
-let (Goal::Safety(violation), Ok(instance)) = (goal, &instance) else { return Ok(Status::Unknown(())) };
-let mut space = InternedSpace { instance, tasks: IndexVec::new(), budget };
-let id = space.tasks.push(ground::Task::Safety(violation.clone()));
+    fn walk(&self, net: &Net, goal: &Goal, steps: u64, budget: &Budget) -> Searched {
+        let instance = self.subject.represented(net, Some(Representation::interned()), budget);
+        let (Goal::Safety(violation), Ok(instance)) = (goal, &instance) else {
+            return Ok(Status::Unknown(()));
+        };
+        let mut space = InternedSpace { instance, tasks: IndexVec::new(), budget };
+        let id = space.tasks.push(ground::Task::Safety(violation.clone()));
 
-let options = Options { simulate: Some(steps.div_ceil(WALK_STEPS as u64).min(MAX_WALKS)), max_steps: Some(WALK_STEPS), ..self.sweep(1).options };
-let finding = simulate(&space, &[id], None, &options, budget).map_err(|why| Bug::new(Failure::from(why)))?.remove(0);
-Ok(match finding.status? {
-Status::Violated(found) => Status::Violated(Violated { finder: Finder::Heuristic, ..found }),
-Status::Proved(_) | Status::Unknown(_) => Status::Unknown(()),
-})
-}
+        let options = Options {
+            simulate: Some(steps.div_ceil(WALK_STEPS as u64).min(MAX_WALKS)),
+            max_steps: Some(WALK_STEPS),
+            ..self.sweep(1).options
+        };
+        let finding = simulate(&space, &[id], None, &options, budget)
+            .map_err(|why| Bug::new(Failure::from(why)))?
+            .remove(0);
+        Ok(match finding.status? {
+            Status::Violated(found) => Status::Violated(Violated { finder: Finder::Heuristic, ..found }),
+            Status::Proved(_) | Status::Unknown(_) => Status::Unknown(()),
+        })
+    }
 
-fn search_symbolically(
+    fn search_symbolically(
         &self,
         net: &Net,
         query: &Query<'s>,

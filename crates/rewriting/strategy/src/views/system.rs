@@ -7,9 +7,9 @@ mod vacuity;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use paramcheck_rewriting_protocol::instance::Representation;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_protocol::instance::Representation;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::live::Fairness;
@@ -91,7 +91,12 @@ impl<'s> SystemView<'s> {
         let mapped = projected::counterexample(protocol, expansion, task.violation(), &reached, mapping);
         match if mapping.work.left() == 0 { None } else { mapped? } {
             Some(found) => {
-                let found = Violated { net: found.net, representation: Representation::Flat, run: Run::Steps(found.run), finder };
+                let found = Violated {
+                    net: found.net,
+                    representation: Representation::Flat,
+                    run: Run::Steps(found.run),
+                    finder,
+                };
                 Ok(if is_exact { found } else { problem.shortened(task, found, budget)? }.into())
             }
             None if expansion.is_exact => {

@@ -12,6 +12,7 @@ mod forged;
 mod forged_live;
 mod last_resort;
 mod liveness;
+mod representations;
 mod runs;
 mod shared;
 mod symmetry;

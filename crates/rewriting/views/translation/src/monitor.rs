@@ -91,7 +91,8 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
                 subjects.push(name.clone());
                 from = Some(body);
             }
-            subjects.sort_by_key(|subject| subject.ty.component().is_none());
+            subjects
+                .sort_by_key(|subject| (subject.ty.component().is_none(), !protocol.is_actor(&subject.ty)));
             return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
         }
     };
@@ -148,8 +149,10 @@ impl Monitor {
         goal: LiveGoal<'_>,
         Wait { subjects, from, to }: &Wait,
     ) -> Result<Monitor, Inexpressible> {
-        // Of infinitely many subjects, as in `nat.*`, none need be the rightmost that starves.
-        if subjects.iter().any(|subject| protocol.is_value_sort(&subject.ty)) {
+        // A number has no state. As the subject of a condition, it is fixed, and [`Monitor::assume`] allows no induction on it.
+        if matches!(goal, LiveGoal::States(_))
+            && subjects.iter().any(|subject| protocol.is_value_sort(&subject.ty))
+        {
             return Err(Inexpressible);
         }
 

@@ -173,7 +173,9 @@ impl Selected {
     /// The numbers of components, as in `up to 3 Phil and 3 Fork`.
     pub(crate) fn components(&self, system: &System) -> String {
         match self {
-            Selected::One(instance) | Selected::Alike(instance) => sizes::of_tree(system, instance.net.tree()),
+            Selected::One(instance) | Selected::Alike(instance) => {
+                sizes::of_tree(system, instance.net.tree())
+            }
             Selected::Sizes(range) => sizes::of_range(system, range),
             Selected::Bounded(bounded) => with_bounds(
                 &bounded.instances.components(&bounded.system),

@@ -47,12 +47,13 @@ pub(super) fn architecture<'a>(
 
     let types =
         document_order(instance, 0).into_iter().map(|id| system.types[instance.type_of(id)].name.as_str());
-    if !types.eq(architecture.components.iter().map(|component| component.ty.name)) {
+    if !declarations.components.is_empty()
+        && !types.eq(architecture.components.iter().map(|component| component.ty.name))
+    {
         return Err(Exit::Mismatch("has other components".to_owned()));
     }
 
     for value_sort in &instance.protocol.value_sorts.types {
-        
         architecture.capacities.insert(&system.types[value_sort.ty].name, instance.size(value_sort.ty));
     }
     Ok(architecture)
@@ -132,10 +133,14 @@ enum Layout<'a> {
         cells: Vec<Layout<'a>>,
     },
     /// A table with a row for each member of this type.
-Members(SlotId, Type<'a>),
-/// A sequence whose `cell` has a table in place of each scalar.
-Tables { length: SlotId, cell: Box<Layout<'a>> },
-Optional { flag: SlotId,
+    Members(SlotId, Type<'a>),
+    /// A sequence whose `cell` has a table in place of each scalar.
+    Tables {
+        length: SlotId,
+        cell: Box<Layout<'a>>,
+    },
+    Optional {
+        flag: SlotId,
         ty: Type<'a>,
         content: Box<Layout<'a>>,
     },
@@ -146,7 +151,7 @@ impl Layout<'_> {
     fn slots(&self) -> Vec<SlotId> {
         match self {
             Layout::Scalar(slot) | Layout::Members(slot, _) => vec![*slot],
-Layout::Tables { length, cell } => [vec![*length], cell.slots()].concat(),
+            Layout::Tables { length, cell } => [vec![*length], cell.slots()].concat(),
             Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
             Layout::Set(members) => members.iter().map(|(_, slot)| *slot).collect(),
             Layout::Sequence { length, cells, .. } => {
@@ -247,8 +252,10 @@ impl<'a> Decoder<'a> {
                 Ok(Layout::Optional { flag, ty: (**ty).clone(), content })
             }
             Type::Set(ty) => {
-if let Ok(slot) = take(address) { return Ok(Layout::Members(slot, (**ty).clone())); }
-let mut slots = Vec::new();
+                if let Ok(slot) = take(address) {
+                    return Ok(Layout::Members(slot, (**ty).clone()));
+                }
+                let mut slots = Vec::new();
                 for member in ty.values(architecture.universe(0), &[])? {
                     let slot = take(&address.extended("", &scalars(ty, &member)))?;
                     slots.push((member, slot));
@@ -257,11 +264,12 @@ let mut slots = Vec::new();
             }
             Type::Sequence(element) => {
                 let length = take(address)?;
-let fields = self.instance.protocol.cells(self.instance.slots[length].variable).unwrap_or_default();
-if fields.iter().any(|field| self.instance.has_tables(*field)) {
-let cell = self.layout(&address.extended("[]", &[]), element, architecture, unused)?;
-return Ok(Layout::Tables { length, cell: cell.into() });
-}
+                let fields =
+                    self.instance.protocol.cells(self.instance.slots[length].variable).unwrap_or_default();
+                if fields.iter().any(|field| self.instance.has_tables(*field)) {
+                    let cell = self.layout(&address.extended("[]", &[]), element, architecture, unused)?;
+                    return Ok(Layout::Tables { length, cell: cell.into() });
+                }
 
                 let mut cells = Vec::new();
                 for position in Type::Natural(NAT).values(architecture.universe(0), &[])? {
@@ -323,30 +331,40 @@ return Ok(Layout::Tables { length, cell: cell.into() });
         state[slot] = values[0];
     }
 
-/// Returns the length of a sequence that `slot` stores.
-fn length(&self, slot: SlotId, state: &instance::State) -> usize { (state[slot] - self.instance.zero(self.instance.slot_type(slot))) as usize }
+    /// Returns the length of a sequence that `slot` stores.
+    fn length(&self, slot: SlotId, state: &instance::State) -> usize {
+        (state[slot] - self.instance.zero(self.instance.slot_type(slot))) as usize
+    }
 
     pub(super) fn state(&self, state: &instance::State) -> State<'a> {
         self.elements.iter().map(|(_, layout)| self.stored(layout, state)).collect()
     }
 
-    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> { self.stored_at(layout, state, &[]) }
+    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> {
+        self.stored_at(layout, state, &[])
+    }
 
-/// Returns a value whose scalars have this `key` in their tables, if they have any.
-fn stored_at(&self, layout: &Layout<'a>, state: &instance::State, key: &[i64]) -> Value<'a> {
-let instance = self.instance;
-match layout {
-Layout::Scalar(slot) => self.scalar(instance.slot_type(*slot), instance.element(state, *slot, key)),
-Layout::Tables { length, cell } => Value::Sequence((0..state[*length]).map(|position| self.stored_at(cell, state, &[position])).collect()),
-Layout::Members(slot, member) => {
-let instance::Slot { variable, indices, .. } = &instance.slots[*slot];
-let types = &instance.protocol.variables[*variable].indices[indices.len()..];
-let decode = |row: &[i64]| assembled(member, &mut types.iter().zip(row).map(|(ty, field)| self.scalar(ty, *field)));
-Value::Set(instance.table(state, *slot).rows().map(decode).collect())
-}
-            Layout::Record(fields) => {
-                Value::Record(fields.iter().map(|(name, field)| (*name, self.stored_at(field, state, key))).collect())
+    /// Returns a value whose scalars have this `key` in their tables, if they have any.
+    fn stored_at(&self, layout: &Layout<'a>, state: &instance::State, key: &[i64]) -> Value<'a> {
+        let instance = self.instance;
+        match layout {
+            Layout::Scalar(slot) => {
+                self.scalar(instance.slot_type(*slot), instance.element(state, *slot, key))
             }
+            Layout::Tables { length, cell } => Value::Sequence(
+                (0..state[*length]).map(|position| self.stored_at(cell, state, &[position])).collect(),
+            ),
+            Layout::Members(slot, member) => {
+                let instance::Slot { variable, indices, .. } = &instance.slots[*slot];
+                let types = &instance.protocol.variables[*variable].indices[indices.len()..];
+                let decode = |row: &[i64]| {
+                    assembled(member, &mut types.iter().zip(row).map(|(ty, field)| self.scalar(ty, *field)))
+                };
+                Value::Set(instance.table(state, *slot).rows().map(decode).collect())
+            }
+            Layout::Record(fields) => Value::Record(
+                fields.iter().map(|(name, field)| (*name, self.stored_at(field, state, key))).collect(),
+            ),
             Layout::Optional { flag, .. } if instance.element(state, *flag, key) == 0 => Value::None,
             Layout::Optional { content, .. } => self.stored_at(content, state, key),
             Layout::Sequence { length, cells, .. } => {
@@ -445,8 +463,10 @@ pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
 
 /// Returns the member of a set whose fields are the next `scalars`.
 fn assembled<'a>(ty: &Type<'a>, scalars: &mut dyn Iterator<Item = Value<'a>>) -> Value<'a> {
-match ty {
-Type::Record(fields) => Value::Record(fields.iter().map(|(name, ty)| (*name, assembled(ty, scalars))).collect()),
-_ => scalars.next().expect("a row has all fields"),
-}
+    match ty {
+        Type::Record(fields) => {
+            Value::Record(fields.iter().map(|(name, ty)| (*name, assembled(ty, scalars))).collect())
+        }
+        _ => scalars.next().expect("a row has all fields"),
+    }
 }

@@ -30,6 +30,11 @@ impl<'a> Pair<'a> {
                 scope.requirements(name)? == self.over_states(&live.form, state)
             }
             Goal::Temporal(Temporal::Response(response)) => {
+                // An instance has obligations only for the values within its bounds.
+                if response.locals.iter().any(|local| self.lowered.instance.protocol.is_value_sort(&local.ty))
+                {
+                    scope.margin = 0;
+                }
                 let written = scope.requirements(name)?;
                 if written.keys().flatten().any(|value| matches!(value, Value::Record(_))) {
                     return Err(Halt::Undefined(format!("`{name}` (about records)")).into());

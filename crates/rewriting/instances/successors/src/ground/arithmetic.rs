@@ -8,8 +8,6 @@ use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, ExprKind, Type, UNB
 
 use super::terms::{Grounder, Term};
 
-
-
 impl Grounder<'_> {
     /// Grounds `expression`, which applies `operator` to `both`.
     pub(super) fn arithmetic(
@@ -42,11 +40,11 @@ impl Grounder<'_> {
             Arithmetic::Modulo if is_nonnegative => Expression::binary(Operator::Remainder, left, right),
             Arithmetic::Divide => {
                 // Without its remainder, the dividend needs no rounding.
-let dividend = self.copy(&left)?;
-let multiple = Expression::binary(Operator::Subtract, left, self.modulo(dividend, &right)?);
-Expression::binary(Operator::Divide, multiple, right)
-}
-Arithmetic::Modulo => self.modulo(left, &right)?,
+                let dividend = self.copy(&left)?;
+                let multiple = Expression::binary(Operator::Subtract, left, self.modulo(dividend, &right)?);
+                Expression::binary(Operator::Divide, multiple, right)
+            }
+            Arithmetic::Modulo => self.modulo(left, &right)?,
         };
         Ok(Term { value, fault: any(faults) })
     }
@@ -60,7 +58,10 @@ Arithmetic::Modulo => self.modulo(left, &right)?,
 
     /// Rejects the instance if the result of a computation or a sum may overflow in it.
     pub(super) fn check_magnitude(&self, number: &Expr) -> Result<(), NotBuilt> {
-        if number.ty.is_unbounded_range() && self.magnitude(number) >= UNBOUNDED { return Err(NotBuilt::TooManyCases("a computed number, which may exceed 2^61".to_owned())); } Ok(())
+        if number.ty.is_unbounded_range() && self.magnitude(number) >= UNBOUNDED {
+            return Err(NotBuilt::TooManyCases("a computed number, which may exceed 2^61".to_owned()));
+        }
+        Ok(())
     }
 
     /// Returns a bound on the absolute value of a number or a condition in this instance.

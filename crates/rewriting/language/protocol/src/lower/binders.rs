@@ -9,18 +9,32 @@ use paramcheck_text::source::Span;
 use super::expression::{Binding, Context, Lowering, Origin, Scope, ambiguous};
 use super::sequences::POSITION;
 use super::sequences::Sequence;
-use super::sets::Set;
+use super::sets::{Form, Set};
 use super::types::{check_finite, resolve, unbounded_range};
 use super::value::Value;
 use crate::model::notation::DataType;
-use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier};
+use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier, Type, build};
 use crate::{codes, lint};
+
+/// The number of values of a type above which a binder goes through the members of a literal instead.
+const MAX_TRIED: i64 = 1_000;
+
+/// The meaning that the local names of a binder need.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Names {
+    /// They are the members of a set.
+    Members,
+    /// They only enumerate the members, in one state.
+    Counters,
+}
 
 /// The values of a type over which a binder ranges.
 enum Range {
     All,
     Members(Box<Set>),
     Elements(Box<Sequence>),
+    /// The numbers in a literal, whose type is too large to go through.
+    Listed(Vec<Expr>),
     Below(Comparison, Box<Expr>),
 }
 
@@ -79,10 +93,23 @@ impl Scope<'_> {
     /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the domain
     /// include its value. The condition for a record belongs to its last field. The local name for an element of a
     /// sequence is its position.
-    pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
+    pub(super) fn binder(
+        &mut self,
+        binder: &Binder,
+        what: &str,
+        names: Names,
+    ) -> Lowering<Vec<(Local, Option<Expr>)>> {
         let span = binder.domain.span();
-        let (range, ty) = self.range(&binder.domain)?;
-        if !matches!(range, Range::Elements(_)) {
+        let (mut range, ty) = self.range(&binder.domain)?;
+        if names == Names::Counters
+            && let Range::Members(set) = &range
+            && let Form::Listed(members) = &set.form
+            && matches!(&ty, DataType::Scalar(ty) if ty.ends().is_some_and(|[low, high]| high - low > MAX_TRIED))
+        {
+            range =
+                Range::Listed(members.iter().map(|member| self.scalar(member.clone(), span)).try_collect()?);
+        }
+        if !matches!(range, Range::Elements(_) | Range::Listed(_)) {
             check_finite(self.protocol, &ty, what, span)?;
         }
         if matches!((&range, self.context), (Range::All, Context::Step | Context::Port))
@@ -114,6 +141,12 @@ impl Scope<'_> {
                 let element = self.cell(&sequence.form, &ty, &position, span)?;
                 self.bind_value(name, element.clone(), Origin::Binder)?;
                 (element, vec![local])
+            } else if let Range::Listed(members) = &range {
+                let local = self
+                    .fresh(format!("{POSITION} of {}", name.text), Type::range(0, members.len() as i64 - 1));
+                let member = Value::from(self.listed(members, &Expr::local(&local, span), &mut filters)?);
+                self.bind_value(name, member.clone(), Origin::Binder)?;
+                (member, vec![local])
             } else {
                 self.bind(name, &ty, Origin::Binder)?
             };
@@ -131,7 +164,7 @@ impl Scope<'_> {
                     self.copy(limit, span)?,
                     span,
                 )),
-                Range::All | Range::Elements(_) => {}
+                Range::All | Range::Elements(_) | Range::Listed(_) => {}
             }
             if let Some((_, filter)) = bound.last_mut()
                 && !filters.is_empty()
@@ -141,10 +174,31 @@ impl Scope<'_> {
         }
 
         if let Some(next) = &binder.next {
-            let inner = self.nested(2 * bound.len(), span, |scope| scope.binder(next, what))?;
+            let inner = self.nested(2 * bound.len(), span, |scope| scope.binder(next, what, names))?;
             bound.extend(inner);
         }
         Ok(bound)
+    }
+
+    /// Returns the member at `position`, and adds the `filters` that no earlier member equals it.
+    fn listed(&mut self, members: &[Expr], position: &Expr, filters: &mut Vec<Expr>) -> Lowering<Expr> {
+        let span = position.span;
+        let compared =
+            |comparison, at: usize| build::compare(position.clone(), comparison, build::integer(at as i64));
+        let mut chosen = members[0].clone();
+        for (at, member) in members.iter().enumerate().skip(1) {
+            let ty = chosen.ty.join(&member.ty).expect("the members are numbers");
+            let parts = [compared(Comparison::Equal, at), member.clone(), self.copy(&chosen, span)?];
+            chosen = Expr { kind: ExprKind::If(Box::new(parts)), ty, span };
+        }
+
+        // The test comes first, so that every member is evaluated.
+        for (at, member) in members.iter().enumerate() {
+            let differs =
+                Expr::compare(self.copy(&chosen, span)?, Comparison::NotEqual, member.clone(), span);
+            filters.push(Expr::any(vec![differs, compared(Comparison::AtMost, at)], span));
+        }
+        Ok(chosen)
     }
 
     /// Returns the names whose values `other` excludes from `ty`.
@@ -200,7 +254,7 @@ impl Scope<'_> {
         span: Span,
     ) -> Lowering<Expr> {
         let count = self.bindings.len();
-        let bound = self.binder(binder, "a quantifier")?;
+        let bound = self.binder(binder, "a quantifier", Names::Counters)?;
         self.depth += 2 * bound.len();
         let mut body = self.condition(written)?;
         self.depth -= 2 * bound.len();

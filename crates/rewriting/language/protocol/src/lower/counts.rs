@@ -8,6 +8,7 @@ use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
+use super::binders::Names;
 use super::expression::{Context, Lowering, Scope, ambiguous, first_error, too_large};
 use super::places::not_local;
 use super::types::value_count;
@@ -112,7 +113,8 @@ impl Scope<'_> {
         span: Span,
     ) -> Lowering<Expr> {
         let count = self.bindings.len();
-        let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a count")?.into_iter().unzip();
+        let (locals, filters): (Vec<_>, Vec<_>) =
+            self.binder(binder, "a count", Names::Counters)?.into_iter().unzip();
         let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
         self.bindings.truncate(count);
         count_of(
@@ -126,7 +128,8 @@ impl Scope<'_> {
     /// Lowers `sum(j in T: e)`.
     pub(super) fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
         let count = self.bindings.len();
-        let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a sum")?.into_iter().unzip();
+        let (locals, filters): (Vec<_>, Vec<_>) =
+            self.binder(binder, "a sum", Names::Counters)?.into_iter().unzip();
         let mut summand = self.nested(locals.len() + 1, span, |scope| scope.value(written))?;
         self.bindings.truncate(count);
         self.check_number(&summand, written.span)?;

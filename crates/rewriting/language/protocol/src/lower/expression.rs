@@ -13,8 +13,8 @@ use paramcheck_text::source::Span;
 
 use super::counts::{count_hint, uncounted_state};
 use super::declarations::{check_unreserved, field, hidden};
+use super::functions::Function;
 use super::places::declared_name;
-use super::sequences::FUNCTIONS;
 use super::types::resolve;
 use super::value::{Measure, Value};
 use super::{did_you_mean, history};
@@ -48,8 +48,8 @@ fn foreign_function(name: &str) -> Option<&'static str> {
         "isprefix" => "write `s <= t` for a prefix",
         "concat" => "sequences cannot be concatenated; let each step append one element",
         "sum" => "name the members, as in `sum(x in s: x)`",
-        "abs" => "write `max(x, -x)`",
-        "head" | "last" | "tail" | "take" | "append" | "min" | "max" => {
+
+        lowercase if Function::named(lowercase).is_some() => {
             "the built-in functions are written in lowercase"
         }
         _ => return None,
@@ -529,10 +529,10 @@ impl<'a> Scope<'a> {
     fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
         match self.protocol.names.globals.get(&name.text) {
             Some((Global::Definition(definition), _)) => self.expand(definition, arguments, span),
-            _ if FUNCTIONS.contains(&name.text.as_str())
+            _ if let Some(function) = Function::named(&name.text)
                 && !self.protocol.names.links.contains_key(&name.text) =>
             {
-                self.function(name, arguments, span)
+                self.function(function, name, arguments, span)
             }
             _ if name.text == history::LONGER && !self.protocol.names.links.contains_key(&name.text) => {
                 Err(history::misplaced(span))

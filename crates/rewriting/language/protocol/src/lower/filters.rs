@@ -11,6 +11,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
+use super::binders::Names;
 use super::expression::{Lowering, Origin, Scope};
 use super::sets::{Form, Set};
 use super::types::value_count;
@@ -44,7 +45,8 @@ impl Set {
 impl Scope<'_> {
     /// Lowers `{j in T: c}`.
     pub(super) fn filter(&mut self, binder: &Binder, written: &Expression) -> Lowering<Value> {
-        let (fields, tests): (Vec<_>, Vec<_>) = self.binder(binder, "a filter")?.into_iter().unzip();
+        let (fields, tests): (Vec<_>, Vec<_>) =
+            self.binder(binder, "a filter", Names::Members)?.into_iter().unzip();
         let condition = self.condition(written)?;
         let Some(bound) = self.bindings.pop() else { unreachable!("a filter binds one name") };
 

@@ -22,9 +22,6 @@ use crate::model::{
     Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, is_same,
 };
 
-/// The built-in functions. A definition or a link of the same name takes precedence.
-pub const FUNCTIONS: [&str; 7] = ["append", "head", "last", "max", "min", "tail", "take"];
-
 /// The beginning of the generated names that range over the positions of a sequence.
 pub(crate) const POSITION: &str = "the position";
 
@@ -109,34 +106,6 @@ pub(crate) fn unchecked_position<'e>(protocol: &Protocol, checked: &'e Expr) -> 
 }
 
 impl<'a> Scope<'a> {
-    /// Lowers a call of one of the [`FUNCTIONS`].
-    pub(super) fn function(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
-        let function = name.text.as_str();
-        let arity = if matches!(function, "head" | "last" | "tail") { 1 } else { 2 };
-        check_arity(name, arity, arguments.len(), span)?;
-        if let "min" | "max" = function {
-            let comparison = if function == "min" { Comparison::Less } else { Comparison::Greater };
-            return self.extremum(comparison, arguments, span).map(Value::from);
-        }
-
-        let sequence = self.sequence(&arguments[0])?;
-        let nat = nat(self.protocol, span)?;
-        match function {
-            "head" => self.element_at(&sequence, Expr::constant(0, nat, span), span),
-            "last" => {
-                let length = self.length(&sequence.form, span)?;
-                self.element_at(&sequence, plus(length, -1), span)
-            }
-            "tail" => Ok(Sequence { form: Form::Tail(Box::new(sequence.form)), ..sequence }.into()),
-            "take" => {
-                let count = self.compatible(&arguments[1], &nat)?;
-                Ok(Sequence { form: Form::Take(Box::new(sequence.form), count), ..sequence }.into())
-            }
-            "append" => self.appended(sequence, &arguments[1..]).map(Value::from),
-            _ => unreachable!("there is no other function"),
-        }
-    }
-
     /// Lowers an expression that must be a sequence.
     pub(super) fn sequence(&mut self, written: &Expression) -> Lowering<Sequence> {
         match self.operand(written)? {

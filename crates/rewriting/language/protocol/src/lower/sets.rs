@@ -290,26 +290,32 @@ impl<'a> Scope<'a> {
             .skip(protocol.dimensions(element.variable))
             .filter(|(field, ty)| !ty.includes(&field.ty) || protocol.natural(ty).is_some())
         {
-            let span = field.span;
-            let mut test = |comparison, value, ty: &Type| {
-                self.copy(field, span).map(|field| {
-                    Expr::compare(field, comparison, Expr::constant(value, ty.clone(), span), span)
-                })
-            };
-            match &ty.domain {
-                Domain::Range { low, high } => {
-                    tests.extend([test(Comparison::AtLeast, *low, ty)?, test(Comparison::AtMost, *high, ty)?])
-                }
-                Domain::Enumeration(values) => {
-                    let equalities =
-                        values.iter().map(|value| test(Comparison::Equal, *value, ty)).try_collect()?;
-                    tests.push(Expr::any(equalities, span));
-                }
-                _ if protocol.natural(ty).is_some() => tests.push(test(Comparison::AtLeast, 0, ty)?),
-                _ => tests.push(test(Comparison::NotEqual, NONE, &Domain::Empty.into())?),
-            }
+            tests.extend(self.is_of_type(field, ty)?);
         }
         Ok(tests)
+    }
+
+    /// Returns the conjuncts of the condition that a compatible value is in `ty`, which is not optional.
+    pub(super) fn is_of_type(&mut self, value: &Expr, ty: &Type) -> Lowering<Vec<Expr>> {
+        let protocol = self.protocol;
+        let span = value.span;
+        let mut test = |comparison, constant, ty: &Type| {
+            self.copy(value, span).map(|value| {
+                Expr::compare(value, comparison, Expr::constant(constant, ty.clone(), span), span)
+            })
+        };
+        Ok(match &ty.domain {
+            Domain::Range { low, high } => {
+                vec![test(Comparison::AtLeast, *low, ty)?, test(Comparison::AtMost, *high, ty)?]
+            }
+            Domain::Enumeration(symbols) => {
+                let equalities =
+                    symbols.iter().map(|symbol| test(Comparison::Equal, *symbol, ty)).try_collect()?;
+                vec![Expr::any(equalities, span)]
+            }
+            _ if protocol.natural(ty).is_some() => vec![test(Comparison::AtLeast, 0, ty)?],
+            _ => vec![test(Comparison::NotEqual, NONE, &Domain::Empty.into())?],
+        })
     }
 
     /// Returns a value that ranges over all possible members of a set, and its local names.
@@ -354,6 +360,11 @@ impl<'a> Scope<'a> {
             }
             Form::Union(both) => {
                 both.iter().map(|operand| self.change(target, change, operand)).flatten_ok().collect()
+            }
+            Form::If(condition, both) => {
+                let then = self.change(target, change, &both[0])?;
+                let otherwise = self.change(target, change, &both[1])?;
+                Ok(vec![Statement::If(self.copy(condition, target.span)?, then, otherwise)])
             }
             _ => {
                 let (candidate, locals) = self.candidate(member, target.span)?;

@@ -2,8 +2,8 @@
 //!
 //! Every expression of a lowered block reads the state before the step. That differs from an execution in order only if
 //! a statement reads a place that an earlier one has assigned. For each such pair of accesses to one variable, this pass
-//! computes the condition that both happen, and to the same place. It rejects the block if the places are evidently the
-//! same. Otherwise, it adds a test that makes the condition a runtime error, unless that is evidently false.
+//! computes the condition that both happen, and to the same place. If the places are evidently the same, `forwarding`
+//! supplies the assigned value. Otherwise, it adds a test that makes the condition a runtime error, unless that is evidently false.
 //!
 //! The iterations of a loop are simultaneous, so two accesses in one loop are compared within one iteration.
 
@@ -17,10 +17,12 @@ use rustc_hash::FxHashMap;
 
 use super::encoding::confinement::confines;
 use super::expression::{Lowering, MAX_DEPTH, Scope, too_large};
+use super::forwarding::forward;
 use super::sequences::unchecked_position;
 use crate::codes;
 use crate::model::{
-    Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, build, is_same,
+    Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, VariableId, build,
+    is_same,
 };
 
 /// The maximum number of tests in one block.
@@ -77,41 +79,60 @@ struct Traversal<'s, 'a, 'b> {
     /// The assignments that can be executed on the way to the current position.
     writes: Vec<Write<'b>>,
     conflicts: Vec<Conflict>,
+    /// The variable with the evidently stale read that has ended the traversal.
+    evident: Option<VariableId>,
 }
 
-/// Returns the `block` of a step with this `guard`, with a test before each statement that may have a stale read.
+/// Returns the `written` block of a step with this `guard`, with a test before each statement that may have a stale read.
 /// `initialized` is the protocol of `scope` with its initial values.
 ///
 /// # Errors
-/// A read is evidently stale or cannot be tested, or the tests are too large.
+/// A stale read can neither be given its value nor be tested, or the tests are too large.
 pub(super) fn with_tests(
     scope: &mut Scope<'_>,
     initialized: &Protocol,
     guard: &Expr,
-    block: &[Statement],
+    written: &[Statement],
 ) -> Lowering<Vec<Statement>> {
-    let mut traversal = Traversal {
-        scope,
-        initialized,
-        guard,
-        frames: Vec::new(),
-        quantified: Vec::new(),
-        lets: Vec::new(),
-        writes: Vec::new(),
-        conflicts: Vec::new(),
-    };
+    let mut block = written.to_vec();
+    let mut forwarded = Vec::new();
 
-    let mut tested = Vec::new();
-    for statement in block {
-        let known = traversal.conflicts.len();
-        traversal.statement(statement)?;
-        tested.extend(traversal.conflicts[known..].iter().map(Conflict::test));
-        tested.push(statement.clone());
+    // No read of a forwarded variable is stale, so the loop ends.
+    loop {
+        let mut traversal = Traversal {
+            scope,
+            initialized,
+            guard,
+            frames: Vec::new(),
+            quantified: Vec::new(),
+            lets: Vec::new(),
+            writes: Vec::new(),
+            conflicts: Vec::new(),
+            evident: None,
+        };
+        let tested = traversal.tested(&block);
+        let Some(variable) = traversal.evident else { return tested };
+
+        forwarded.push(variable);
+        block = written.to_vec();
+        if !forward(scope, &forwarded, &mut block)? {
+            return tested;
+        }
     }
-    Ok(tested)
 }
 
 impl<'b> Traversal<'_, '_, 'b> {
+    fn tested(&mut self, block: &'b [Statement]) -> Lowering<Vec<Statement>> {
+        let mut tested = Vec::new();
+        for statement in block {
+            let known = self.conflicts.len();
+            self.statement(statement)?;
+            tested.extend(self.conflicts[known..].iter().map(Conflict::test));
+            tested.push(statement.clone());
+        }
+        Ok(tested)
+    }
+
     fn block(&mut self, frame: Frame<'b>, block: &'b [Statement]) -> Lowering<()> {
         self.frames.push(frame);
         block.iter().try_for_each(|statement| self.statement(statement))?;
@@ -206,6 +227,7 @@ impl<'b> Traversal<'_, '_, 'b> {
             let frames = [&frames[..], &self.frames[common..]].concat();
             let mut conflict = self.conflict(&frames, &pairs, read.span)?;
             if conflict.is_evident(&self.quantified) {
+                self.evident = Some(read.variable);
                 return Err(read_after_write(protocol, written, read));
             }
 
@@ -481,7 +503,7 @@ fn are_same_sides([first, second]: &[Expr; 2], [left, right]: &[Expr; 2]) -> boo
 fn read_after_write(protocol: &Protocol, written: &Place, read: &Place) -> Diagnostic {
     let name = protocol.variables[read.variable].name.replace("[]", "").replace(FLAG, "");
     let mut help = format!(
-        "name the old or the new value above the assignment, as in `let {}' = …;`",
+        "choose the value with a parameter, or name it above the assignment, as in `let {}' = …;`",
         name.replace('.', "_")
     );
     if protocol.cells(read.variable).is_some() {

@@ -6,6 +6,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::binders::Names;
 use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::numbers::is_nonnegative;
@@ -104,7 +105,7 @@ impl<'a> Scope<'a> {
         let start = first_let.map_or(binder.domain.span(), |binding| binding.name.span).start;
         let preamble = Span::new(start, binder.domain.span().end);
 
-        let bound = self.binder(binder, "a loop")?;
+        let bound = self.binder(binder, "a loop", Names::Members)?;
         let mut body = self.block(body)?;
         self.bindings.truncate(count);
 

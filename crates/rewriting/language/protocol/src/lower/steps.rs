@@ -1,9 +1,9 @@
 //! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
 
-use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_rules::error::print::print_formula;
@@ -369,7 +369,7 @@ impl<'a> Lowerer<'a> {
     }
 
     /// Returns the initial value of a declared variable, if it is an unbounded number that depends on sizes or parameters,
-/// or that no tree creates.
+    /// or that no tree creates.
     fn computed_number(&mut self, variable: VariableId, written: &Expression) -> Lowering<Option<Expr>> {
         let declarations = self.scope.protocol;
         let declared @ DataType::Scalar(ty) = &declarations.names.declared[&variable] else {
@@ -381,8 +381,9 @@ impl<'a> Lowerer<'a> {
 
         self.enter_declaration(variable, written.span);
         let Value::Scalar(number) = self.scope.typed(written, declared)? else { return Ok(None) };
-        let is_small = matches!(number.kind, ExprKind::Constant(value) if value.unsigned_abs() <= MAX_BOUND as u64);
-if is_small || !is_fixed(declarations, &number) {
+        let is_small =
+            matches!(number.kind, ExprKind::Constant(value) if value.unsigned_abs() <= MAX_BOUND as u64);
+        if is_small || !is_fixed(declarations, &number) {
             return Ok(None);
         }
 

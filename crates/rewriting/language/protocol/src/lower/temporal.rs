@@ -22,7 +22,9 @@ use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 use std::cell::RefCell;
 
+use super::binders::Names;
 use super::expression::{Context, Lowering, Scope};
+use super::sequences::POSITION;
 use super::types::unbounded_range;
 use super::{did_you_mean, encoding, items, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
@@ -203,14 +205,14 @@ pub(super) fn ideal_response(
     let bound = definition
         .binder
         .iter()
-        .map(|binder| scope.binder(binder, "a quantifier"))
+        .map(|binder| scope.binder(binder, "a quantifier", Names::Members))
         .collect::<Lowering<Vec<_>>>()?;
     let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
     if let Some(binder) = &definition.binder
-        && let Some(local) = locals.iter().find(|local| protocol.is_value_sort(&local.ty))
+        && let Some(local) = locals.iter().find(|local| local.name.starts_with(POSITION))
     {
         let error = unbounded_range(protocol, &local.ty, "a liveness property", binder.domain.span());
-        return Err(error.help("quantify over components, or state the property for one value"));
+        return Err(error.help("quantify over the positions, as in `forall i in nat: i < #s ~> …`"));
     }
 
     for side in definition.from.iter().chain([&definition.to]) {

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use paramcheck_rewriting_rules::bounds::{MAX_BOUND, BoundedType, ValueKind};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::bounds::{BoundedType, MAX_BOUND, ValueKind};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::Lowered;
 use paramcheck_rewriting_rules::lower::lower_architecture;
@@ -29,6 +29,9 @@ use crate::model::{Domain, Initial, Protocol, Type, Variable, VariableId};
 
 /// The maximum number of value sorts.
 const MAX_TYPES: usize = 16;
+
+/// The name of the only component of a model that has nothing but finite shared variables.
+const MAIN: &str = "Main";
 
 /// A model whose shape has been expanded, with its value sorts.
 pub(super) struct Extension<'a> {
@@ -82,6 +85,18 @@ impl<'a> Extension<'a> {
     pub(super) fn model(&self) -> Model {
         let mut model = self.written.clone();
         if self.types.is_empty() {
+            // An instance is never empty.
+            if !self.has_components()
+                && items!(model, Rule).next().is_none()
+                && items!(model, Variables).next().is_some()
+            {
+                model.items.push(Item::Component(Component {
+                    name: ident(MAIN),
+                    items: Vec::new(),
+                    span: Span::default(),
+                }));
+                model.items.push(rule("System", vec![creating(MAIN, 1)]));
+            }
             return model;
         }
 
@@ -149,7 +164,10 @@ impl<'a> Extension<'a> {
     /// Lowers the architecture of the [extended model](Extension::model).
     pub(super) fn architecture(&self, model: &Model) -> Lowered {
         let mut lowered = lower_architecture(model);
-        let is_generated = |span| self.types.iter().any(|ty| span == ty.name.span || span == Span::default());
+        let is_generated = |span| {
+            span == Span::default() && !self.has_components()
+                || self.types.iter().any(|ty| span == ty.name.span || span == Span::default())
+        };
         lowered.diagnostics.retain(|diagnostic| diagnostic.is_error() || !is_generated(diagnostic.span()));
 
         let Some(system) = &mut lowered.system else { return lowered };
@@ -164,7 +182,10 @@ impl<'a> Extension<'a> {
                 kind: *kind,
                 greatest_constant: 0,
                 scale: 0,
-                max_searched: 0, max_bound: MAX_BOUND, reach: 0, needs_reach: false,
+                max_searched: 0,
+                max_bound: MAX_BOUND,
+                reach: 0,
+                needs_reach: false,
                 is_length: false,
                 is_mixed_with_size: false,
                 computed_start: Default::default(),
@@ -303,7 +324,21 @@ fn use_of(model: &Model, built_in: &str) -> Option<Span> {
     written_types(model).into_iter().find(|ty| needs(ty, built_in)).map(data::Type::span)
 }
 
-/// Returns the names of the types that occur in an index or in a member of a set.
+/// Returns the domains of the binders in properties and definitions.
+fn quantified_types(model: &Model) -> Vec<&data::Type> {
+    let mut binders = items!(model, Response).filter_map(|response| response.binder.as_ref()).collect_vec();
+    let mut open = items!(model, Safety).map(|safety| &safety.body).collect_vec();
+    open.extend(items!(model, Definition).map(|definition| &definition.body));
+    while let Some(expression) = open.pop() {
+        if let data::Kind::Quantified(_, binder, _) = &expression.kind {
+            binders.push(binder);
+        }
+        open.extend(expression.operands());
+    }
+    binders.into_iter().flat_map(data::Binder::groups).map(|group| &group.domain).collect()
+}
+
+/// Returns the names of the types that occur in an index, in a member of a set, or in a quantifier of a property.
 fn index_names(model: &Model) -> FxHashSet<&str> {
     let bodies: FxHashMap<_, _> =
         items!(model, Type).map(|declared| (declared.name.text.as_str(), &declared.body)).collect();
@@ -312,6 +347,8 @@ fn index_names(model: &Model) -> FxHashSet<&str> {
     pending.extend(
         variables(model).into_iter().flat_map(|group| &group.declared).flat_map(|declared| &declared.indices),
     );
+
+    pending.extend(quantified_types(model));
 
     let mut names = FxHashSet::default();
     while let Some(ty) = pending.pop() {

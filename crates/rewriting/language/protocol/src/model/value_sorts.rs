@@ -189,7 +189,7 @@ impl Protocol {
     pub fn forget_large_starts(&mut self) {
         let original = self.clone();
         self.initial.retain(|condition| original.started_by(condition).is_none());
-self.value_sorts.computed_starts.clear();
+        self.value_sorts.computed_starts.clear();
 
         let Some(architecture) = self.value_sorts.small_architecture.take() else { return };
         self.architecture = architecture;

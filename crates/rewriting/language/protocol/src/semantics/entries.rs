@@ -3,11 +3,11 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_text::list::list_items;
 
 use crate::instance::{EMPTY, Instance, Slot, SlotId, State, component};
 use crate::model::notation::{DataType, Elements};
 use crate::model::{FLAG, VariableId};
-use crate::print::list_items;
 
 /// Slots that are shown as one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,9 @@ impl Instance<'_> {
             let variable = VariableId::new(flag.variable.index() + offset);
             let mut indices = flag.indices.clone();
             let mut count = 1;
-            for field in &self.protocol.variables[variable].indices[flag.indices.len()..self.slot_dimensions(variable)] {
+            for field in
+                &self.protocol.variables[variable].indices[flag.indices.len()..self.slot_dimensions(variable)]
+            {
                 indices.extend(self.values(field).next());
                 count *= self.values(field).count();
             }
@@ -92,7 +94,7 @@ impl Instance<'_> {
     pub fn unused_value(&self, slot: SlotId) -> i64 {
         let ty = self.slot_type(slot);
         match self.protocol.unused_value(ty) {
-_ if self.has_tables(self.slots[slot].variable) => EMPTY,
+            _ if self.has_tables(self.slots[slot].variable) => EMPTY,
             0 if self.protocol.is_value_sort(ty) => {
                 self.value_named(ty, "0").expect("every instance has the number 0")
             }
@@ -101,13 +103,17 @@ _ if self.has_tables(self.slots[slot].variable) => EMPTY,
     }
 
     /// Returns the slots of an entry. A sequence has its length, and then the fields of each element,
-/// or else one table for each field.
+    /// or else one table for each field.
     pub fn entry_slots(&self, entry: Entry) -> impl Iterator<Item = SlotId> + use<> {
         let mut fields = Vec::new();
         if let Some(Elements { cells, .. }) = self.elements(entry) {
             let Slot { owner, indices, .. } = &self.slots[entry.first];
-            let positions = if self.is_tabled(entry) { vec![None] } else { self.values(self.slot_type(entry.first)).map(Some).collect() };
-for (position, cell) in positions.into_iter().cartesian_product(cells) {
+            let positions = if self.is_tabled(entry) {
+                vec![None]
+            } else {
+                self.values(self.slot_type(entry.first)).map(Some).collect()
+            };
+            for (position, cell) in positions.into_iter().cartesian_product(cells) {
                 let slot = self.slot(*cell, *owner, &[indices, position.as_slice()].concat());
                 fields.push(slot.expect("every position has a cell"));
             }
@@ -121,12 +127,13 @@ for (position, cell) in positions.into_iter().cartesian_product(cells) {
     }
 
     /// Whether an entry is a set or a sequence whose content is in tables.
-pub fn is_tabled(&self, entry: Entry) -> bool {
-let content = self.elements(entry).map_or(self.slots[entry.first].variable, |elements| elements.cells[0]);
-self.has_tables(content)
-}
+    pub fn is_tabled(&self, entry: Entry) -> bool {
+        let content =
+            self.elements(entry).map_or(self.slots[entry.first].variable, |elements| elements.cells[0]);
+        self.has_tables(content)
+    }
 
-fn elements(&self, entry: Entry) -> Option<&Elements> {
+    fn elements(&self, entry: Entry) -> Option<&Elements> {
         self.protocol.names.notation.sequences.get(&self.slots[entry.first].variable)
     }
 
@@ -150,19 +157,22 @@ fn elements(&self, entry: Entry) -> Option<&Elements> {
         }
         if let Some(Elements { ty, .. }) = self.elements(entry) {
             let length = state[entry.first] - self.zero(self.slot_type(entry.first));
-let slots = self.entry_slots(entry).skip(1).collect_vec();
-let fields = if self.is_tabled(entry) {
-let cells = (0..length).cartesian_product(slots);
-cells.map(|(position, slot)| (slot, self.element(state, slot, &[position]))).collect_vec()
-} else { slots.into_iter().map(|slot| (slot, state[slot])).collect_vec() };
-let mut names = fields.into_iter().map(|(slot, value)| self.value_name(self.slot_type(slot), value));
-return format!("[{}]", (0..length).map(|_| ty.text(&mut names)).join(", "));
-}
-if self.is_tabled(entry) {
-let table = self.table(state, entry.first);
-return format!("{{{}}}", table.rows().map(|row| self.member_name(entry.first, row)).join(", "));
-}
-if !entry.is_set {
+            let slots = self.entry_slots(entry).skip(1).collect_vec();
+            let fields = if self.is_tabled(entry) {
+                let cells = (0..length).cartesian_product(slots);
+                cells.map(|(position, slot)| (slot, self.element(state, slot, &[position]))).collect_vec()
+            } else {
+                slots.into_iter().map(|slot| (slot, state[slot])).collect_vec()
+            };
+            let mut names =
+                fields.into_iter().map(|(slot, value)| self.value_name(self.slot_type(slot), value));
+            return format!("[{}]", (0..length).map(|_| ty.text(&mut names)).join(", "));
+        }
+        if self.is_tabled(entry) {
+            let table = self.table(state, entry.first);
+            return format!("{{{}}}", table.rows().map(|row| self.member_name(entry.first, row)).join(", "));
+        }
+        if !entry.is_set {
             return self.value_name(self.slot_type(entry.first), state[entry.first]);
         }
         let mut members =
@@ -182,9 +192,11 @@ if !entry.is_set {
             return self.value_named(self.slot_type(entry.first), text).map(|value| vec![value]);
         }
         let mut rest = text.strip_prefix('{')?.strip_suffix('}')?;
-if self.is_tabled(entry) { return Some(vec![self.table_named(entry.first, rest)?]); }
+        if self.is_tabled(entry) {
+            return Some(vec![self.table_named(entry.first, rest)?]);
+        }
 
-let mut values = Vec::new();
+        let mut values = Vec::new();
         for slot in self.entry_slots(entry) {
             let after = rest.strip_prefix(self.member_name(slot, &[]).as_str());
             let after =
@@ -196,18 +208,18 @@ let mut values = Vec::new();
     }
 
     /// Returns the handle of the set for `slot` with the members in this list.
-fn table_named(&self, slot: SlotId, list: &str) -> Option<i64> {
-let variable = self.slots[slot].variable;
-let member = self.protocol.names.notation.parts[&variable].member.as_ref()?;
-let mut keys = Vec::new();
-for item in list_items(list) {
-let fields = member.scalars().into_iter().zip(member.leaf_texts(item)?);
-keys.push(fields.map(|(ty, text)| self.value_named(ty, text?)).collect::<Option<Vec<_>>>()?);
-}
-Some(self.handle(slot, keys.iter().map(|key| (&key[..], 1))))
-}
+    fn table_named(&self, slot: SlotId, list: &str) -> Option<i64> {
+        let variable = self.slots[slot].variable;
+        let member = self.protocol.names.notation.parts[&variable].member.as_ref()?;
+        let mut keys = Vec::new();
+        for item in list_items(list) {
+            let fields = member.scalars().into_iter().zip(member.leaf_texts(item)?);
+            keys.push(fields.map(|(ty, text)| self.value_named(ty, text?)).collect::<Option<Vec<_>>>()?);
+        }
+        Some(self.handle(slot, keys.iter().map(|key| (&key[..], 1))))
+    }
 
-/// Like [`Instance::entry_named`], for an optional value.
+    /// Like [`Instance::entry_named`], for an optional value.
     fn optional_named(&self, entry: Entry, ty: &DataType, text: &str) -> Option<Vec<i64>> {
         let mut values = Vec::new();
         for (leaf, text) in self.entry_leaves(entry).into_iter().zip_eq(ty.leaf_texts(text)?) {
@@ -231,14 +243,16 @@ Some(self.handle(slot, keys.iter().map(|key| (&key[..], 1))))
         let mut values = vec![length];
         for (position, slot) in self.entry_slots(entry).skip(1).enumerate() {
             if self.is_tabled(entry) {
-let mut rows = Vec::new();
-for (at, text) in (0..).zip(fields.iter().skip(position).step_by(elements.cells.len())) {
-if let Some(text) = text { rows.push(([at], self.value_named(self.slot_type(slot), text)?)); }
-}
-values.push(self.handle(slot, rows.iter().map(|(key, value)| (&key[..], *value))));
-continue;
-}
-values.push(match fields.get(position) {
+                let mut rows = Vec::new();
+                for (at, text) in (0..).zip(fields.iter().skip(position).step_by(elements.cells.len())) {
+                    if let Some(text) = text {
+                        rows.push(([at], self.value_named(self.slot_type(slot), text)?));
+                    }
+                }
+                values.push(self.handle(slot, rows.iter().map(|(key, value)| (&key[..], *value))));
+                continue;
+            }
+            values.push(match fields.get(position) {
                 Some(Some(field)) => self.value_named(self.slot_type(slot), field)?,
                 _ => self.unused_value(slot),
             });
@@ -246,11 +260,11 @@ values.push(match fields.get(position) {
         Some(values)
     }
 
-/// Formats the member for a slot of a set, or for a `row` of its table.
-fn member_name(&self, slot: SlotId, row: &[i64]) -> String {
-let Slot { variable, indices, .. } = &self.slots[slot];
-let typed = self.protocol.variables[*variable].indices.iter().zip(indices.iter().chain(row));
-let names = typed.map(|(ty, index)| self.value_name(ty, *index)).collect_vec();
-self.protocol.member_text(*variable, &names).expect("the slot belongs to a set")
-}
+    /// Formats the member for a slot of a set, or for a `row` of its table.
+    fn member_name(&self, slot: SlotId, row: &[i64]) -> String {
+        let Slot { variable, indices, .. } = &self.slots[slot];
+        let typed = self.protocol.variables[*variable].indices.iter().zip(indices.iter().chain(row));
+        let names = typed.map(|(ty, index)| self.value_name(ty, *index)).collect_vec();
+        self.protocol.member_text(*variable, &names).expect("the slot belongs to a set")
+    }
 }

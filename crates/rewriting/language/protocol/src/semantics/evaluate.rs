@@ -2,22 +2,25 @@
 
 use std::ops::RangeInclusive;
 
-use paramcheck_rewriting_rules::error::structure::Relation::Left;
-use smallvec::SmallVec;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_rules::error::ErrorFormula;
+use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_rules::live::Places;
 use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
+use smallvec::SmallVec;
 
-use crate::model::{Initial, Relation, ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Local, NONE, Place, Quantifier, Statement};
-use crate::instance::{Storage, SlotId, State, component};
 use super::{Fault, Halt, Interpreter, UNSET};
+use crate::instance::{SlotId, State, Storage, component};
 use crate::model::value_sorts::NO_ELEMENT;
+use crate::model::{
+    ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Initial, Local, NONE, Place, Quantifier, Relation,
+    Statement,
+};
 
 /// The runtime error of a natural number below 0, which is encoded as `none`.
 const NEGATIVE: &str = "the number is negative";
@@ -31,17 +34,18 @@ pub(super) type Key = SmallVec<[i64; 4]>;
 /// An assignment that a block has executed.
 pub(super) struct Write {
     pub(super) slot: SlotId,
-/// The indices within the table, if the slot holds a handle.
-pub(super) key: Key,
+    /// The indices within the table, if the slot holds a handle.
+    pub(super) key: Key,
     /// The value; `None` for `any`.
     pub(super) value: Option<i64>,
 }
 
 /// A state, and the values of the local names.
 pub(super) struct Evaluator<'a> {
-    pub(super) interpreter: &'a Interpreter<'a>, pub(super) state: &'a State,
-/// The value of each name, or [`UNSET`].
-pub(super) locals: SmallVec<[i64; 32]>,
+    pub(super) interpreter: &'a Interpreter<'a>,
+    pub(super) state: &'a State,
+    /// The value of each name, or [`UNSET`].
+    pub(super) locals: SmallVec<[i64; 32]>,
 }
 
 impl<'a> Evaluator<'a> {
@@ -50,7 +54,9 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn bind(&mut self, local: &Local, value: i64) {
-        if self.locals.len() <= local.id.index() { self.locals.resize(local.id.index() + 1, UNSET); }
+        if self.locals.len() <= local.id.index() {
+            self.locals.resize(local.id.index() + 1, UNSET);
+        }
         self.locals[local.id.index()] = value;
     }
 
@@ -80,7 +86,8 @@ impl<'a> Evaluator<'a> {
 
     fn quantified(&mut self, quantifier: Quantifier, local: &Local, body: &Expr) -> Result<bool, Halt> {
         let decisive = quantifier == Quantifier::Exists;
-        let mut result = Ok(!decisive); for value in self.range(local, body, (!decisive).into())? {
+        let mut result = Ok(!decisive);
+        for value in self.range(local, body, (!decisive).into())? {
             self.bind(local, value);
             match self.holds(body) {
                 Ok(value) if value == decisive => result = Ok(decisive),
@@ -93,9 +100,12 @@ impl<'a> Evaluator<'a> {
     }
 
     fn sum(&mut self, local: &Local, body: &Expr) -> Result<i64, Halt> {
-        if let Some(count) = self.distance_to_end(local, body)? { return Ok(count); }
+        if let Some(count) = self.distance_to_end(local, body)? {
+            return Ok(count);
+        }
 
-let mut sum: i64 = 0; for value in self.range(local, body, 0)? {
+        let mut sum: i64 = 0;
+        for value in self.range(local, body, 0)? {
             self.bind(local, value);
             sum = sum.checked_add(self.value(body)?).ok_or(OVERFLOW)?;
         }
@@ -103,24 +113,32 @@ let mut sum: i64 = 0; for value in self.range(local, body, 0)? {
     }
 
     /// Returns the count of the numbers `local` that satisfy `order`, if these are all below or all above some number.
-fn distance_to_end(&mut self, local: &Local, order: &Expr) -> Result<Option<i64>, Halt> {
-let instance = self.interpreter.instance;
-let Some([low, high]) = self.ordered_numbers(order).filter(|_| instance.is_interned()) else { return Ok(None) };
-let (name, other) = if low.is_local(local.id) { (low, high) } else { (high, low) };
-if !name.is_local(local.id) || other.uses(&[local.id]) { return Ok(None); }
+    fn distance_to_end(&mut self, local: &Local, order: &Expr) -> Result<Option<i64>, Halt> {
+        let instance = self.interpreter.instance;
+        let Some([low, high]) = self.ordered_numbers(order).filter(|_| instance.is_interned()) else {
+            return Ok(None);
+        };
+        let (name, other) = if low.is_local(local.id) { (low, high) } else { (high, low) };
+        if !name.is_local(local.id) || other.uses(&[local.id]) {
+            return Ok(None);
+        }
 
-let (first, last) = instance.numbers(&local.ty).into_inner();
-Ok(Some(match self.value(other)? { NONE => 0, limit if low.is_local(local.id) => limit - first, limit => last - limit }))
-}
+        let (first, last) = instance.numbers(&local.ty).into_inner();
+        Ok(Some(match self.value(other)? {
+            NONE => 0,
+            limit if low.is_local(local.id) => limit - first,
+            limit => last - limit,
+        }))
+    }
 
-/// Returns the operands of `left of`, if they are values of one value sort.
-pub(super) fn ordered_numbers<'e>(&self, condition: &'e Expr) -> Option<[&'e Expr; 2]> {
-let ExprKind::Related(Relation::Tree(Left), both) = &condition.kind else { return None };
-self.interpreter.instance.span(&both[0].ty)?;
-(both[0].ty.component() == both[1].ty.component()).then(|| [&both[0], &both[1]])
-}
+    /// Returns the operands of `left of`, if they are values of one value sort.
+    pub(super) fn ordered_numbers<'e>(&self, condition: &'e Expr) -> Option<[&'e Expr; 2]> {
+        let ExprKind::Related(Relation::Tree(Left), both) = &condition.kind else { return None };
+        self.interpreter.instance.span(&both[0].ty)?;
+        (both[0].ty.component() == both[1].ty.component()).then(|| [&both[0], &both[1]])
+    }
 
-fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+    fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
         Ok(compare(comparison, self.value(left)?, self.value(right)?))
     }
 
@@ -142,7 +160,8 @@ fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Resu
     fn bounds(&mut self, expression: &Expr) -> Result<RangeInclusive<i64>, Halt> {
         match &expression.kind {
             ExprKind::Sum(local, body) => {
-                let mut sum = 0..=0; for value in self.range(local, body, 0)? {
+                let mut sum = 0..=0;
+                for value in self.range(local, body, 0)? {
                     self.bind(local, value);
                     sum = interval(Arithmetic::Add, sum, self.bounds(body)?)?;
                 }
@@ -175,13 +194,21 @@ fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Resu
 
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
-            ExprKind::Local(local) => match self.locals[local.index()] { UNSET => return Err(Halt::Unbound), value => value },
-            ExprKind::Read(place) if matches!(instance.storage[place.variable], Storage::Computed) => self.computed(place)?,
-ExprKind::Read(place) => {
-let (slot, key) = self.address(place)?;
-match instance.element(self.state, slot, &key) { UNSET => return Err(Halt::Unset), value => value }
-}
-ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::Local(local) => match self.locals[local.index()] {
+                UNSET => return Err(Halt::Unbound),
+                value => value,
+            },
+            ExprKind::Read(place) if matches!(instance.storage[place.variable], Storage::Computed) => {
+                self.computed(place)?
+            }
+            ExprKind::Read(place) => {
+                let (slot, key) = self.address(place)?;
+                match instance.element(self.state, slot, &key) {
+                    UNSET => return Err(Halt::Unset),
+                    value => value,
+                }
+            }
+            ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
             ExprKind::Present(flag) => self.require(flag, expression.span).map(|()| 1)?,
             ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
             ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
@@ -219,13 +246,17 @@ ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
                 i64::from(members.contains(&self.value(&both[1])?))
             }
             ExprKind::Related(..) if let Some([low, high]) = self.ordered_numbers(expression) => {
-let low = self.value(low)?;
-i64::from(low < self.value(high)? && low != NONE)
-}
-ExprKind::Related(relation, arguments) => {
+                let low = self.value(low)?;
+                i64::from(low < self.value(high)? && low != NONE)
+            }
+            ExprKind::Related(relation, arguments) => {
                 let references =
                     arguments.iter().map(|argument| self.value(argument)).collect::<Result<Vec<_>, _>>()?;
-                let components: Option<Vec<_>> = arguments.iter().zip(references).map(|(argument, value)| instance.referent(&argument.ty, value)).collect();
+                let components: Option<Vec<_>> = arguments
+                    .iter()
+                    .zip(references)
+                    .map(|(argument, value)| instance.referent(&argument.ty, value))
+                    .collect();
                 i64::from(components.is_some_and(|components| instance.holds(*relation, &components)))
             }
 
@@ -246,20 +277,22 @@ ExprKind::Related(relation, arguments) => {
     }
 
     /// Evaluates a read of a variable that is [arithmetic](crate::model::Protocol::is_arithmetic).
-fn computed(&mut self, place: &Place) -> Result<i64, Halt> {
-let instance = self.interpreter.instance;
-let variable = &instance.protocol.variables[place.variable];
-let (Initial::Neighbor(distance), Some(number)) = (&variable.initial, &place.owner) else {
-return Ok(instance.fixed_number(place.variable, None).expect("the variable is arithmetic"));
-};
+    fn computed(&mut self, place: &Place) -> Result<i64, Halt> {
+        let instance = self.interpreter.instance;
+        let variable = &instance.protocol.variables[place.variable];
+        let (Initial::Neighbor(distance), Some(number)) = (&variable.initial, &place.owner) else {
+            return Ok(instance.fixed_number(place.variable, None).expect("the variable is arithmetic"));
+        };
 
-let number = self.value(number)?;
-if number == NONE { return Err(fault(place, if *distance > 0 { NO_ELEMENT } else { NEGATIVE }.to_owned())); }
-let neighbor = number + *distance as i64;
-Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NONE })
-}
+        let number = self.value(number)?;
+        if number == NONE {
+            return Err(fault(place, if *distance > 0 { NO_ELEMENT } else { NEGATIVE }.to_owned()));
+        }
+        let neighbor = number + *distance as i64;
+        Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NONE })
+    }
 
-/// Fails unless the optional value with this flag, which is used at `span`, is present.
+    /// Fails unless the optional value with this flag, which is used at `span`, is present.
     fn require(&mut self, flag: &Expr, span: Span) -> Result<(), Halt> {
         if self.holds(flag)? {
             return Ok(());
@@ -267,9 +300,12 @@ Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NON
 
         let mut problem = ABSENT.to_owned();
         if let Some(Expr { kind: ExprKind::Read(place), .. }) = flag.conjuncts().first() {
-            let (slot, key) = self.address(place)?; if self.interpreter.instance.element(self.state, slot, &key) == 0 {
-                problem =
-                    format!("{} is none", self.interpreter.instance.place_name(slot, &key).trim_end_matches(FLAG));
+            let (slot, key) = self.address(place)?;
+            if self.interpreter.instance.element(self.state, slot, &key) == 0 {
+                problem = format!(
+                    "{} is none",
+                    self.interpreter.instance.place_name(slot, &key).trim_end_matches(FLAG)
+                );
             }
         }
         Err(Halt::Fault(Fault { span, problem }))
@@ -294,15 +330,18 @@ Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NON
         }
 
         let name = match &reference.kind {
-            ExprKind::Read(inner) => { let (slot, key) = self.address(inner)?; instance.place_name(slot, &key) }
+            ExprKind::Read(inner) => {
+                let (slot, key) = self.address(inner)?;
+                instance.place_name(slot, &key)
+            }
             _ => "the reference".to_owned(),
         };
         Err(fault(place, format!("{name} is none")))
     }
 
     /// Returns the slot of a place, and its indices within the table of that slot.
-#[inline]
-fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
+    #[inline]
+    fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
         let instance = self.interpreter.instance;
         let owner = self.owner(place)?;
 
@@ -326,8 +365,8 @@ fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
         }
 
         let (leading, key) = indices.split_at(instance.slot_dimensions(place.variable));
-let slot = instance.slot(place.variable, owner, leading).expect("the indices are in their types");
-Ok((slot, Key::from_slice(key)))
+        let slot = instance.slot(place.variable, owner, leading).expect("the indices are in their types");
+        Ok((slot, Key::from_slice(key)))
     }
 
     /// Appends the assignments of `block` to `writes`, in the order of execution.
@@ -336,10 +375,12 @@ Ok((slot, Key::from_slice(key)))
         for statement in block {
             match statement {
                 Statement::Assign { place, value: None } => {
-                    let (slot, key) = self.address(place)?; writes.push(Write { slot, key, value: None });
+                    let (slot, key) = self.address(place)?;
+                    writes.push(Write { slot, key, value: None });
                 }
                 Statement::Assign { place, value: Some(expression) } => {
-                    let (slot, key) = self.address(place)?; let value = self.value(expression)?;
+                    let (slot, key) = self.address(place)?;
+                    let value = self.value(expression)?;
                     let ty = instance.slot_type(slot);
                     if !ty.contains(value) {
                         if instance.protocol.natural(ty).is_some() {
@@ -365,7 +406,8 @@ Ok((slot, Key::from_slice(key)))
                     let branch = if self.holds(condition)? { then } else { otherwise };
                     self.execute(branch, writes)?;
                 }
-                Statement::For(local, body) => { for value in self.rounds(local, body, writes)? {
+                Statement::For(local, body) => {
+                    for value in self.rounds(local, body, writes)? {
                         self.interpreter.tick()?;
                         self.bind(local, value);
                         self.execute(body, writes)?;
@@ -377,7 +419,8 @@ Ok((slot, Key::from_slice(key)))
     }
 
     /// Binds `local` to the first value for which `body` has the value `truth`, and returns it.
-    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> { for value in self.range(local, body, (!truth).into())? {
+    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
+        for value in self.range(local, body, (!truth).into())? {
             self.bind(local, value);
             if self.holds(body)? == truth {
                 return Ok(Some(value));

@@ -30,19 +30,22 @@ impl Instance<'_> {
                 None => format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64),
             },
             _ if value == NONE => "none".to_owned(),
-_ if self.protocol.is_unbounded_number(ty) => (value - self.zero(ty)).to_string(),
-Domain::Component(sort) if let Some(span) = self.span(ty) => format!("{}#{}", self.protocol.architecture.types[*sort].name, value - span.start + 1),
-_ => component(value).map_or("none".to_owned(), |id| self.net.components()[id].name.clone()),
+            _ if self.protocol.is_unbounded_number(ty) => (value - self.zero(ty)).to_string(),
+            Domain::Component(sort) if let Some(span) = self.span(ty) => {
+                format!("{}#{}", self.protocol.architecture.types[*sort].name, value - span.start + 1)
+            }
+            _ => component(value).map_or("none".to_owned(), |id| self.net.components()[id].name.clone()),
         }
     }
-
 
     /// Returns the value of `ty` that has this name.
     pub fn value_named(&self, ty: &Type, name: &str) -> Option<i64> {
         match ty.domain {
             Domain::Range { .. } => name.parse().ok().filter(|value| ty.contains(*value)),
-            _ if name != "none" && self.protocol.is_unbounded_number(ty) => self.reference_to(ty, name.parse().ok()?),
-Domain::Sort(sort) if name != "none" => self.sort_value_named(sort, name),
+            _ if name != "none" && self.protocol.is_unbounded_number(ty) => {
+                self.reference_to(ty, name.parse().ok()?)
+            }
+            Domain::Sort(sort) if name != "none" => self.sort_value_named(sort, name),
             _ => self.values(ty).find(|value| self.value_name(ty, *value) == name),
         }
     }
@@ -81,14 +84,14 @@ Domain::Sort(sort) if name != "none" => self.sort_value_named(sort, name),
     }
 
     /// Like [`Instance::slot_name`], for the element with this `key` if the slot holds the cells of a sequence.
-pub(super) fn place_name(&self, slot: SlotId, key: &[i64]) -> String {
-let [position] = key else { return self.slot_name(slot) };
-let indices = [self.index_names(slot), vec![position.to_string()]].concat();
-let owner = self.slots[slot].owner.map(|owner| format!("{}.", self.net.components()[owner].name));
-owner.unwrap_or_default() + &self.protocol.part_text(self.slots[slot].variable, &indices)
-}
+    pub(super) fn place_name(&self, slot: SlotId, key: &[i64]) -> String {
+        let [position] = key else { return self.slot_name(slot) };
+        let indices = [self.index_names(slot), vec![position.to_string()]].concat();
+        let owner = self.slots[slot].owner.map(|owner| format!("{}.", self.net.components()[owner].name));
+        owner.unwrap_or_default() + &self.protocol.part_text(self.slots[slot].variable, &indices)
+    }
 
-/// Returns the name of a step from `state`: `accept(Cache#2)`, `Thread#1 idle -> swap with j = Thread#2` or
+    /// Returns the name of a step from `state`: `accept(Cache#2)`, `Thread#1 idle -> swap with j = Thread#2` or
     /// `take(Pool#1) start(Worker#1) all hush`.
     pub fn step_name(&self, state: &State, step: &Step) -> String {
         self.origin_name(Some(state), step.origin, &step.arguments)
@@ -108,9 +111,9 @@ owner.unwrap_or_default() + &self.protocol.part_text(self.slots[slot].variable, 
                 let (names, values): (Vec<_>, Vec<_>) =
                     self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
 
-                let state_slot = arguments
-                    .first()
-                    .and_then(|first| self.state_slot(action.arrow.as_ref().and_then(|_| component(*first))?));
+                let state_slot = arguments.first().and_then(|first| {
+                    self.state_slot(action.arrow.as_ref().and_then(|_| component(*first))?)
+                });
                 let (Some(arrow), Some(state_slot)) = (&action.arrow, state_slot) else {
                     let sums = self.protocol.numbers.sums_of(&action.name).len();
                     return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));

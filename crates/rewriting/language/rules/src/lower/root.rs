@@ -57,7 +57,9 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
                 Span::default(),
                 "",
             )
-            .help("add a rule such as `System() <- new x . (Node(x));`, or for shared variables alone, `component Main { } system Main;`"),
+            .help(
+                "add a rule such as `System() <- new x . (Node(x));`, or a shape such as `system many Node;`",
+            ),
         );
         return;
     }

@@ -75,8 +75,7 @@ impl Derivation {
         budget: &Budget,
     ) -> Result<Self, Stop> {
         let mut pace = budget.pace();
-        let mut derivation =
-            Derivation { steps: vec![], tree: RewritingTree::new(vec![]), marking: vec![] };
+        let mut derivation = Derivation { steps: vec![], tree: RewritingTree::new(vec![]), marking: vec![] };
         let first =
             Pending { symbol: grammar.root, configuration: root, node: None, child: None, parent: None };
         let mut stack = vec![first];

@@ -118,14 +118,22 @@ impl<'a> Frozen<'a> {
     ) -> Result<Found<Violated>, Invalid> {
         let unknown = |why| Ok(Ok(Status::Unknown(why)));
         let subject = Subject { trivial: None, ..self.subject() };
-let encoded = match subject.encode_for_search(net, &[], &self.whole.options, &mut Observations::default(), limits)? { Ok(encoded) => encoded, Err(limit) => return unknown(limit), };
-let (instance, system) = encoded.system().expect("the subject has no nets");
-let whole = self.whole.subject.represented(net, Some(instance.representation.clone()), limits.budget);
-        let (whole, obligations) =
-            match (whole, obligations(instance, self.temporal)?) {
-                (Ok(whole), Ok(obligations)) => (whole, obligations),
-                (Err(reason), _) | (_, Err(reason)) => return unknown(not_built(reason)),
-            };
+        let encoded = match subject.encode_for_search(
+            net,
+            &[],
+            &self.whole.options,
+            &mut Observations::default(),
+            limits,
+        )? {
+            Ok(encoded) => encoded,
+            Err(limit) => return unknown(limit),
+        };
+        let (instance, system) = encoded.system().expect("the subject has no nets");
+        let whole = self.whole.subject.represented(net, Some(instance.representation.clone()), limits.budget);
+        let (whole, obligations) = match (whole, obligations(instance, self.temporal)?) {
+            (Ok(whole), Ok(obligations)) => (whole, obligations),
+            (Err(reason), _) | (_, Err(reason)) => return unknown(not_built(reason)),
+        };
 
         let found = match check(instance, system, &obligations, assumption, limits).status {
             Ok(Status::Violated(found)) => found,

@@ -94,6 +94,7 @@ const GRAMMAR: &Grammar = &[
             "($number / $divisor)",
             "($number % $divisor)",
             "min($atom, $number)",
+            "abs($atom - $number)",
             "(if $atom < $atom then $atom else -$atom)",
             "a[$number]",
             "$sum",

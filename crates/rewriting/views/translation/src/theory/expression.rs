@@ -694,6 +694,37 @@ impl Translation<'_> {
         })
     }
 
+    /// Translates `expression`, which compares two terms. The result is [`inexact`] if they have too many pairs of cases.
+    fn comparison(
+        &mut self,
+        expression: &Expr,
+        comparison: Comparison,
+        both: &[Expr; 2],
+    ) -> Translated<Cases<Formula>> {
+        let [left, right] = [self.term(&both[0])?, self.term(&both[1])?];
+        let sort = both.iter().find_map(|side| self.sort(&side.ty));
+        // The encoding of numbers compares a term with itself, in order to get its faults.
+        let is_reflexive = comparison == Comparison::Equal && subsets::have_same_value(both);
+
+        let exact = self.then(left.clone(), |translation, left| {
+            translation.then(right.clone(), |translation, right| {
+                if left.is_unknown() || right.is_unknown() {
+                    if is_reflexive {
+                        return Ok(only(Formula::constant(true)));
+                    }
+                    translation.note_approximation(expression.span);
+                }
+                translation.compare(comparison, &left, &right, sort)
+            })
+        });
+        let Err(NoTheory::Unsupported(_)) = exact else { return exact };
+
+        self.note_approximation(expression.span);
+        let is_undefined = Formula::any([fault(&left), fault(&right)]);
+        let result = if is_reflexive { Formula::constant(true) } else { inexact() };
+        Ok(when([(is_undefined.negated(), Some(result)), (is_undefined, None)]))
+    }
+
     /// Translates a Boolean expression whose operands are terms.
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
@@ -705,19 +736,7 @@ impl Translation<'_> {
                     return Ok(cases);
                 }
 
-                let operands = self.terms(&both[..])?;
-                let sort = both.iter().find_map(|side| self.sort(&side.ty));
-                // The encoding of numbers compares a term with itself, in order to get its faults.
-                let is_reflexive = *comparison == Comparison::Equal && subsets::have_same_value(both);
-                self.then(operands, |translation, operands| {
-                    if operands.iter().any(Term::is_unknown) {
-                        if is_reflexive {
-                            return Ok(only(Formula::constant(true)));
-                        }
-                        translation.note_approximation(expression.span);
-                    }
-                    translation.compare(*comparison, &operands[0], &operands[1], sort)
-                })
+                self.comparison(expression, *comparison, both)
             }
             ExprKind::Member(both) => {
                 let masks = self.term(&both[0])?;

@@ -14,8 +14,8 @@ use paramcheck_base::comparison::Comparison;
 use super::facts::holds;
 use crate::lower::numbers::is_nonnegative;
 use crate::model::{
-    Arithmetic, Domain, Evaluation, Expr, ExprKind, Local, LocalId, OwnFault, Place, Protocol, Quantifier,
-    Statement, Type, is_same,
+    Arithmetic, Domain, Evaluation, Expr, ExprKind, Local, LocalId, NONE, OwnFault, Place, Protocol,
+    Quantifier, Statement, Type, is_same,
 };
 
 /// An upper bound on the faults of some code for the values above K.
@@ -168,6 +168,16 @@ impl<'a> Beyond<'a> {
 
         for (high, low, sign) in [(left, right, 1), (right, left, -1)] {
             let result = holds(sign, comparison, 0);
+
+            // `none` is less than every name that cannot be `none`.
+            if low.ty.is_optional
+                && self.value(low) == Some(NONE)
+                && matches!(high.kind, ExprKind::Local(_))
+                && !high.ty.is_optional
+            {
+                return Some(result);
+            }
+
             if let Some(least) = self.least(high)
                 && let Some(greatest) = self.greatest(low)
                 && (least > greatest || least == greatest && holds(0, comparison, 0) == result)

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use paramcheck_rewriting_rules::bounds::{BoundedType, Growth, MAX_BOUND, MAX_NUMBER};
 use paramcheck_rewriting_rules::component::TypeId;
 
-use crate::model::{Statement, Arithmetic, Domain, Expr, ExprKind, Protocol, Type};
 use crate::model::value_sorts::NAT;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, Type};
 
 /// The greatest constant that raises a default bound. Beyond it, an instance would be too large to explore or draw.
 const MAX_CONSTANT: usize = 255;
@@ -19,8 +19,10 @@ pub(super) fn survey(protocol: &mut Protocol) {
     let mut bounded = protocol.architecture.bounded.clone();
     for numbers in bounded.iter_mut().filter(|numbers| numbers.is_numeric()) {
         numbers.max_searched = max_searched(protocol, numbers.ty);
-        if !indexes_slots(protocol, numbers.ty) { numbers.max_bound = MAX_NUMBER; }
-numbers.is_length = is_length(protocol, numbers.ty);
+        if !indexes_slots(protocol, numbers.ty) {
+            numbers.max_bound = MAX_NUMBER;
+        }
+        numbers.is_length = is_length(protocol, numbers.ty);
         numbers.is_mixed_with_size = is_mixed_with_size(protocol, numbers.ty);
         numbers.computed_start = computed_start(protocol, numbers.ty);
         note_constants(protocol, numbers);
@@ -48,7 +50,7 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
 
     note_reach(protocol, numbers, all.iter().copied().fold(0, usize::max));
 
-let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter(|it| *it < limit).max();
+    let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter(|it| *it < limit).max();
     numbers.greatest_constant =
         greatest_below(numbers.max_searched.min(MAX_CONSTANT + 1), compared).unwrap_or(0);
     numbers.scale = greatest_below(numbers.max_searched, all).unwrap_or(0);
@@ -56,40 +58,44 @@ let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter
 
 /// Computes [`BoundedType::reach`] and [`BoundedType::needs_reach`], given the `greatest` constant in an expression.
 fn note_reach(protocol: &Protocol, numbers: &mut BoundedType, greatest: usize) {
-let mut stored = numbers.computed_start.first;
-for body in protocol.bodies() {
-Statement::visit(&body.block, &mut |statement| {
-let Statement::Assign { place, value } = statement else { return };
-for number in place.indices.iter().chain(value).filter(|number| number.ty.component() == Some(numbers.ty)) {
-stored = stored.max(least_offset(number));
-}
-});
-}
+    let mut stored = numbers.computed_start.first;
+    for body in protocol.bodies() {
+        Statement::visit(&body.block, &mut |statement| {
+            let Statement::Assign { place, value } = statement else { return };
+            for number in
+                place.indices.iter().chain(value).filter(|number| number.ty.component() == Some(numbers.ty))
+            {
+                stored = stored.max(least_offset(number));
+            }
+        });
+    }
 
-let greatest = greatest.max(stored);
-if greatest >= numbers.max_searched && numbers.max_bound > MAX_BOUND {
-numbers.reach = 10_usize.saturating_pow(greatest.saturating_mul(4).ilog10() + 1).min(MAX_NUMBER);
-numbers.needs_reach = stored > MAX_BOUND;
-}
+    let greatest = greatest.max(stored);
+    if greatest >= numbers.max_searched && numbers.max_bound > MAX_BOUND {
+        numbers.reach = 10_usize.saturating_pow(greatest.saturating_mul(4).ilog10() + 1).min(MAX_NUMBER);
+        numbers.needs_reach = stored > MAX_BOUND;
+    }
 }
 
 /// Returns the constant that an ideal number has as a summand in all its cases.
 fn least_offset(number: &Expr) -> usize {
-match &number.kind {
-ExprKind::Constant(value) => absolute(*value),
-ExprKind::Arithmetic(Arithmetic::Add, both) => least_offset(&both[0]).saturating_add(least_offset(&both[1])),
-ExprKind::If(parts) => least_offset(&parts[1]).min(least_offset(&parts[2])),
-_ => 0,
-}
+    match &number.kind {
+        ExprKind::Constant(value) => absolute(*value),
+        ExprKind::Arithmetic(Arithmetic::Add, both) => {
+            least_offset(&both[0]).saturating_add(least_offset(&both[1]))
+        }
+        ExprKind::If(parts) => least_offset(&parts[1]).min(least_offset(&parts[2])),
+        _ => 0,
+    }
 }
 
 /// Whether even an interned instance has a slot for each of these numbers.
 fn indexes_slots(protocol: &Protocol, numbers: TypeId) -> bool {
-let collections = protocol.collections();
-protocol.variables.enumerate().any(|(id, variable)| {
-let dimensions = collections.get(&id).copied().unwrap_or(variable.indices.len());
-variable.indices[..dimensions].iter().any(|index| index.component() == Some(numbers))
-})
+    let collections = protocol.collections();
+    protocol.variables.enumerate().any(|(id, variable)| {
+        let dimensions = collections.get(&id).copied().unwrap_or(variable.indices.len());
+        variable.indices[..dimensions].iter().any(|index| index.component() == Some(numbers))
+    })
 }
 
 /// Computes [`BoundedType::computed_start`].

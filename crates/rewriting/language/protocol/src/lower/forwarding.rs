@@ -1,0 +1,254 @@
+//! Lets the statements of a block read what earlier ones have assigned to a variable.
+//!
+//! Every expression of a lowered block reads the state before the step. So a read becomes a conditional expression, which
+//! yields the value of the last assignment to the same place, if there has been one. It repeats only evaluations that the
+//! block has made by then, so it adds no runtime error.
+
+use itertools::Itertools;
+use rustc_hash::FxHashMap;
+
+use super::expression::{Lowering, Scope};
+use crate::model::{
+    Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement, VariableId, build, is_same,
+};
+
+/// A construct around a statement.
+#[derive(Clone)]
+struct Frame {
+    /// A number that identifies the construct. Both branches of an `if` have the same.
+    id: usize,
+    kind: FrameKind,
+}
+
+#[derive(Clone)]
+enum FrameKind {
+    /// A condition that has this value.
+    If(Expr, bool),
+    For(Local),
+}
+
+/// An assignment, whose expressions can be evaluated anywhere within its loops.
+#[derive(Clone)]
+struct Write {
+    frames: Vec<Frame>,
+    place: Place,
+    value: Option<Expr>,
+}
+
+struct Forwarding<'s, 'a> {
+    scope: &'s mut Scope<'a>,
+    variables: Vec<VariableId>,
+    frames: Vec<Frame>,
+    constructs: usize,
+    lets: FxHashMap<LocalId, Expr>,
+    writes: Vec<Write>,
+    /// Whether every read so far has an exact replacement.
+    is_exact: bool,
+}
+
+/// Replaces the reads of the `wanted` variables in `block`, and of the other parts of their sequences. Returns `false` if some value is
+/// chosen by `any`, or by an iteration that the place does not determine. The block is then useless.
+///
+/// # Errors
+/// The result is too large.
+pub(super) fn forward(
+    scope: &mut Scope<'_>,
+    wanted: &[VariableId],
+    block: &mut [Statement],
+) -> Lowering<bool> {
+    let protocol = scope.protocol;
+    let mut variables = Vec::new();
+    for whole in wanted.iter().map(|variable| protocol.length_of(*variable).unwrap_or(*variable)) {
+        variables.push(whole);
+        variables.extend(protocol.cells(whole).unwrap_or_default());
+    }
+    let is_exact = !variables.iter().any(|id| guards_reference(protocol, *id));
+
+    let mut forwarding = Forwarding {
+        scope,
+        variables,
+        frames: Vec::new(),
+        constructs: 0,
+        lets: FxHashMap::default(),
+        writes: Vec::new(),
+        is_exact,
+    };
+    forwarding.block(block)?;
+    Ok(forwarding.is_exact)
+}
+
+/// Whether `variable` is the flag of a record with a reference. Each test of that flag also reads the old reference.
+fn guards_reference(protocol: &Protocol, variable: VariableId) -> bool {
+    let Some(record) = protocol.variables[variable].name.strip_suffix(FLAG) else { return false };
+    protocol
+        .variables
+        .iter()
+        .any(|field| field.ty.is_optional && field.name.starts_with(&format!("{record}.")))
+}
+
+/// Marks the reads of a copy as reads of the state before the step. Those of the original are tested where they are.
+fn backdate(expression: &mut Expr) {
+    if let ExprKind::Read(place) = &mut expression.kind {
+        place.time = 0;
+    }
+    expression.operands_mut().into_iter().for_each(backdate);
+}
+
+/// Returns a conditional expression with the type of its last branch.
+fn choice(tests: Vec<Expr>, then: Expr, otherwise: Expr) -> Expr {
+    let Expr { ty, span, .. } = otherwise.clone();
+    let kind = if tests.is_empty() {
+        then.kind
+    } else {
+        ExprKind::If(Box::new([Expr::all(tests, span), then, otherwise]))
+    };
+    Expr { kind, ty, span }
+}
+
+impl Forwarding<'_, '_> {
+    fn block(&mut self, block: &mut [Statement]) -> Lowering<()> {
+        for statement in block {
+            self.constructs += 1;
+            let id = self.constructs;
+            match statement {
+                Statement::Assign { place, value } => {
+                    let mut write =
+                        Write { frames: self.frames.clone(), place: place.clone(), value: value.clone() };
+                    for (original, copy) in place
+                        .operands_mut()
+                        .chain(value)
+                        .zip_eq(write.place.operands_mut().chain(&mut write.value))
+                    {
+                        *copy = self.forwarded(original)?;
+                    }
+                    if self.variables.contains(&write.place.variable) {
+                        self.writes.push(write);
+                    }
+                }
+                Statement::Let(name, value) => {
+                    let value = self.forwarded(value)?;
+                    self.lets.insert(name.id, value);
+                }
+                Statement::If(condition, then, otherwise) => {
+                    let condition = self.forwarded(condition)?;
+                    self.within(Frame { id, kind: FrameKind::If(condition.clone(), true) }, then)?;
+                    self.within(Frame { id, kind: FrameKind::If(condition, false) }, otherwise)?;
+                }
+                Statement::For(name, body) => {
+                    self.within(Frame { id, kind: FrameKind::For(name.clone()) }, body)?
+                }
+                Statement::Fail(..) => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn within(&mut self, frame: Frame, block: &mut [Statement]) -> Lowering<()> {
+        self.frames.push(frame);
+        self.block(block)?;
+        self.frames.pop();
+        Ok(())
+    }
+
+    /// Replaces the reads in an expression, and returns a [portable](Self::portable) copy.
+    fn forwarded(&mut self, expression: &mut Expr) -> Lowering<Expr> {
+        self.replace_reads(expression)?;
+        self.portable(expression)
+    }
+
+    /// Returns a copy of `expression` that has the same value later in the block.
+    fn portable(&mut self, expression: &Expr) -> Lowering<Expr> {
+        let mut copy = expression.clone();
+        self.scope.substitute(&mut copy, &mut self.lets, expression.span)?;
+        backdate(&mut copy);
+        self.scope.copy(&copy, expression.span)
+    }
+
+    fn replace_reads(&mut self, expression: &mut Expr) -> Lowering<()> {
+        for operand in expression.operands_mut() {
+            self.replace_reads(operand)?;
+        }
+        let ExprKind::Read(place) = &mut expression.kind else { return Ok(()) };
+        if !self.variables.contains(&place.variable) {
+            return Ok(());
+        }
+
+        let read = place.clone();
+        place.time = 0;
+        let old = expression.clone();
+        let earlier = self
+            .writes
+            .iter()
+            .filter(|write| write.place.variable == read.variable && write.place.time < read.time);
+        for write in earlier.cloned().collect_vec() {
+            if let Some((tests, value)) = self.effect(write, &read, &old)? {
+                *expression = choice(tests, value, self.scope.copy(expression, read.span)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the conditions under which `write` has assigned the place of `read`, and the value. `old` is the value before the step.
+    fn effect(&mut self, write: Write, read: &Place, old: &Expr) -> Lowering<Option<(Vec<Expr>, Expr)>> {
+        let protocol = self.scope.protocol;
+        let common = write
+            .frames
+            .iter()
+            .zip(&self.frames)
+            .take_while(|(theirs, ours)| theirs.id == ours.id)
+            .collect_vec();
+        if common.iter().any(|(theirs, ours)| matches!((&theirs.kind, &ours.kind), (FrameKind::If(_, left), FrameKind::If(_, right)) if left != right)) {
+return Ok(None);
+}
+        let finished = &write.frames[common.len()..];
+        let operands: Vec<_> = read.operands().map(|operand| self.portable(operand)).try_collect()?;
+
+        // The place determines the iteration of each loop that has ended.
+        let mut tests = Vec::new();
+        let mut iterations = FxHashMap::default();
+        for frame in finished {
+            match &frame.kind {
+                FrameKind::If(condition, truth) => tests.push(build::having(*truth, condition.clone())),
+                FrameKind::For(name) => {
+                    let Some(position) = write.place.operands().position(|operand| operand.is_local(name.id))
+                    else {
+                        self.is_exact = false;
+                        return Ok(None);
+                    };
+                    let operand = &operands[position];
+                    if protocol.may_be_outside(operand, &name.ty) {
+                        tests.extend(self.scope.is_of_type(operand, &name.ty)?);
+                    }
+                    iterations.insert(name.id, operand.clone());
+                }
+            }
+        }
+
+        for (written, operand, original) in
+            itertools::izip!(write.place.operands(), &operands, read.operands())
+        {
+            let is_plain = !original.contains(&|part| matches!(part.kind, ExprKind::Read(_)));
+            match (&written.kind, &operand.kind) {
+                (ExprKind::Constant(left), ExprKind::Constant(right)) if left != right => return Ok(None),
+                _ if is_plain && is_same(written, operand, &[]) => {}
+                // The original operand stays, since it may have a stale read.
+                _ => tests.push(build::equal(written.clone(), original.clone())),
+            }
+        }
+
+        let Some(mut value) = write.value else {
+            self.is_exact = false;
+            return Ok(None);
+        };
+        for part in tests.iter_mut().chain([&mut value]) {
+            self.scope.substitute(part, &mut iterations, read.span)?;
+        }
+
+        // A value outside the type has been a runtime error. Still, no expression may leave its type.
+        let ty = &protocol.variables[read.variable].ty;
+        if protocol.may_be_outside(&value, ty) {
+            value = choice(self.scope.is_of_type(&value, ty)?, value, old.clone());
+        }
+        Ok(Some((tests, value)))
+    }
+}
