@@ -16,7 +16,7 @@ use paramcheck_interface::{
     PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_rewriting_protocol::goal;
-use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State, component};
+use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, VariableId};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;

@@ -13,7 +13,6 @@ use paramcheck_interface::{Bound, Extent};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
-use paramcheck_rewriting_unfolding::net::Net;
 
 /// The maximum number of additions in [`maximum_counts`].
 const MAX_WORK: usize = 500_000;

@@ -7,7 +7,7 @@ use std::fmt::Display;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::FAULT;
-use paramcheck_rewriting_protocol::lower::history::with_definitions;
+use paramcheck_rewriting_protocol::lower::steps::history::with_definitions;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::live::{Fairness, Strength};

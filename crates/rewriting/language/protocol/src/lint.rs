@@ -13,7 +13,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashSet;
 
 use crate::codes;
-use crate::lower::architecture::states;
+use crate::lower::declarations::architecture::states;
 use crate::lower::items;
 use crate::model::{Expr, FLAG, Initial, Protocol, Statement};
 

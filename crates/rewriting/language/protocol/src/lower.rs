@@ -1,61 +1,35 @@
 //! Lowers a syntax tree to a [`Protocol`]: resolves names, checks types and expands definitions.
 //!
 //! 1. The crate `rules` lowers the rules to the architecture.
-//! 2. `declarations` builds the symbol tables, the `types` and the variables.
-//! 3. `steps` lowers initial values, actions, transitions and properties, using `statement`, `stale` and `expression`.
-//!    Records, sets, sequences and `optional` values exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
-//!    `temporal` lowers the fairness declarations. [`history`] adds the variables for `longer`, and [`hints`] resolves `by`.
+//! 2. `declarations` builds the symbol tables, the types and the variables, and analyzes the parameters.
+//! 3. [`steps`] lowers initial values, actions, transitions, properties and fairness. `values` lowers their expressions.
 //! 4. The module `lint` of this crate adds warnings.
-//! 5. `encoding` expresses natural numbers by the components that `value_sorts` has added to the architecture.
+//! 5. `encoding` expresses natural numbers by the components that `declarations` has added to the architecture.
 //!
 //! Lowering translates each construct by its definition, and leaves optimization to the engines.
 //!
-//! Names and types are checked even after an error; see `recovery`. The later passes need a valid model.
+//! Names and types are checked even after an error. The later passes need a valid model.
 
-pub(crate) mod architecture;
-mod assignment;
-mod assumptions;
-mod binders;
-mod counters;
-mod counts;
-mod declarations;
+pub(crate) mod declarations;
 mod encoding;
-mod equality;
-pub(crate) mod expression;
-mod faults;
-mod filters;
-mod forwarding;
-mod functions;
-pub mod hints;
-pub mod history;
-mod numbers;
-mod operators;
-mod optional;
-mod places;
-mod recovery;
-pub(crate) mod sequences;
-mod sets;
 pub mod slice;
-mod stale;
-mod statement;
-mod steps;
-mod temporal;
-mod types;
-mod value;
-mod value_sorts;
+pub mod steps;
+pub(crate) mod values;
 
 use std::collections::BTreeMap;
 
-pub use counts::compare_count;
-use expression::Scope;
-pub use functions::Function;
 use paramcheck_rewriting_rules::lower::{Constants, expand_shape};
 use paramcheck_rewriting_syntax::{ast, parse};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::Span;
-pub use temporal::{lower_ltl, lower_response};
+pub use steps::temporal::{lower_ltl, lower_response};
+pub use values::counts::compare_count;
+use values::expression::Scope;
+pub use values::functions::Function;
 
+use self::declarations::{assumptions, value_sorts};
+use self::steps::{hints, history, temporal};
 use crate::lint;
 use crate::model::{Protocol, Response, Safety};
 

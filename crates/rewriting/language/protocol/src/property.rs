@@ -16,7 +16,7 @@ use rustc_hash::FxHashMap;
 
 use crate::goal;
 use crate::goal::LiveGoal;
-use crate::lower::hints::check_absent;
+use crate::lower::steps::hints::check_absent;
 use crate::lower::{FAULT, items, lower_ltl, lower_response, lower_safety};
 use crate::model::Response;
 use crate::model::{Expr, Protocol, Safety, SafetyKind};

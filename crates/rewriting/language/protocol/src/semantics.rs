@@ -28,7 +28,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
 
-use crate::instance::{Instance, InteractionId, Participant, SlotId, State, component, reference};
+use crate::instance::{Instance, InteractionId, Participant, SlotId, State, reference};
 use crate::model::{ActionId, Body, Expr, Initial, NONE, PortTransitionId, SortId, Type};
 use crate::temporal::Label;
 

@@ -15,7 +15,7 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::lower::history::{LONGER, is_unused, with_definitions};
+use paramcheck_rewriting_protocol::lower::steps::history::{LONGER, is_unused, with_definitions};
 use paramcheck_rewriting_protocol::model::build::{all, compare, equal, fits, not, read};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Protocol, Type};
 use paramcheck_rewriting_protocol::semantics::Interpreter;

@@ -11,7 +11,6 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
-use paramcheck_rewriting_successors::system::ProtocolSystem;
 
 use super::safety::{Searched, Violation, search};
 use super::system::Searchable;

@@ -1,6 +1,5 @@
 //! Bounded and random runs of an interned instance, for the shared checker. The reference semantics takes the steps.
 
-use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::limits::Stop;
@@ -8,14 +7,12 @@ use paramcheck_base::random::Random;
 use paramcheck_checker::{
     Declined, Finding, Judged, Proof, Risk, Sampler, Searched, Size, Space, needs_all_runs,
 };
-use paramcheck_explicit::ltl::{is_safety, ltl};
-use paramcheck_explicit::result::{Limits, Report, SearchResult};
-use paramcheck_explicit::system::{Action, Halt, Packed, StateGoal};
+use paramcheck_explicit::ltl::is_safety;
+use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, PropertyId, Reason, Truth, Unknown};
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State};
-use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_protocol::instance::{Instance, Representation, State};
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Selection};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Label, Obligation, numbered_atoms};
+use paramcheck_rewriting_protocol::temporal::{Demand, Obligation, numbered_atoms};
 use paramcheck_rewriting_successors::interpreted::Interpreted;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
-use paramcheck_explicit::system::{Halt, Packed, StateGoal};
+use paramcheck_explicit::system::{Halt, StateGoal};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{NONE, SortId};

@@ -6,7 +6,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 
 use crate::codes;
-use crate::lower::expression::{Binding, Origin};
+use crate::lower::values::expression::{Binding, Origin};
 
 /// Warns if an operand of a quantifier's `body` is independent of its names, and is ignored while its range is empty.
 pub(crate) fn swallowed(

@@ -5,7 +5,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use crate::codes;
-use crate::lower::sequences::{POSITION, unchecked_position};
+use crate::lower::values::sequences::{POSITION, unchecked_position};
 use crate::model::{Arithmetic, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement};
 
 /// A loop over one name.

@@ -1,5 +1,11 @@
 //! Builds the symbol tables, the types and the variables of a protocol.
 
+pub(crate) mod architecture;
+pub(crate) mod assumptions;
+pub(crate) mod counters;
+pub(crate) mod types;
+pub(crate) mod value_sorts;
+
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -15,13 +21,13 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::architecture::states;
-use super::expression::Lowering;
-use super::optional::with_unused;
-use super::types::{check_elements, nat, resolve, resolve_index, resolve_record};
-use super::value_sorts::Extension;
+use self::architecture::states;
+use self::types::{check_elements, nat, resolve, resolve_index, resolve_record};
+use self::value_sorts::Extension;
 use super::{BUILT_IN, FAULT, did_you_mean, items};
 use crate::codes;
+use crate::lower::values::expression::Lowering;
+use crate::lower::values::optional::with_unused;
 use crate::model::names::{Global, NamedCondition, Names};
 use crate::model::notation::{DataType, Elements, Part};
 use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
@@ -31,7 +37,7 @@ use crate::numbers::Numbers;
 const BUILT_IN_CONDITIONS: [&str; 5] = ["deadlock", FAULT, "false", "forbidden", "true"];
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
-pub(super) fn declare(
+pub(crate) fn declare(
     model: &Model,
     system: System,
     extension: &Extension<'_>,
@@ -91,7 +97,7 @@ pub(super) fn declare(
 }
 
 /// Whether each error so far affects only the uses of one name.
-pub(super) fn are_usable(protocol: &Protocol, report: &[Diagnostic]) -> bool {
+pub(crate) fn are_usable(protocol: &Protocol, report: &[Diagnostic]) -> bool {
     let isolated: FxHashSet<_> = protocol.names.invalid.values().map(Diagnostic::span).collect();
     report.iter().all(|diagnostic| !diagnostic.is_error() || isolated.contains(&diagnostic.span()))
 }
@@ -102,7 +108,7 @@ struct Declarer<'a> {
 }
 
 /// Returns the diagnostic for a second definition of `name`.
-pub(super) fn defined_twice(what: &str, name: &Ident, first: Span) -> Diagnostic {
+pub(crate) fn defined_twice(what: &str, name: &Ident, first: Span) -> Diagnostic {
     let message = format!("{what} `{}` is defined twice", name.text);
     Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "defined again here")
         .label(first, "first defined here")
@@ -110,14 +116,14 @@ pub(super) fn defined_twice(what: &str, name: &Ident, first: Span) -> Diagnostic
 }
 
 /// Returns the diagnostic for a `name` that hides the one declared at `first`.
-pub(super) fn hidden(name: &Ident, first: Span) -> Diagnostic {
+pub(crate) fn hidden(name: &Ident, first: Span) -> Diagnostic {
     Diagnostic::new(&codes::HIDDEN_NAME, format!("the name `{}` is already in use", name.text), name.span, "")
         .label(first, "declared here")
         .help(format!("rename one of them, for example to `{}'`", name.text))
 }
 
 /// Rejects the declaration of a built-in name.
-pub(super) fn check_unreserved(name: &Ident) -> Lowering<()> {
+pub(crate) fn check_unreserved(name: &Ident) -> Lowering<()> {
     let text = name.text.as_str();
     if !BUILT_IN.contains(&text) {
         return Ok(());
@@ -302,7 +308,7 @@ impl Declarer<'_> {
     }
 
     fn variables(&mut self, variables: &Variables, owner: Option<TypeId>) {
-        let bound = match super::counters::bound(self.protocol, variables) {
+        let bound = match self::counters::bound(self.protocol, variables) {
             Ok(bound) => bound,
             Err(error) => return self.report.push(error),
         };
@@ -464,7 +470,7 @@ impl Declarer<'_> {
 }
 
 /// Returns the initial value of a variable of type `ty` that starts unused.
-pub(super) fn unused_initial(protocol: &Protocol, ty: &Type) -> Initial {
+pub(crate) fn unused_initial(protocol: &Protocol, ty: &Type) -> Initial {
     match protocol.unused_value(ty) {
         0 if protocol.is_value_sort(ty) => Initial::Number(0),
         value => Initial::OneOf(vec![value]),
@@ -472,7 +478,7 @@ pub(super) fn unused_initial(protocol: &Protocol, ty: &Type) -> Initial {
 }
 
 /// Looks up a variable of a component type.
-pub(super) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<VariableId> {
+pub(crate) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<VariableId> {
     let named = protocol.names.fields.get(name)?;
     // Variables are declared type by type.
     named
@@ -481,7 +487,7 @@ pub(super) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<Va
         .map(|position| named[position])
 }
 
-pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
+pub(crate) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
     match protocol.names.globals.get(&name.text) {
         Some((Global::Symbol(symbol), _)) => Ok(symbol.index() as i64),
         Some((_, first)) => Err(hidden(name, *first)),
@@ -499,7 +505,7 @@ pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnosti
 }
 
 /// Returns the types that are written in the definition of a type.
-pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
+pub(crate) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
     match body {
         TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => Vec::new(),
         TypeBody::Alias(alias) => vec![alias],
@@ -508,7 +514,7 @@ pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
 }
 
 /// Returns a written type without any `set of`, `seq of` or `?`.
-pub(super) fn innermost(ty: &data::Type) -> &data::Type {
+pub(crate) fn innermost(ty: &data::Type) -> &data::Type {
     match ty {
         data::Type::Set(inner) | data::Type::Sequence(inner) | data::Type::Optional(inner) => {
             innermost(inner)
@@ -518,12 +524,12 @@ pub(super) fn innermost(ty: &data::Type) -> &data::Type {
 }
 
 /// Returns the types that are written in a declaration of variables.
-pub(super) fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
+pub(crate) fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
     variables.declared.iter().flat_map(|declared| &declared.indices).chain([&variables.domain])
 }
 
 /// Returns the parameters of the steps or the definition in `item`.
-pub(super) fn parameters(item: &Item) -> Vec<&data::Parameters> {
+pub(crate) fn parameters(item: &Item) -> Vec<&data::Parameters> {
     let mut parameters = Vec::new();
     match item {
         Item::Definition(definition) => parameters.extend(&definition.parameters),

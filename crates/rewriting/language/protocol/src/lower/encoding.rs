@@ -26,8 +26,8 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 
-use super::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
-use super::value::Measure;
+use crate::lower::values::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
+use crate::lower::values::value::Measure;
 use crate::model::{
     Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Response, Safety, Type, VariableId, build,
     is_same,

@@ -11,11 +11,11 @@ use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::print::print;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::architecture::{atoms, states};
-use super::assumptions::{allow_all_sizes, always_occurs};
-use super::history::LONGER;
-use super::value_sorts::variables;
 use super::{items, lower};
+use crate::lower::declarations::architecture::{atoms, states};
+use crate::lower::declarations::assumptions::{allow_all_sizes, always_occurs};
+use crate::lower::declarations::value_sorts::variables;
+use crate::lower::steps::history::LONGER;
 use crate::model::Protocol;
 use crate::model::value_sorts::{INT, NAT};
 

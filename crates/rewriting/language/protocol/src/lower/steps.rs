@@ -1,5 +1,14 @@
 //! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
 
+pub(crate) mod assignment;
+pub(crate) mod faults;
+pub(crate) mod forwarding;
+pub mod hints;
+pub mod history;
+pub(crate) mod stale;
+pub(crate) mod statement;
+pub(crate) mod temporal;
+
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
@@ -15,18 +24,18 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::architecture::{atoms, bracketed_atoms};
-use super::counters;
 use super::declarations::{defined_twice, field, unused_initial};
-use super::expression::{Context, Lowering, Origin, Scope};
-use super::numbers::{initial_number, is_fixed, is_nonnegative, start_with};
-use super::optional::unused;
-use super::places::{Target, known_field};
-use super::sequences;
-use super::types::{check_bindable, resolve};
-use super::value::{Value, compatible_field, field_values};
-use super::{did_you_mean, history, items, stale};
+use super::{did_you_mean, items};
 use crate::codes;
+use crate::lower::declarations::architecture::{atoms, bracketed_atoms};
+use crate::lower::declarations::counters;
+use crate::lower::declarations::types::{check_bindable, resolve};
+use crate::lower::values::expression::{Context, Lowering, Origin, Scope};
+use crate::lower::values::numbers::{initial_number, is_fixed, is_nonnegative, start_with};
+use crate::lower::values::optional::unused;
+use crate::lower::values::places::{Target, known_field};
+use crate::lower::values::sequences;
+use crate::lower::values::value::{Value, compatible_field, field_values};
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
@@ -38,7 +47,7 @@ use crate::model::{
 const MAX_LISTED: usize = 8;
 
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
-pub(super) fn check_definitions(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+pub(crate) fn check_definitions(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
     let mut invalid = Vec::new();
     let mut scope = Scope::new(protocol);
     for definition in
@@ -65,7 +74,7 @@ pub(super) fn check_definitions(model: &Model, protocol: &mut Protocol, report: 
 }
 
 /// Fills in everything that the declarations of `protocol` leave open.
-pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
     protocol.termination = termination(model, protocol, report);
     protocol.names.termination = items!(model, Final).map(|item| item.condition.clone()).collect();
     let declarations = protocol.clone();
@@ -162,7 +171,7 @@ fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>)
 }
 
 /// Lowers an invariant or an error condition.
-pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
+pub(crate) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
     scope.enter_property(&safety.name);
     let kind = safety.kind;
     let condition = scope.condition(&safety.body)?;

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_text::list::list_items;
 
-use crate::instance::{EMPTY, Instance, Slot, SlotId, State, component};
+use crate::instance::{EMPTY, Instance, Slot, SlotId, State};
 use crate::model::notation::{DataType, Elements};
 use crate::model::{FLAG, VariableId};
 

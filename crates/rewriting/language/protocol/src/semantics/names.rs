@@ -2,10 +2,9 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
-use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::{Origin, Step, UNIT};
-use crate::instance::{Instance, Participant, SlotId, State, component, reference};
+use crate::instance::{Instance, Participant, SlotId, State, component};
 use crate::model::{Domain, NONE, SortId, Type};
 use crate::numbers::Number;
 use crate::print::subscript;

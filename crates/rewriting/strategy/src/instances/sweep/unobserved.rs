@@ -17,7 +17,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::{Observations, Query, Sweep, Totals};
 use crate::Status;
-use crate::instances::encoded::{Prepared, Run, Violated};
+use crate::instances::encoded::{Run, Violated};
 use crate::instances::safety::{Counterexample, Found, not_built};
 use crate::instances::temporal::{Lasso, Refutation, check, judge};
 use crate::subject::{Invalid, Subject, obligations};

@@ -4,7 +4,7 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId};
-use paramcheck_rewriting_protocol::lower::hints::hinted_set;
+use paramcheck_rewriting_protocol::lower::steps::hints::hinted_set;
 use paramcheck_rewriting_protocol::model::value_sorts::{MAX_TESTED, Natural};
 use paramcheck_rewriting_protocol::model::{
     Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Type, VariableId, build,

@@ -12,7 +12,7 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 
 use super::facts::holds;
-use crate::lower::numbers::is_nonnegative;
+use crate::lower::values::numbers::is_nonnegative;
 use crate::model::{
     Arithmetic, Domain, Evaluation, Expr, ExprKind, Local, LocalId, NONE, OwnFault, Place, Protocol,
     Quantifier, Statement, Type, is_same,

@@ -10,9 +10,9 @@ use paramcheck_text::source::Span;
 
 use super::beyond::{Beyond, neutral};
 use crate::codes;
-use crate::lower::expression::Lowering;
-use crate::lower::sequences::POSITION;
-use crate::lower::types::unbounded_range;
+use crate::lower::declarations::types::unbounded_range;
+use crate::lower::values::expression::Lowering;
+use crate::lower::values::sequences::POSITION;
 use crate::model::{Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement};
 
 /// Checks the names that an ideal expression binds. If `violating` is given, the expression violates a safety property

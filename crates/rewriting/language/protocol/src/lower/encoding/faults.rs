@@ -5,8 +5,8 @@ use paramcheck_text::source::Span;
 
 use super::Encoder;
 use super::beyond::may_fault;
-use crate::lower::expression::Lowering;
-use crate::lower::numbers::is_nonnegative;
+use crate::lower::values::expression::Lowering;
+use crate::lower::values::numbers::is_nonnegative;
 use crate::model::{Domain, Expr, Statement, Type, build};
 
 /// The runtime error of an assignment.

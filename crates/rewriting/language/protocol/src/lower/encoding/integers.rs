@@ -5,9 +5,9 @@
 use paramcheck_base::comparison::Comparison;
 
 use super::{Encoder, choice};
-use crate::lower::counts::sum_of;
-use crate::lower::expression::Lowering;
-use crate::lower::numbers::{at_least, is_nonnegative};
+use crate::lower::values::counts::sum_of;
+use crate::lower::values::expression::Lowering;
+use crate::lower::values::numbers::{at_least, is_nonnegative};
 use crate::model::{Arithmetic, Expr, ExprKind, Type, UNBOUNDED, build};
 
 impl Encoder<'_> {

@@ -8,7 +8,7 @@ use paramcheck_text::source::Span;
 
 use super::Encoder;
 use super::facts::{Atom, Difference, cases, holds};
-use crate::lower::expression::{Lowering, Scope};
+use crate::lower::values::expression::{Lowering, Scope};
 use crate::model::build::integer;
 use crate::model::value_sorts::{MAX_TESTED, Natural};
 use crate::model::{Arithmetic, Expr, ExprKind, Place, Relation, Type, VariableId, build};

@@ -9,8 +9,8 @@ use paramcheck_text::source::Span;
 use super::MAX_WORK;
 use super::facts::{Difference, cases, compares_numbers};
 use super::numbers::MAX_CHAIN;
-use crate::lower::expression::MAX_DEPTH;
-use crate::lower::value::Measure;
+use crate::lower::values::expression::MAX_DEPTH;
+use crate::lower::values::value::Measure;
 use crate::model::value_sorts::Numeral;
 use crate::model::{Domain, Expr, Initial, Protocol, Statement, Type, Variable};
 

@@ -12,7 +12,7 @@ use super::Encoder;
 use super::beyond::may_fault;
 use super::confinement::{self, free_parameters, holds_beyond};
 use super::facts::holds;
-use crate::lower::expression::Lowering;
+use crate::lower::values::expression::Lowering;
 use crate::model::{
     Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, VariableId, build,
     is_same,

@@ -7,7 +7,7 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::expression::{Lowering, Scope};
+use crate::lower::values::expression::{Lowering, Scope};
 use crate::model::{
     Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement, VariableId, build, is_same,
 };
@@ -51,7 +51,7 @@ struct Forwarding<'s, 'a> {
 ///
 /// # Errors
 /// The result is too large.
-pub(super) fn forward(
+pub(crate) fn forward(
     scope: &mut Scope<'_>,
     wanted: &[VariableId],
     block: &mut [Statement],

@@ -9,37 +9,37 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::counts::uncounted_state;
-use super::declarations::field;
-use super::did_you_mean;
 use super::expression::{Context, Lowering, PRIME_HELP, Scope};
 use super::optional::with_unused;
 use super::sequences::{self, Sequence, cell_place};
 use super::sets::{Form, Set, loops};
-use super::types::nat;
 use super::value::{Measure, Value, record_field};
 use crate::codes;
+use crate::lower::declarations::field;
+use crate::lower::declarations::types::nat;
+use crate::lower::did_you_mean;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{Expr, Local, LocalId, Place, Protocol, Statement, Variable, VariableId};
 
 /// A variable, an array element or one of their fields. It is stored in consecutive variables, one for each leaf.
 #[derive(Clone)]
-pub(super) struct Target<'a> {
+pub(crate) struct Target<'a> {
     /// The place of the first leaf, with the declared indices only.
-    pub(super) first: Place,
-    pub(super) ty: &'a DataType,
+    pub(crate) first: Place,
+    pub(crate) ty: &'a DataType,
     /// The flags of the optional records around the target, outermost first. It exists only if they hold.
-    pub(super) flags: Vec<Expr>,
+    pub(crate) flags: Vec<Expr>,
 }
 
 impl<'a> Target<'a> {
     /// Creates a target that is not part of an optional record.
-    pub(super) fn new(first: Place, ty: &'a DataType) -> Self {
+    pub(crate) fn new(first: Place, ty: &'a DataType) -> Self {
         Target { first, ty, flags: Vec::new() }
     }
 
     /// Returns the part after the flag, if the target has one.
-    pub(super) fn content(&self) -> Option<Target<'a>> {
+    pub(crate) fn content(&self) -> Option<Target<'a>> {
         if let DataType::Optional(content) = self.ty { Some(self.shifted(1, content)) } else { None }
     }
 
@@ -49,7 +49,7 @@ impl<'a> Target<'a> {
     }
 
     /// Returns the scalars, flags, sets and sequences.
-    pub(super) fn leaves(&self) -> Vec<Target<'a>> {
+    pub(crate) fn leaves(&self) -> Vec<Target<'a>> {
         self.ty
             .leaves()
             .into_iter()
@@ -59,7 +59,7 @@ impl<'a> Target<'a> {
     }
 
     /// Returns the fields, if the target is a record.
-    pub(super) fn fields(&self) -> Option<Vec<(String, Target<'a>)>> {
+    pub(crate) fn fields(&self) -> Option<Vec<(String, Target<'a>)>> {
         let DataType::Record(types) = self.ty else { return None };
         let mut fields = Vec::new();
         let mut offset = 0;
@@ -80,18 +80,18 @@ enum Path<'a> {
 
 impl<'a> Scope<'a> {
     /// Returns the place of a variable, without indices, at the current position of the text.
-    pub(super) fn place(&self, variable: VariableId, owner: Option<Box<Expr>>, span: Span) -> Place {
+    pub(crate) fn place(&self, variable: VariableId, owner: Option<Box<Expr>>, span: Span) -> Place {
         Place { variable, owner, indices: Vec::new(), time: self.assigned.len(), span }
     }
 
     /// Lowers a path that is read.
-    pub(super) fn read(&mut self, expression: &Expression) -> Lowering<Value> {
+    pub(crate) fn read(&mut self, expression: &Expression) -> Lowering<Value> {
         let path = self.path(expression)?;
         self.path_value(path)
     }
 
     /// Lowers a path that is assigned.
-    pub(super) fn target(&mut self, expression: &Expression) -> Lowering<Target<'a>> {
+    pub(crate) fn target(&mut self, expression: &Expression) -> Lowering<Target<'a>> {
         match self.path(expression)? {
             Path::Stored(target) => Ok(target),
             Path::Computed(_) => Err(not_a_variable(expression.span)),
@@ -99,7 +99,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the place without its last indices, if `expression` names a whole array or a row of one.
-    pub(super) fn array(&mut self, expression: &Expression) -> Lowering<Option<Place>> {
+    pub(crate) fn array(&mut self, expression: &Expression) -> Lowering<Option<Place>> {
         let protocol = self.protocol;
         let span = expression.span;
         let (base, indices) = match &expression.kind {
@@ -145,7 +145,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns new names for the missing indices of two [arrays](Scope::array), and the elements that they select.
-    pub(super) fn corresponding_elements(
+    pub(crate) fn corresponding_elements(
         &mut self,
         arrays: [Place; 2],
     ) -> Lowering<(Vec<Local>, [Target<'a>; 2])> {
@@ -171,7 +171,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers `target := source` for two arrays, as a loop over their indices.
-    pub(super) fn copy_array(&mut self, target: Place, source: Place) -> Lowering<Vec<Statement>> {
+    pub(crate) fn copy_array(&mut self, target: Place, source: Place) -> Lowering<Vec<Statement>> {
         let (rounds, [target, source]) = self.corresponding_elements([target, source])?;
         let value = self.stored(&source)?;
         let value = self.converted_value(value, target.ty);
@@ -192,7 +192,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the value of a target.
-    pub(super) fn stored(&mut self, target: &Target<'_>) -> Lowering<Value> {
+    pub(crate) fn stored(&mut self, target: &Target<'_>) -> Lowering<Value> {
         let value = self.representation(target)?.decoded(target.ty);
         if target.flags.is_empty() {
             return Ok(value);
@@ -205,7 +205,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Reads the variables of a target, whether or not they are in use.
-    pub(super) fn representation(&mut self, target: &Target<'_>) -> Lowering<Value> {
+    pub(crate) fn representation(&mut self, target: &Target<'_>) -> Lowering<Value> {
         let mut leaves = Vec::new();
         for Target { first: place, ty, .. } in target.leaves() {
             let span = place.span;
@@ -443,12 +443,12 @@ fn select_field<'a>(prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Opt
 }
 
 /// Returns the name of a variable without the fields that select it.
-pub(super) fn declared_name(variable: &Variable) -> &str {
+pub(crate) fn declared_name(variable: &Variable) -> &str {
     variable.name.split_once(['.', '[', '?']).map_or(&variable.name, |(name, _)| name)
 }
 
 /// Looks up a variable of a component type, which must exist.
-pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
+pub(crate) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
     field(protocol, component, &name.text).ok_or_else(|| {
         if let Err(error) = protocol.names.check_valid(&name.text) {
             return error;
@@ -481,7 +481,7 @@ fn not_an_array(name: &str, span: Span) -> Diagnostic {
     error.help("for a set `s`, write `x in s`, `s += x` or `s -= x`")
 }
 
-pub(super) fn not_local(span: Span) -> Diagnostic {
+pub(crate) fn not_local(span: Span) -> Diagnostic {
     let message = "a transition with a port can use only the variables of its own component";
     let help = "use a transition without a port, or an action, as in `action step(p: Proc) when p.state == idle & … { … }`";
     Diagnostic::new(&codes::PORT_NOT_LOCAL, message, span, "").help(help)

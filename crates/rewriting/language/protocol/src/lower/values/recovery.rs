@@ -15,19 +15,19 @@ const MAX_FURTHER_ERRORS: usize = 20;
 
 impl Names {
     /// Fails with the error in the declaration of `name`, if there is one.
-    pub(super) fn check_valid(&self, name: &str) -> Lowering<()> {
+    pub(crate) fn check_valid(&self, name: &str) -> Lowering<()> {
         self.invalid.get(name).cloned().map_or(Ok(()), Err)
     }
 
     /// Whether `error` is that of an invalid declaration.
-    pub(super) fn is_of_declaration(&self, error: &Diagnostic) -> bool {
+    pub(crate) fn is_of_declaration(&self, error: &Diagnostic) -> bool {
         self.invalid.values().any(|known| known == error)
     }
 }
 
 impl Scope<'_> {
     /// Runs `lower`, even if the `earlier` part of the item has failed. Returns both results, or else the first error.
-    pub(super) fn independently<T, U>(
+    pub(crate) fn independently<T, U>(
         &mut self,
         earlier: Lowering<T>,
         lower: impl FnOnce(&mut Self) -> Lowering<U>,
@@ -49,7 +49,7 @@ impl Scope<'_> {
     }
 
     /// Lowers each of `parts` [independently](Scope::independently).
-    pub(super) fn each<P, T>(
+    pub(crate) fn each<P, T>(
         &mut self,
         parts: &[P],
         mut lower: impl FnMut(&mut Self, &P) -> Lowering<T>,
@@ -66,7 +66,7 @@ impl Scope<'_> {
 
     /// Returns the errors of the current item, given its result. Errors with one message usually have one cause, such
     /// as a missing declaration, so only a mismatch of types is reported repeatedly.
-    pub(super) fn errors<T>(&mut self, result: Lowering<T>) -> Vec<Diagnostic> {
+    pub(crate) fn errors<T>(&mut self, result: Lowering<T>) -> Vec<Diagnostic> {
         let mut errors = Vec::from_iter(result.err());
         self.further_errors.sort_by_key(Diagnostic::span);
         for error in self.further_errors.drain(..) {

@@ -9,23 +9,23 @@ use paramcheck_text::source::Span;
 use super::expression::{Lowering, Scope};
 use super::filters::Filter;
 use super::numbers::is_nonnegative;
-use super::types::check_finite;
 use super::value::{Measure, Value};
 use crate::codes;
+use crate::lower::declarations::types::check_finite;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Statement, Type};
 
 /// A set-valued expression.
 #[derive(Clone, Debug)]
-pub(super) struct Set {
+pub(crate) struct Set {
     /// A type that includes all members; `None` if the set is evidently empty.
-    pub(super) member: Option<Box<DataType>>,
-    pub(super) form: Form,
+    pub(crate) member: Option<Box<DataType>>,
+    pub(crate) form: Form,
 }
 
 /// The forms of a [`Set`].
 #[derive(Clone, Debug)]
-pub(super) enum Form {
+pub(crate) enum Form {
     /// A variable. The place lacks the indices that describe a member.
     Stored(Place),
     Listed(Vec<Value>),
@@ -38,22 +38,22 @@ pub(super) enum Form {
 
 /// The effect of `+=` or `-=` on a set.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Change {
+pub(crate) enum Change {
     Insert,
     Remove,
 }
 
 impl Set {
     /// Returns the set with one member.
-    pub(super) fn singleton(member: Value) -> Set {
+    pub(crate) fn singleton(member: Value) -> Set {
         Set { member: Some(Box::new(member.ty())), form: Form::Listed(vec![member]) }
     }
 
-    pub(super) fn ty(&self) -> DataType {
+    pub(crate) fn ty(&self) -> DataType {
         DataType::Set(self.member.clone())
     }
 
-    pub(super) fn measure(&self) -> Measure {
+    pub(crate) fn measure(&self) -> Measure {
         match &self.form {
             Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
             Form::Filter(filter) => Measure::of(&filter.condition),
@@ -69,7 +69,7 @@ impl Set {
 }
 
 /// Nests `body` in one loop for each of `locals`.
-pub(super) fn loops(locals: Vec<Local>, body: Statement) -> Statement {
+pub(crate) fn loops(locals: Vec<Local>, body: Statement) -> Statement {
     locals.into_iter().rfold(body, |body, local| Statement::For(local, vec![body]))
 }
 
@@ -79,13 +79,13 @@ fn may_be_none(value: &Value) -> bool {
 
 impl<'a> Scope<'a> {
     /// Lowers an expression that must be a set.
-    pub(super) fn set(&mut self, expression: &Expression) -> Lowering<Box<Set>> {
+    pub(crate) fn set(&mut self, expression: &Expression) -> Lowering<Box<Set>> {
         let value = self.operand(expression)?;
         self.as_set(value, expression.span)
     }
 
     /// Returns the set that the value at `span` must be.
-    pub(super) fn as_set(&self, value: Value, span: Span) -> Lowering<Box<Set>> {
+    pub(crate) fn as_set(&self, value: Value, span: Span) -> Lowering<Box<Set>> {
         match value {
             Value::Set(set) => Ok(set),
             other => {
@@ -98,7 +98,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers `{a, b}`, whose members must be compatible with each other and with the `expected` type.
-    pub(super) fn set_literal(
+    pub(crate) fn set_literal(
         &mut self,
         written: &[Expression],
         expected: Option<&DataType>,
@@ -147,7 +147,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Rejects a listed member that may be negative, because quantifiers over natural numbers would miss it.
-    pub(super) fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
+    pub(crate) fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
         for leaf in &member.leaves(&member.ty()) {
             if let Value::Scalar(number) = leaf
                 && self.protocol.natural(&number.ty).is_some()
@@ -162,7 +162,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers the union (`+`), the difference (`-`) or the intersection (`*`) of two sets.
-    pub(super) fn set_operation(
+    pub(crate) fn set_operation(
         &mut self,
         operator: Arithmetic,
         left: Set,
@@ -197,7 +197,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers `subject in set`. The side that is not a literal determines the type.
-    pub(super) fn membership(&mut self, [subject, set]: &[Expression; 2], span: Span) -> Lowering<Expr> {
+    pub(crate) fn membership(&mut self, [subject, set]: &[Expression; 2], span: Span) -> Lowering<Expr> {
         if let Kind::Set(members) = &set.kind {
             let subject = self.operand(subject)?;
             let members: Vec<_> =
@@ -227,7 +227,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the condition that `subject` is a member. It is false of a value outside the type of the members.
-    pub(super) fn contains(&mut self, set: &Set, subject: &Value, span: Span) -> Lowering<Expr> {
+    pub(crate) fn contains(&mut self, set: &Set, subject: &Value, span: Span) -> Lowering<Expr> {
         // A literal that has only `none` is compatible with references of any type, so each operand is checked.
         if let Some(member) = &set.member {
             self.joined(member, &subject.ty(), span)?;
@@ -265,7 +265,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the declared type of the members of a variable.
-    pub(super) fn member_type(&self, set: &Place) -> &'a DataType {
+    pub(crate) fn member_type(&self, set: &Place) -> &'a DataType {
         let member = self.protocol.names.notation.parts[&set.variable].member.as_ref();
         member.expect("the variable is a set")
     }
@@ -296,7 +296,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the conjuncts of the condition that a compatible value is in `ty`, which is not optional.
-    pub(super) fn is_of_type(&mut self, value: &Expr, ty: &Type) -> Lowering<Vec<Expr>> {
+    pub(crate) fn is_of_type(&mut self, value: &Expr, ty: &Type) -> Lowering<Vec<Expr>> {
         let protocol = self.protocol;
         let span = value.span;
         let mut test = |comparison, constant, ty: &Type| {
@@ -319,13 +319,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns a value that ranges over all possible members of a set, and its local names.
-    pub(super) fn candidate(&mut self, member: &DataType, span: Span) -> Lowering<(Value, Vec<Local>)> {
+    pub(crate) fn candidate(&mut self, member: &DataType, span: Span) -> Lowering<(Value, Vec<Local>)> {
         check_finite(self.protocol, member, "the members of this set", span)?;
         Ok(self.symbolic("member", member, span))
     }
 
     /// Returns the conjuncts of the condition that `left` is a subset of `right`.
-    pub(super) fn inclusion(&mut self, left: &Set, right: &Set, span: Span) -> Lowering<Vec<Expr>> {
+    pub(crate) fn inclusion(&mut self, left: &Set, right: &Set, span: Span) -> Lowering<Vec<Expr>> {
         let Some(member) = &left.member else { return Ok(Vec::new()) };
         if let Form::Listed(members) = &left.form {
             if members.iter().any(may_be_none) {
@@ -347,7 +347,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the statements that insert all members of `source` into `target`, or remove them.
-    pub(super) fn change(
+    pub(crate) fn change(
         &mut self,
         target: &Place,
         change: Change,
@@ -398,13 +398,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the statement that assigns `value`, or else `any`, to every element of the array that stores `target`.
-    pub(super) fn fill(&mut self, target: &Place, value: Option<Expr>) -> Lowering<Statement> {
+    pub(crate) fn fill(&mut self, target: &Place, value: Option<Expr>) -> Lowering<Statement> {
         let (candidate, locals) = self.candidate(self.member_type(target), target.span)?;
         Ok(loops(locals, Statement::Assign { place: self.element(target, &candidate)?, value }))
     }
 
     /// Returns the statements for `target := source`.
-    pub(super) fn store_set(&mut self, target: &Place, source: &Set) -> Lowering<Vec<Statement>> {
+    pub(crate) fn store_set(&mut self, target: &Place, source: &Set) -> Lowering<Vec<Statement>> {
         // The insertions read the state before the step, and override the clearing.
         let mut statements = vec![self.fill(target, Some(Expr::constant(0, Type::BOOL, target.span)))?];
         statements.extend(self.change(target, Change::Insert, source)?);

@@ -22,12 +22,12 @@ use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 use std::cell::RefCell;
 
-use super::binders::Names;
-use super::expression::{Context, Lowering, Scope};
-use super::sequences::POSITION;
-use super::types::unbounded_range;
-use super::{did_you_mean, encoding, items, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
+use crate::lower::declarations::types::unbounded_range;
+use crate::lower::values::binders::Names;
+use crate::lower::values::expression::{Context, Lowering, Scope};
+use crate::lower::values::sequences::POSITION;
+use crate::lower::{did_you_mean, encoding, items, relocated};
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{ActionId, Arrow, Expr, Local, Protocol, Reads, Response, build};
@@ -35,7 +35,7 @@ use crate::temporal::{Atom, Ltl, Selector};
 
 /// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
 /// distinguish it from one about states.
-pub(super) fn resolve_bare_conditions(model: &mut Model) {
+pub(crate) fn resolve_bare_conditions(model: &mut Model) {
     let variables = items!(model, Variables).flat_map(|variables| &variables.declared);
     let mut declared: FxHashSet<String> = variables.map(|variable| variable.name.text.clone()).collect();
     declared.extend(items!(model, Definition).map(|definition| definition.name.text.clone()));
@@ -50,7 +50,7 @@ pub(super) fn resolve_bare_conditions(model: &mut Model) {
 }
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
-pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
+pub(crate) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
     let mut unresolved = Vec::new();
     let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
     let declarations = Declarations::new(model, resolve, report);
@@ -196,7 +196,7 @@ pub fn lower_response(
 }
 
 /// Like [`lower_response`], but does not encode the conditions.
-pub(super) fn ideal_response(
+pub(crate) fn ideal_response(
     protocol: &Protocol,
     definition: &ResponseDefinition,
 ) -> Lowering<(Response, Vec<Diagnostic>)> {

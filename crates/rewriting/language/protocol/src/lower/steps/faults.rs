@@ -6,7 +6,7 @@
 use paramcheck_temporal::formula::{Binary, Formula, Modality, Unary};
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, too_large};
+use crate::lower::values::expression::{Lowering, too_large};
 use crate::model::{Expr, Protocol, Type};
 use crate::temporal::Atom;
 
@@ -14,7 +14,7 @@ use crate::temporal::Atom;
 const MAX_ATOMS: usize = 64;
 
 /// Returns the formula that `formula` holds, and that its evaluation has no runtime error.
-pub(super) fn without_faults(
+pub(crate) fn without_faults(
     protocol: &Protocol,
     formula: Formula<Atom>,
     span: Span,

@@ -14,19 +14,19 @@ use rustc_hash::FxHashMap;
 use super::binders::Names;
 use super::expression::{Lowering, Origin, Scope};
 use super::sets::{Form, Set};
-use super::types::value_count;
 use super::value::{Measure, Value};
 use crate::codes;
+use crate::lower::declarations::types::value_count;
 use crate::model::notation::DataType;
 use crate::model::{Domain, Expr, ExprKind, Local, LocalId, MAX_SUBSET, Quantifier, build};
 
 /// The values of a type that satisfy a condition.
 #[derive(Clone, Debug)]
-pub(super) struct Filter {
+pub(crate) struct Filter {
     ty: DataType,
     /// The name of each field of a value in `condition`.
     fields: Vec<Local>,
-    pub(super) condition: Expr,
+    pub(crate) condition: Expr,
 }
 
 impl From<Filter> for Value {
@@ -37,14 +37,14 @@ impl From<Filter> for Value {
 
 impl Set {
     /// Whether the set evidently consists of all values of `ty`.
-    pub(super) fn is_whole(&self, ty: &DataType) -> bool {
+    pub(crate) fn is_whole(&self, ty: &DataType) -> bool {
         matches!(&self.form, Form::Filter(filter) if filter.ty == *ty && build::is(&filter.condition, true))
     }
 }
 
 impl Scope<'_> {
     /// Lowers `{j in T: c}`.
-    pub(super) fn filter(&mut self, binder: &Binder, written: &Expression) -> Lowering<Value> {
+    pub(crate) fn filter(&mut self, binder: &Binder, written: &Expression) -> Lowering<Value> {
         let (fields, tests): (Vec<_>, Vec<_>) =
             self.binder(binder, "a filter", Names::Members)?.into_iter().unzip();
         let condition = self.condition(written)?;
@@ -69,20 +69,20 @@ impl Scope<'_> {
     }
 
     /// Returns the type that `name` denotes in an expression, where values and properties take precedence.
-    pub(super) fn type_named(&self, name: &Ident) -> Option<DataType> {
+    pub(crate) fn type_named(&self, name: &Ident) -> Option<DataType> {
         let names = &self.protocol.names;
         let is_taken = self.is_declared(&name.text) || names.errors.contains_key(&name.text);
         names.types.get(&name.text).filter(|_| !is_taken).cloned()
     }
 
     /// Returns the set of all values of a type.
-    pub(super) fn whole_type(&mut self, ty: DataType, span: Span) -> Lowering<Value> {
+    pub(crate) fn whole_type(&mut self, ty: DataType, span: Span) -> Lowering<Value> {
         let (_, fields) = self.candidate(&ty, span)?;
         Ok(Filter { ty, fields, condition: Expr { span, ..build::truth(true) } }.into())
     }
 
     /// Declares a parameter of a step that is a set of `member`, which is written at `span`.
-    pub(super) fn bind_subset(&mut self, name: &Ident, member: &DataType, span: Span) -> Lowering<Local> {
+    pub(crate) fn bind_subset(&mut self, name: &Ident, member: &DataType, span: Span) -> Lowering<Local> {
         let ty = match member {
             DataType::Scalar(ty)
                 if !self.protocol.is_value_sort(ty) && value_count(ty) <= Some(MAX_SUBSET as u64) =>
@@ -113,7 +113,7 @@ impl Scope<'_> {
     }
 
     /// Returns the condition that `subject` is in the type of `filter`, and satisfies its condition.
-    pub(super) fn passes(&mut self, filter: &Filter, subject: &Value, span: Span) -> Lowering<Expr> {
+    pub(crate) fn passes(&mut self, filter: &Filter, subject: &Value, span: Span) -> Lowering<Expr> {
         let protocol = self.protocol;
         let subject = self.aligned(subject.clone(), &filter.ty, span)?;
         let mut values = FxHashMap::default();
@@ -146,7 +146,7 @@ impl Scope<'_> {
     }
 
     /// Replaces local names by their `values`. It renames every binder, so no name is captured.
-    pub(super) fn substitute(
+    pub(crate) fn substitute(
         &mut self,
         expression: &mut Expr,
         values: &mut FxHashMap<LocalId, Expr>,

@@ -7,15 +7,14 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::Expression;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, Scope, check_arity};
+use super::expression::{Lowering, Scope};
 use super::numbers::{at_least, conditional, plus};
 use super::places::Target;
-use super::types::{check_element, nat};
 use super::value::{Measure, Value};
 use crate::codes;
+use crate::lower::declarations::types::{check_element, nat};
 use crate::model::notation::{DataType, Elements};
 use crate::model::value_sorts::Natural;
 use crate::model::{
@@ -27,15 +26,15 @@ pub(crate) const POSITION: &str = "the position";
 
 /// A sequence-valued expression.
 #[derive(Clone, Debug)]
-pub(super) struct Sequence {
+pub(crate) struct Sequence {
     /// A type that includes all elements; `None` if the sequence is evidently empty.
-    pub(super) element: Option<Box<DataType>>,
-    pub(super) form: Form,
+    pub(crate) element: Option<Box<DataType>>,
+    pub(crate) form: Form,
 }
 
 /// The forms of a [`Sequence`].
 #[derive(Clone, Debug)]
-pub(super) enum Form {
+pub(crate) enum Form {
     Empty,
     /// A variable, given by the place of its length.
     Stored(Place),
@@ -66,7 +65,7 @@ impl Form {
         }
     }
 
-    pub(super) fn measure(&self) -> Measure {
+    pub(crate) fn measure(&self) -> Measure {
         match self {
             Form::Empty => Measure::above([]),
             Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
@@ -82,7 +81,7 @@ impl Form {
 
 impl Sequence {
     /// Returns the type of the elements, for an operation at `span` that needs one.
-    pub(super) fn element_type(&self, span: Span) -> Lowering<&DataType> {
+    pub(crate) fn element_type(&self, span: Span) -> Lowering<&DataType> {
         self.element.as_deref().ok_or_else(|| {
             Diagnostic::new(&codes::WRONG_TYPE, "this sequence is always empty", span, "")
                 .help("use a variable")
@@ -91,7 +90,7 @@ impl Sequence {
 }
 
 /// Returns the place of the cell at `position` in one array of the sequence whose length is at `length`.
-pub(super) fn cell_place(length: &Place, variable: VariableId, position: Expr) -> Place {
+pub(crate) fn cell_place(length: &Place, variable: VariableId, position: Expr) -> Place {
     let mut place = Place { variable, ..length.clone() };
     place.indices.push(position);
     place
@@ -107,7 +106,7 @@ pub(crate) fn unchecked_position<'e>(protocol: &Protocol, checked: &'e Expr) -> 
 
 impl<'a> Scope<'a> {
     /// Lowers an expression that must be a sequence.
-    pub(super) fn sequence(&mut self, written: &Expression) -> Lowering<Sequence> {
+    pub(crate) fn sequence(&mut self, written: &Expression) -> Lowering<Sequence> {
         match self.operand(written)? {
             Value::Sequence(sequence) => Ok(*sequence),
             other => {
@@ -120,7 +119,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers `[a, b]`, whose elements must be compatible with each other and with the `expected` type.
-    pub(super) fn sequence_literal(
+    pub(crate) fn sequence_literal(
         &mut self,
         written: &[Expression],
         expected: Option<Box<DataType>>,
@@ -129,7 +128,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns `sequence`, followed by the `written` elements.
-    pub(super) fn appended(&mut self, mut sequence: Sequence, written: &[Expression]) -> Lowering<Sequence> {
+    pub(crate) fn appended(&mut self, mut sequence: Sequence, written: &[Expression]) -> Lowering<Sequence> {
         // Literals alone do not fix the type, because a later element may show that they are natural numbers.
         let is_typed = matches!(sequence.form, Form::Empty) || sequence.form.has_variable();
         let expected = sequence.element.clone().filter(|_| is_typed);
@@ -159,7 +158,7 @@ impl<'a> Scope<'a> {
     }
 
     /// [Adapts](Scope::adapted) the elements of a sequence that is built from literals to `ty`.
-    pub(super) fn adapted_sequence(&self, mut sequence: Sequence, ty: &DataType) -> Sequence {
+    pub(crate) fn adapted_sequence(&self, mut sequence: Sequence, ty: &DataType) -> Sequence {
         if sequence.form.has_variable() {
             return sequence;
         }
@@ -184,7 +183,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the length of a sequence.
-    pub(super) fn length(&mut self, form: &Form, span: Span) -> Lowering<Expr> {
+    pub(crate) fn length(&mut self, form: &Form, span: Span) -> Lowering<Expr> {
         let nat = nat(self.protocol, span)?;
         self.charge_copy(form.measure(), span)?;
         Ok(match form {
@@ -213,29 +212,29 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the condition that `position` is less than the length.
-    pub(super) fn is_used(&mut self, form: &Form, position: &Expr, span: Span) -> Lowering<Expr> {
+    pub(crate) fn is_used(&mut self, form: &Form, position: &Expr, span: Span) -> Lowering<Expr> {
         Ok(Expr::compare(self.copy(position, span)?, Comparison::Less, self.length(form, span)?, span))
     }
 
     /// Returns an `if` whose first branch is `position`, and which has a fault unless the sequence has that position.
-    pub(super) fn checked_position(&mut self, form: &Form, position: Expr, span: Span) -> Lowering<Expr> {
+    pub(crate) fn checked_position(&mut self, form: &Form, position: Expr, span: Span) -> Lowering<Expr> {
         let tests = vec![at_least(self.copy(&position, span)?, 0), self.is_used(form, &position, span)?];
         Ok(self.provided(Expr::all(tests, span), position, |natural| natural.up, span))
     }
 
     /// Lowers `sequence[position]`.
-    pub(super) fn element_at(&mut self, sequence: &Sequence, position: Expr, span: Span) -> Lowering<Value> {
+    pub(crate) fn element_at(&mut self, sequence: &Sequence, position: Expr, span: Span) -> Lowering<Value> {
         let position = self.checked_position(&sequence.form, position, span)?;
         self.cell(&sequence.form, sequence.element_type(span)?, &position, span)
     }
 
     /// Returns the declaration of a stored sequence.
-    pub(super) fn elements(&self, length: &Place) -> &'a Elements {
+    pub(crate) fn elements(&self, length: &Place) -> &'a Elements {
         &self.protocol.names.notation.sequences[&length.variable]
     }
 
     /// Returns the element at a position that the sequence has, or that has a fault. `ty` includes all elements.
-    pub(super) fn cell(
+    pub(crate) fn cell(
         &mut self,
         form: &Form,
         ty: &DataType,
@@ -282,14 +281,14 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns a new name for a position, and its value.
-    pub(super) fn position(&mut self, name: &str, span: Span) -> Lowering<(Local, Expr)> {
+    pub(crate) fn position(&mut self, name: &str, span: Span) -> Lowering<(Local, Expr)> {
         let local = self.fresh(name.to_owned(), nat(self.protocol, span)?);
         let value = Expr::local(&local, span);
         Ok((local, value))
     }
 
     /// Returns the condition that two compatible sequences are equal (`==`), or that `left` is a prefix of `right` (`<=`).
-    pub(super) fn agree(
+    pub(crate) fn agree(
         &mut self,
         left: &Sequence,
         comparison: Comparison,
@@ -318,7 +317,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers `subject in sequence`.
-    pub(super) fn occurs(&mut self, subject: &Expression, sequence: &Sequence, span: Span) -> Lowering<Expr> {
+    pub(crate) fn occurs(&mut self, subject: &Expression, sequence: &Sequence, span: Span) -> Lowering<Expr> {
         let ty = sequence.element_type(span)?;
         let subject = self.typed(subject, ty)?;
         let (local, position) = self.position(POSITION, span)?;
@@ -332,7 +331,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the statements for `target := source`. `ty` includes the elements of `source`.
-    pub(super) fn store_sequence(
+    pub(crate) fn store_sequence(
         &mut self,
         target: &Place,
         source: &Form,

@@ -10,9 +10,9 @@ use paramcheck_rewriting_syntax::ast::{Item, Model};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 
-use super::expression::{Context, Lowering, Scope, ambiguous};
-use super::{did_you_mean, encoding, items};
 use crate::codes::{BAD_HINT, UNKNOWN_NAME};
+use crate::lower::values::expression::{Context, Lowering, Scope, ambiguous};
+use crate::lower::{did_you_mean, encoding, items};
 use crate::model::hints::{HintedSet, Hints};
 use crate::model::names::Global;
 use crate::model::{Condition, Expr, Local, Protocol};
@@ -27,7 +27,7 @@ fn bad_hint(name: &Ident, problem: &str, help: &str) -> Diagnostic {
 }
 
 /// Returns the hints of the properties that have any.
-pub(super) fn lower(
+pub(crate) fn lower(
     model: &Model,
     protocol: &Protocol,
     report: &mut Vec<Diagnostic>,

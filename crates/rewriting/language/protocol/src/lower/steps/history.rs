@@ -10,11 +10,11 @@ use paramcheck_rewriting_syntax::parse;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::declarations::check_unreserved;
-use super::expression::{Context, Lowering, Origin, Scope};
-use super::types::resolve;
 use crate::codes::BAD_HISTORY;
 use crate::condition::{Inexpressible, Rewriter, StepKind, Time};
+use crate::lower::declarations::check_unreserved;
+use crate::lower::declarations::types::resolve;
+use crate::lower::values::expression::{Context, Lowering, Origin, Scope};
 use crate::model::build::{all, any, equal, exists, forall, not, place, read, truth, value, values};
 use crate::model::hints::History;
 use crate::model::names::Global;
@@ -32,12 +32,12 @@ fn invalid(message: impl Into<String>, span: Span, help: &str) -> Diagnostic {
 }
 
 /// Returns the error for a call of `longer` that is not a definition.
-pub(super) fn misplaced(span: Span) -> Diagnostic {
+pub(crate) fn misplaced(span: Span) -> Diagnostic {
     invalid("`longer` takes two conditions, and must be the whole body of a `def`", span, USAGE)
 }
 
 /// Returns the two operands, if `definition` is one by `longer`.
-pub(super) fn operands<'d>(protocol: &Protocol, definition: &'d Definition) -> Option<&'d [Expression; 2]> {
+pub(crate) fn operands<'d>(protocol: &Protocol, definition: &'d Definition) -> Option<&'d [Expression; 2]> {
     let Kind::Call(name, arguments) = &definition.body.kind else { return None };
     let names = &protocol.names;
     let is_hidden = names.links.contains_key(LONGER)
@@ -51,7 +51,7 @@ fn variable_of(protocol: &Protocol, name: &str) -> Option<VariableId> {
 
 impl Scope<'_> {
     /// Binds the parameters of a definition, which must be components or elements of value sorts.
-    pub(super) fn bind_components(&mut self, definition: &Definition) -> Lowering<Vec<Local>> {
+    pub(crate) fn bind_components(&mut self, definition: &Definition) -> Lowering<Vec<Local>> {
         let mut locals = Vec::new();
         for group in &definition.parameters {
             let ty = resolve(self.protocol, &group.domain)?;
@@ -71,7 +71,7 @@ impl Scope<'_> {
     }
 
     /// Lowers a use of the definition `name`, which is one by `longer`.
-    pub(super) fn history(&self, name: &str, arguments: Vec<Expr>, span: Span) -> Lowering<Expr> {
+    pub(crate) fn history(&self, name: &str, arguments: Vec<Expr>, span: Span) -> Lowering<Expr> {
         match (self.context, variable_of(self.protocol, name)) {
             (Context::Step | Context::Port, _) => Err(invalid(
                 format!("`{name}` is defined by `longer`, so only properties and hints can use it"),
@@ -95,7 +95,7 @@ impl Scope<'_> {
 }
 
 /// A history variable that has been declared, but has no initial value and no updates yet.
-pub(super) struct Pending {
+pub(crate) struct Pending {
     variable: VariableId,
     first: Condition,
     second: Condition,
@@ -103,7 +103,7 @@ pub(super) struct Pending {
 }
 
 /// Declares the variable of `definition`, if it is one by `longer`.
-pub(super) fn declare(protocol: &mut Protocol, definition: &Definition) -> Lowering<Option<Pending>> {
+pub(crate) fn declare(protocol: &mut Protocol, definition: &Definition) -> Lowering<Option<Pending>> {
     let Some(operands) = operands(protocol, definition) else { return Ok(None) };
     let span = definition.body.span;
     if protocol.has_value_sorts() {
@@ -137,7 +137,7 @@ fn too_large(span: Span) -> Diagnostic {
 
 impl Pending {
     /// Adds the initial condition and the updates, once the steps have been lowered.
-    pub(super) fn record(&self, protocol: &mut Protocol) -> Lowering<()> {
+    pub(crate) fn record(&self, protocol: &mut Protocol) -> Lowering<()> {
         self.check_assignments(protocol)?;
         self.add_values(protocol).map_err(|Inexpressible| too_large(self.span))
     }
@@ -240,7 +240,7 @@ impl Pending {
 }
 
 /// Returns the names of the history variables that no declared property reads.
-pub(super) fn unread(protocol: &Protocol) -> Vec<String> {
+pub(crate) fn unread(protocol: &Protocol) -> Vec<String> {
     let sides = protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to]));
     let conditions = protocol.properties.iter().map(|property| &property.error).chain(sides).collect_vec();
 

@@ -8,8 +8,8 @@ use paramcheck_text::source::Span;
 use super::expression::{Lowering, Scope, check_arity};
 use super::numbers::plus;
 use super::sequences::{Form, Sequence};
-use super::types::nat;
 use super::value::Value;
+use crate::lower::declarations::types::nat;
 use crate::model::{Arithmetic, Expr, Type};
 
 /// A built-in function.
@@ -59,7 +59,7 @@ impl Function {
 
 impl Scope<'_> {
     /// Lowers a call of a function, which is written as `name`.
-    pub(super) fn function(
+    pub(crate) fn function(
         &mut self,
         function: Function,
         name: &Ident,

@@ -8,16 +8,16 @@ use paramcheck_rewriting_syntax::print;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::did_you_mean;
-use super::expression::{Context, Lowering, Scope};
-use super::numbers::start_with;
 use crate::codes;
+use crate::lower::did_you_mean;
+use crate::lower::values::expression::{Context, Lowering, Scope};
+use crate::lower::values::numbers::start_with;
 use crate::model::counters::{InitialCount, OUT_OF_RANGE};
 use crate::model::notation::DataType;
 use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId};
 
 /// Returns `C` if the variables have the type `0..#C`.
-pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
+pub(crate) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
     let data::Type::Range(bounds) = &variables.domain else { return Ok(None) };
     let (Kind::Number(0), Kind::Count(CountTerm { component: None, state: name, .. })) =
         (&bounds[0].kind, &bounds[1].kind)
@@ -39,7 +39,7 @@ pub(super) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Opti
 }
 
 /// Rejects a `#` in a bound of a range that is not the type of a counter.
-pub(super) fn check_fixed(bound: &Expression) -> Lowering<()> {
+pub(crate) fn check_fixed(bound: &Expression) -> Lowering<()> {
     if matches!(bound.kind, Kind::Count(_)) {
         let error = Diagnostic::new(&codes::MISPLACED, "this range cannot depend on a size", bound.span, "");
         return Err(error.help("use `nat`, which can be compared with a size; only a variable can have a type such as `0..#Proc`"));
@@ -48,14 +48,14 @@ pub(super) fn check_fixed(bound: &Expression) -> Lowering<()> {
 }
 
 /// Returns the diagnostic for an initial value that no counter can have.
-pub(super) fn bad_initial_value(span: Span) -> Diagnostic {
+pub(crate) fn bad_initial_value(span: Span) -> Diagnostic {
     let message = "a counter must start with one value, which its declaration gives";
     Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "")
         .help("use a number, a size, a `param` or a sum of these, as in `= 0` or `= #Proc - 1`")
 }
 
 /// Sets the initial value of a counter. The pass `assumptions` checks that it is linear and in range.
-pub(super) fn initialize(
+pub(crate) fn initialize(
     protocol: &mut Protocol,
     scope: &mut Scope<'_>,
     counter: VariableId,
@@ -80,7 +80,7 @@ pub(super) fn initialize(
 }
 
 /// Rejects `place := any` for a counter.
-pub(super) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lowering<()> {
+pub(crate) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lowering<()> {
     if !protocol.counters.bounds.contains_key(&place.variable) {
         return Ok(());
     }
@@ -89,7 +89,7 @@ pub(super) fn check_choice(protocol: &Protocol, place: &Place, span: Span) -> Lo
 }
 
 /// Returns the test that `value` is within the bounds of `place`, if that is a counter.
-pub(super) fn range_check(protocol: &Protocol, place: &Place, value: &Expr) -> Option<Statement> {
+pub(crate) fn range_check(protocol: &Protocol, place: &Place, value: &Expr) -> Option<Statement> {
     let span = place.span;
     let bound = *protocol.counters.bounds.get(&place.variable)?;
     let size = protocol.size_of(bound, span);

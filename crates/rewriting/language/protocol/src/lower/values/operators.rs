@@ -11,17 +11,17 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::counts::{compare_count, count_hint, uncounted_state};
-use super::did_you_mean;
 use super::expression::{Lowering, Scope, ambiguous, conjunction};
 use super::optional::not_optional;
 use super::value::Value;
 use crate::codes;
+use crate::lower::did_you_mean;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, NONE, Relation, Type};
 
 impl Scope<'_> {
     /// Lowers an expression whose outermost operator needs no names.
-    pub(super) fn operation(&mut self, expression: &Expression) -> Lowering<Expr> {
+    pub(crate) fn operation(&mut self, expression: &Expression) -> Lowering<Expr> {
         let span = expression.span;
         let kind = match &expression.kind {
             Kind::Not(inner) => ExprKind::Not(Box::new(self.condition(inner)?)),
@@ -57,7 +57,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `+`, `-`, `*`, `/` or `%`, on numbers or on sets.
-    pub(super) fn computation(
+    pub(crate) fn computation(
         &mut self,
         operator: Arithmetic,
         [left, right]: &[Expression; 2],
@@ -73,7 +73,7 @@ impl Scope<'_> {
     }
 
     /// Lowers an expression that can be compared with values of type `ty`.
-    pub(super) fn compatible(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
+    pub(crate) fn compatible(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
         // An enumeration may have a value `none`. Next to a reference or a sort, the word keeps its meaning.
         if expression.is_word("none") && self.protocol.has_own_none(ty) {
             return Ok(Expr::constant(NONE, Domain::Empty.into(), expression.span));
@@ -83,7 +83,7 @@ impl Scope<'_> {
     }
 
     /// Like [`Scope::compatible`], for an expression that has been lowered.
-    pub(super) fn conforming(&self, value: Expr, ty: &Type) -> Lowering<Expr> {
+    pub(crate) fn conforming(&self, value: Expr, ty: &Type) -> Lowering<Expr> {
         let value = self.converted(value, ty);
         self.check_compatible(&value, ty).map(|()| value)
     }
@@ -100,13 +100,13 @@ impl Scope<'_> {
     }
 
     /// Lowers an expression that is stored in a variable of type `ty`, or used as an index of that type.
-    pub(super) fn assignable(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
+    pub(crate) fn assignable(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
         let value = self.compatible(expression, ty)?;
         self.check_storable(&value, ty).map(|()| value)
     }
 
     /// Rejects a value that is never in `ty`.
-    pub(super) fn check_storable(&self, value: &Expr, ty: &Type) -> Lowering<()> {
+    pub(crate) fn check_storable(&self, value: &Expr, ty: &Type) -> Lowering<()> {
         self.check_compatible(value, ty)?;
         let name = self.protocol.type_name(ty);
         match (&value.ty.domain, &ty.domain) {
@@ -128,7 +128,7 @@ impl Scope<'_> {
         }
     }
 
-    pub(super) fn mismatch(&self, found: &Expr, expected: &Type) -> Diagnostic {
+    pub(crate) fn mismatch(&self, found: &Expr, expected: &Type) -> Diagnostic {
         if let Some(error) = self.mixed_numbers(found, expected) {
             return error;
         }
@@ -219,7 +219,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `written`, which must be compatible with `left`. Returns both, since either can be a literal.
-    pub(super) fn comparable(&mut self, left: Expr, written: &Expression) -> Lowering<[Expr; 2]> {
+    pub(crate) fn comparable(&mut self, left: Expr, written: &Expression) -> Lowering<[Expr; 2]> {
         if let (Some(state), Kind::Number(_)) = (self.state_name(&left), &written.kind) {
             return Err(uncounted_state(state, "a number", left.span));
         } else if written.is_word("none") {
@@ -232,14 +232,14 @@ impl Scope<'_> {
     }
 
     /// Like [`Scope::comparable`], for two expressions that have been lowered.
-    pub(super) fn compared(&self, left: Expr, right: Expr) -> Lowering<[Expr; 2]> {
+    pub(crate) fn compared(&self, left: Expr, right: Expr) -> Lowering<[Expr; 2]> {
         let left = if left.ty.ends().is_some() { self.adapted(left, &right.ty) } else { left };
         let right = self.conforming(right, &left.ty)?;
         Ok([left, right])
     }
 
     /// Checks that the values of `ty` are numbers or ordered values.
-    pub(super) fn check_ordered(&self, ty: &Type, span: Span) -> Lowering<()> {
+    pub(crate) fn check_ordered(&self, ty: &Type, span: Span) -> Lowering<()> {
         let name = self.protocol.type_name(&Type { is_optional: false, ..ty.clone() });
         let help = match ty.domain {
             _ if self.protocol.is_unbounded_number(ty) => None,

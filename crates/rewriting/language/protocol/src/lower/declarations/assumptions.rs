@@ -13,9 +13,9 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use super::counters;
-use super::expression::{Lowering, Scope, too_large};
-use super::items;
 use crate::codes;
+use crate::lower::items;
+use crate::lower::values::expression::{Lowering, Scope, too_large};
 use crate::model::{
     Arithmetic, Domain, Expr, ExprKind, Place, Protocol, Type, UNBOUNDED, Variable, VariableId, build,
 };
@@ -27,7 +27,7 @@ const MAX_UNKNOWNS: usize = 32;
 const MAX_ROUNDS: usize = 32;
 
 /// Completes the parameters of `protocol`, and puts the assumptions before its `init` conditions.
-pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
+pub(crate) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
     let rows = Rows { protocol };
     let mut spans = items!(model, Assumption)
         .map(|item| item.span)
@@ -94,7 +94,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
 }
 
 /// Checks that each counter starts within its range, in every instance that the assumptions allow.
-pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
+pub(crate) fn check_counters(protocol: &Protocol) -> Lowering<()> {
     let rows = Rows { protocol };
     for (counter, initial) in &protocol.counters.initial {
         let value = &initial.value;
@@ -121,7 +121,7 @@ pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
 }
 
 /// Whether every instance has values of the parameters that satisfy the assumptions. The test is sound but incomplete.
-pub(super) fn allow_all_sizes(protocol: &Protocol) -> bool {
+pub(crate) fn allow_all_sizes(protocol: &Protocol) -> bool {
     if protocol.parameters.conditions == 0 {
         return true;
     }
@@ -175,7 +175,7 @@ impl Protocol {
 }
 
 /// Whether every instance has a component of type `ty`.
-pub(super) fn always_occurs(system: &System, ty: TypeId) -> bool {
+pub(crate) fn always_occurs(system: &System, ty: TypeId) -> bool {
     let mut can_avoid: IndexVec<_, bool> = system.predicates.iter().map(|_| false).collect();
     let mut has_changed = true;
     while std::mem::take(&mut has_changed) {

@@ -12,13 +12,14 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::counts::{count_hint, uncounted_state};
-use super::declarations::{check_unreserved, field, hidden};
 use super::functions::Function;
 use super::places::declared_name;
-use super::types::resolve;
 use super::value::{Measure, Value};
-use super::{did_you_mean, history};
 use crate::codes;
+use crate::lower::declarations::types::resolve;
+use crate::lower::declarations::{check_unreserved, field, hidden};
+use crate::lower::did_you_mean;
+use crate::lower::steps::history;
 use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
 use crate::model::{
@@ -26,12 +27,12 @@ use crate::model::{
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
-pub(super) const MAX_DEPTH: usize = 200;
+pub(crate) const MAX_DEPTH: usize = 200;
 
 /// The maximum number of subexpressions that definitions may add to a model.
 const MAX_EXPANSION: usize = 1_000_000;
 
-pub(super) const PRIME_HELP: &str = "there are no primed variables; write `x := e;` in the block, and `assert e >= x;` before it \
+pub(crate) const PRIME_HELP: &str = "there are no primed variables; write `x := e;` in the block, and `assert e >= x;` before it \
     for a property of the step";
 
 /// Returns the replacement for an operator of temporal logic, or of the standard modules of TLA+ or Quint.
@@ -56,11 +57,11 @@ fn foreign_function(name: &str) -> Option<&'static str> {
     })
 }
 
-pub(super) type Lowering<T> = Result<T, Diagnostic>;
+pub(crate) type Lowering<T> = Result<T, Diagnostic>;
 
 /// The kind of item that is being lowered, which determines the operands that it may use.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Context {
+pub(crate) enum Context {
     /// An action, a transition without a port, an initial value or an `init` condition.
     Step,
     /// A transition with a port.
@@ -76,9 +77,9 @@ pub(crate) struct Binding {
     pub(crate) name: Ident,
     pub(crate) origin: Origin,
     /// The expression that replaces the name.
-    pub(super) value: Value,
+    pub(crate) value: Value,
     /// The declared type, or that of the value for a `let`.
-    pub(super) declared: DataType,
+    pub(crate) declared: DataType,
 }
 
 /// The construct that binds a name.
@@ -92,37 +93,37 @@ pub(crate) enum Origin {
 }
 
 /// The state of lowering within one item.
-pub(super) struct Scope<'a> {
-    pub(super) protocol: &'a Protocol,
-    pub(super) context: Context,
+pub(crate) struct Scope<'a> {
+    pub(crate) protocol: &'a Protocol,
+    pub(crate) context: Context,
     /// The type of `self`, inside a component. Then local 0 is `self`.
-    pub(super) owner: Option<TypeId>,
-    pub(super) bindings: Vec<Binding>,
+    pub(crate) owner: Option<TypeId>,
+    pub(crate) bindings: Vec<Binding>,
     /// The variable of each assignment so far, in the order of the text.
-    pub(super) assigned: Vec<VariableId>,
+    pub(crate) assigned: Vec<VariableId>,
     /// The names that `let` has bound to a number that may be negative.
-    pub(super) signed: Vec<LocalId>,
+    pub(crate) signed: Vec<LocalId>,
     /// The number of parameters that the block needs, to choose the flags of optional values.
-    pub(super) choices: usize,
+    pub(crate) choices: usize,
     /// The unused parameters for that purpose.
-    pub(super) reserved: Vec<Local>,
+    pub(crate) reserved: Vec<Local>,
     /// The name of the safety property that is being lowered.
     property: Option<String>,
-    pub(super) warnings: Vec<Diagnostic>,
+    pub(crate) warnings: Vec<Diagnostic>,
     /// The errors in the current item besides the one that is returned.
-    pub(super) further_errors: Vec<Diagnostic>,
+    pub(crate) further_errors: Vec<Diagnostic>,
     /// The number of bindings that the innermost definition cannot see.
     hidden: usize,
     /// The definitions and properties that are being expanded, by the spans of their bodies.
     expanding: Vec<Span>,
     locals: usize,
-    pub(super) depth: usize,
+    pub(crate) depth: usize,
     /// The number of subexpressions that expansion has added, in all items so far.
     expansion: usize,
 }
 
 impl<'a> Scope<'a> {
-    pub(super) fn new(protocol: &'a Protocol) -> Self {
+    pub(crate) fn new(protocol: &'a Protocol) -> Self {
         Scope {
             protocol,
             context: Context::Step,
@@ -144,19 +145,19 @@ impl<'a> Scope<'a> {
     }
 
     /// Starts a new item.
-    pub(super) fn enter(&mut self, context: Context) {
+    pub(crate) fn enter(&mut self, context: Context) {
         let warnings = std::mem::take(&mut self.warnings);
         *self = Scope { context, warnings, expansion: self.expansion, ..Scope::new(self.protocol) };
     }
 
     /// Starts the safety property `name`.
-    pub(super) fn enter_property(&mut self, name: &Ident) {
+    pub(crate) fn enter_property(&mut self, name: &Ident) {
         self.enter(Context::Property);
         self.property = Some(name.text.clone());
     }
 
     /// Starts a transition of `owner`, and returns its parameter `self`.
-    pub(super) fn enter_component(&mut self, context: Context, owner: TypeId, span: Span) -> Local {
+    pub(crate) fn enter_component(&mut self, context: Context, owner: TypeId, span: Span) -> Local {
         self.enter(context);
         self.owner = Some(owner);
         let local = self.fresh("self".to_owned(), Domain::Component(owner).into());
@@ -171,7 +172,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Prepares for lowering a step with this number of `parameters` again. Returns the further ones that its block needs.
-    pub(super) fn reserve_choices(&mut self, parameters: usize) -> Vec<Local> {
+    pub(crate) fn reserve_choices(&mut self, parameters: usize) -> Vec<Local> {
         self.locals = parameters;
         self.assigned.clear();
         self.signed.clear();
@@ -180,13 +181,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Creates a local name, without bringing it into scope.
-    pub(super) fn fresh(&mut self, name: String, ty: Type) -> Local {
+    pub(crate) fn fresh(&mut self, name: String, ty: Type) -> Local {
         self.locals += 1;
         Local { id: LocalId::new(self.locals - 1), name, ty }
     }
 
     /// Declares a parameter or a quantified name. Returns its value, and one local name for each field.
-    pub(super) fn bind(
+    pub(crate) fn bind(
         &mut self,
         name: &Ident,
         ty: &DataType,
@@ -204,7 +205,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Declares a name for a value.
-    pub(super) fn bind_value(&mut self, name: &Ident, value: Value, origin: Origin) -> Lowering<()> {
+    pub(crate) fn bind_value(&mut self, name: &Ident, value: Value, origin: Origin) -> Lowering<()> {
         self.check_fresh(name)?;
         self.bindings.push(Binding { name: name.clone(), origin, declared: value.ty(), value });
         Ok(())
@@ -225,7 +226,7 @@ impl<'a> Scope<'a> {
         local.or(field).or(global).map_or(Ok(()), |first| Err(hidden(name, first)))
     }
 
-    pub(super) fn binding(&self, name: &str) -> Option<&Binding> {
+    pub(crate) fn binding(&self, name: &str) -> Option<&Binding> {
         self.bindings[self.hidden..].iter().find(|binding| binding.name.text == name)
     }
 
@@ -234,30 +235,30 @@ impl<'a> Scope<'a> {
         self.owner.filter(|_| self.expanding.is_empty())
     }
 
-    pub(super) fn own_variable(&self, name: &str) -> Option<VariableId> {
+    pub(crate) fn own_variable(&self, name: &str) -> Option<VariableId> {
         field(self.protocol, self.visible_owner()?, name)
     }
 
     /// Whether the model declares `word`, so that it is a name and not a keyword.
-    pub(super) fn is_declared(&self, word: &str) -> bool {
+    pub(crate) fn is_declared(&self, word: &str) -> bool {
         self.binding(word).is_some()
             || self.own_variable(word).is_some()
             || self.protocol.names.globals.contains_key(word)
     }
 
     /// Lowers a Boolean expression.
-    pub(super) fn condition(&mut self, expression: &Expression) -> Lowering<Expr> {
+    pub(crate) fn condition(&mut self, expression: &Expression) -> Lowering<Expr> {
         self.compatible(expression, &Type::BOOL)
     }
 
     /// Lowers an expression that is neither a record nor a set.
-    pub(super) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
+    pub(crate) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
         let value = self.single(expression)?;
         self.scalar(value, expression.span)
     }
 
     /// Like [`Scope::operand`], in a place where the name of a type cannot stand for a set.
-    pub(super) fn single(&mut self, expression: &Expression) -> Lowering<Value> {
+    pub(crate) fn single(&mut self, expression: &Expression) -> Lowering<Value> {
         if let Kind::Name(name) = &expression.kind
             && self.type_named(name).is_some()
         {
@@ -267,7 +268,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers an expression of any type.
-    pub(super) fn operand(&mut self, expression: &Expression) -> Lowering<Value> {
+    pub(crate) fn operand(&mut self, expression: &Expression) -> Lowering<Value> {
         let span = expression.span;
         self.nested(1, span, |scope| match &expression.kind {
             Kind::Parenthesized(inner) => scope.operand(inner),
@@ -308,7 +309,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Runs `lower` on an operand that is this number of `levels` deeper.
-    pub(super) fn nested<T>(
+    pub(crate) fn nested<T>(
         &mut self,
         levels: usize,
         span: Span,
@@ -336,13 +337,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns a copy of an expression that has already been lowered.
-    pub(super) fn copy(&mut self, expression: &Expr, span: Span) -> Lowering<Expr> {
+    pub(crate) fn copy(&mut self, expression: &Expr, span: Span) -> Lowering<Expr> {
         self.charge_copy(Measure::of(expression), span)?;
         Ok(expression.clone())
     }
 
     /// Accounts for a copy of a tree at the current position.
-    pub(super) fn charge_copy(&mut self, measure: Measure, span: Span) -> Lowering<()> {
+    pub(crate) fn charge_copy(&mut self, measure: Measure, span: Span) -> Lowering<()> {
         self.expansion += measure.size;
         self.charge(0, measure.height, span)
     }
@@ -448,7 +449,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    pub(super) fn unknown(&self, name: &Ident) -> Diagnostic {
+    pub(crate) fn unknown(&self, name: &Ident) -> Diagnostic {
         let protocol = self.protocol;
         let text = &name.text;
         if let Err(error) = protocol.names.check_valid(text) {
@@ -515,7 +516,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the type of the components that `reference` refers to.
-    pub(super) fn component_type(&self, reference: &Expr) -> Lowering<TypeId> {
+    pub(crate) fn component_type(&self, reference: &Expr) -> Lowering<TypeId> {
         reference.ty.component().filter(|_| !self.protocol.is_value_sort(&reference.ty)).ok_or_else(|| {
             let message = format!(
                 "expected a component, found a value of type `{}`",
@@ -587,7 +588,7 @@ impl<'a> Scope<'a> {
         self.related(relation, arguments.iter(), span)
     }
 
-    pub(super) fn related<'e>(
+    pub(crate) fn related<'e>(
         &mut self,
         relation: Relation,
         arguments: impl Iterator<Item = &'e Expression>,
@@ -623,7 +624,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Runs `lower` on the body of the definition or property `name`, in a scope that has only `bindings`.
-    pub(super) fn within<T>(
+    pub(crate) fn within<T>(
         &mut self,
         name: &Ident,
         body: Span,
@@ -658,19 +659,19 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns the parameters and the names of the enclosing binders.
-    pub(super) fn outer_names(&self) -> impl Iterator<Item = &Binding> {
+    pub(crate) fn outer_names(&self) -> impl Iterator<Item = &Binding> {
         // A definition means the same wherever it is used, so the names of its caller do not count.
         let visible = self.bindings[self.hidden..].iter();
         visible.filter(|outer| outer.origin != Origin::Let)
     }
 
     /// Whether the current position is in the item itself, and not in a definition that it uses.
-    pub(super) fn is_in_own_text(&self) -> bool {
+    pub(crate) fn is_in_own_text(&self) -> bool {
         self.expanding.len() == usize::from(self.context == Context::Definition)
     }
 
     /// Reports the warnings of a lint, unless they are about a definition that is being used rather than checked.
-    pub(super) fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
+    pub(crate) fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
         if self.is_in_own_text() {
             self.warnings.extend(warnings);
         }
@@ -678,7 +679,7 @@ impl<'a> Scope<'a> {
 }
 
 /// Builds a conjunction in which `deadlock` is a direct operand, where provers look for it, even with `final when`.
-pub(super) fn conjunction(operands: Vec<Expr>) -> ExprKind {
+pub(crate) fn conjunction(operands: Vec<Expr>) -> ExprKind {
     let flattened = operands.into_iter().flat_map(|operand| match operand.kind {
         ExprKind::And(inner) if inner.iter().any(|part| matches!(part.kind, ExprKind::Deadlock)) => inner,
         _ => vec![operand],
@@ -687,23 +688,23 @@ pub(super) fn conjunction(operands: Vec<Expr>) -> ExprKind {
 }
 
 /// Returns the first error among the diagnostics of a lowering that has failed.
-pub(super) fn first_error(diagnostics: Vec<Diagnostic>) -> Diagnostic {
+pub(crate) fn first_error(diagnostics: Vec<Diagnostic>) -> Diagnostic {
     diagnostics.into_iter().find(Diagnostic::is_error).expect("lowering has failed")
 }
 
-pub(super) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {
+pub(crate) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&errors::TOO_LARGE, message, span, "").help("simplify it, or split it into several parts")
 }
 
 /// Returns the diagnostic for a use of `name` that could denote two kinds of things.
-pub(super) fn ambiguous(name: &Ident, first: &str, second: &str) -> Diagnostic {
+pub(crate) fn ambiguous(name: &Ident, first: &str, second: &str) -> Diagnostic {
     let text = &name.text;
     let message = format!("`{text}` is both a {first} and a {second}");
     let help = format!("rename one of them, so that `{text}` is the {first} and `{text}'` the {second}");
     Diagnostic::new(&codes::HIDDEN_NAME, message, name.span, "ambiguous").help(help)
 }
 
-pub(super) fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {
+pub(crate) fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {
     if expected == given {
         return Ok(());
     }

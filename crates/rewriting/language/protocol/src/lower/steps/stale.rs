@@ -15,11 +15,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use super::encoding::confinement::confines;
-use super::expression::{Lowering, MAX_DEPTH, Scope, too_large};
 use super::forwarding::forward;
-use super::sequences::unchecked_position;
 use crate::codes;
+use crate::lower::encoding::confinement::confines;
+use crate::lower::values::expression::{Lowering, MAX_DEPTH, Scope, too_large};
+use crate::lower::values::sequences::unchecked_position;
 use crate::model::{
     Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, VariableId, build,
     is_same,
@@ -88,7 +88,7 @@ struct Traversal<'s, 'a, 'b> {
 ///
 /// # Errors
 /// A stale read can neither be given its value nor be tested, or the tests are too large.
-pub(super) fn with_tests(
+pub(crate) fn with_tests(
     scope: &mut Scope<'_>,
     initialized: &Protocol,
     guard: &Expr,

@@ -19,11 +19,11 @@ use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::architecture::atoms;
-use super::declarations::{constituents, innermost, parameters, variable_types};
-use super::expression::{Lowering, too_large};
-use super::items;
-use super::places::declared_name;
+use super::{constituents, innermost, parameters, variable_types};
 use crate::codes;
+use crate::lower::items;
+use crate::lower::values::expression::{Lowering, too_large};
+use crate::lower::values::places::declared_name;
 use crate::model::value_sorts::{INT, NAT, Natural, ValueSort};
 use crate::model::{Domain, Initial, Protocol, Type, Variable, VariableId};
 
@@ -34,7 +34,7 @@ const MAX_TYPES: usize = 16;
 const MAIN: &str = "Main";
 
 /// A model whose shape has been expanded, with its value sorts.
-pub(super) struct Extension<'a> {
+pub(crate) struct Extension<'a> {
     written: &'a Model,
     types: Vec<Declared>,
 }
@@ -48,7 +48,7 @@ struct Declared {
 
 impl<'a> Extension<'a> {
     /// Finds the unbounded types of numbers, and the opaque types that occur in an index or in a member of a set.
-    pub(super) fn new(written: &'a Model) -> Lowering<Self> {
+    pub(crate) fn new(written: &'a Model) -> Lowering<Self> {
         let indices = index_names(written);
         let mut types = Vec::new();
         for data::TypeDefinition { name, body, .. } in items!(written, Type) {
@@ -82,7 +82,7 @@ impl<'a> Extension<'a> {
     }
 
     /// Returns the model in which the value sorts are component types, and the root creates their values.
-    pub(super) fn model(&self) -> Model {
+    pub(crate) fn model(&self) -> Model {
         let mut model = self.written.clone();
         if self.types.is_empty() {
             // An instance is never empty.
@@ -162,7 +162,7 @@ impl<'a> Extension<'a> {
     }
 
     /// Lowers the architecture of the [extended model](Extension::model).
-    pub(super) fn architecture(&self, model: &Model) -> Lowered {
+    pub(crate) fn architecture(&self, model: &Model) -> Lowered {
         let mut lowered = lower_architecture(model);
         let is_generated = |span| {
             span == Span::default() && !self.has_components()
@@ -198,7 +198,7 @@ impl<'a> Extension<'a> {
     }
 
     /// Adds the value sorts to `protocol`, with the variables for their arithmetic.
-    pub(super) fn declare(&self, protocol: &mut Protocol) {
+    pub(crate) fn declare(&self, protocol: &mut Protocol) {
         for (Declared { name, .. }, &BoundedType { ty, kind, .. }) in
             self.types.iter().zip_eq(&protocol.architecture.bounded)
         {
@@ -223,7 +223,7 @@ impl<'a> Extension<'a> {
     }
 
     /// Checks the initial values of `protocol`, and removes the instances that lack one of them from its architecture.
-    pub(super) fn admit_initial_values(mut self, protocol: &mut Protocol) -> Lowering<()> {
+    pub(crate) fn admit_initial_values(mut self, protocol: &mut Protocol) -> Lowering<()> {
         let declared = protocol.variables.enumerate().map(|(id, variable)| (id, variable.initial.clone()));
         let overridden = protocol.overrides.iter().flat_map(|brackets| brackets.values.iter().cloned());
         let (large, small): (Vec<_>, Vec<_>) =
@@ -287,7 +287,7 @@ fn check_finite_start(protocol: &Protocol, id: VariableId, initial: &Initial) ->
     Err(error.help("give that value in the declaration, and add an action that assigns single elements"))
 }
 
-pub(super) fn variables(model: &Model) -> Vec<&data::Variables> {
+pub(crate) fn variables(model: &Model) -> Vec<&data::Variables> {
     let mut groups = items!(model, Variables).collect_vec();
     for item in items!(model, Component).flat_map(|component| &component.items) {
         if let ComponentItem::Variables(variables) = item {

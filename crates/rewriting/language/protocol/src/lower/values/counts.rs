@@ -11,9 +11,9 @@ use paramcheck_text::source::Span;
 use super::binders::Names;
 use super::expression::{Context, Lowering, Scope, ambiguous, first_error, too_large};
 use super::places::not_local;
-use super::types::value_count;
 use super::value::Value;
 use crate::codes;
+use crate::lower::declarations::types::value_count;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
@@ -39,7 +39,7 @@ fn count_of(protocol: &Protocol, locals: Vec<Local>, condition: Expr, span: Span
 }
 
 /// Returns the sum of a number over all values of `local`.
-pub(super) fn sum_of(local: Local, summand: Expr, span: Span) -> Expr {
+pub(crate) fn sum_of(local: Local, summand: Expr, span: Span) -> Expr {
     let terms =
         value_count(&local.ty).map_or([0, UNBOUNDED], |count| [count.min(UNBOUNDED as u64) as i64; 2]);
     let ty = match summand.ty.ends() {
@@ -74,12 +74,12 @@ pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span
 }
 
 /// Returns the help for a state that is used without `#`.
-pub(super) fn count_hint(state: &str) -> String {
+pub(crate) fn count_hint(state: &str) -> String {
     format!("to count the components in this state, write `#{state}`, as in `#{state} >= 1`")
 }
 
 /// Returns the diagnostic for a state in the place of something else that is `expected`.
-pub(super) fn uncounted_state(state: &str, expected: &str, span: Span) -> Diagnostic {
+pub(crate) fn uncounted_state(state: &str, expected: &str, span: Span) -> Diagnostic {
     let message = format!("`{state}` is a state, not {expected}");
     Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(count_hint(state))
 }
@@ -93,12 +93,12 @@ enum Counted {
 
 impl Scope<'_> {
     /// Whether some component type has the state `name`.
-    pub(super) fn is_state(&self, name: &str) -> bool {
+    pub(crate) fn is_state(&self, name: &str) -> bool {
         self.protocol.architecture.types.iter().any(|ty| ty.state_named(name).is_some())
     }
 
     /// Returns the name of the state that `value` is, if it is one.
-    pub(super) fn state_name(&self, value: &Expr) -> Option<&str> {
+    pub(crate) fn state_name(&self, value: &Expr) -> Option<&str> {
         let (ExprKind::Constant(symbol), Domain::Enumeration(_)) = (&value.kind, &value.ty.domain) else {
             return None;
         };
@@ -106,7 +106,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `count(j in T: F)`.
-    pub(super) fn cardinality(
+    pub(crate) fn cardinality(
         &mut self,
         binder: &Binder,
         written: &Expression,
@@ -126,7 +126,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `sum(j in T: e)`.
-    pub(super) fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
+    pub(crate) fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
         let count = self.bindings.len();
         let (locals, filters): (Vec<_>, Vec<_>) =
             self.binder(binder, "a sum", Names::Counters)?.into_iter().unzip();
@@ -146,7 +146,7 @@ impl Scope<'_> {
     }
 
     /// Lowers the size of a set, or the length of a sequence.
-    pub(super) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
+    pub(crate) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
         // This size is 1, but reads like the number of components in the state.
         if let Kind::Set(members) = &written.kind
             && let [Expression { kind: Kind::Name(name), .. }] = &members[..]
@@ -208,7 +208,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `#a` or `#a.b`.
-    pub(super) fn count(&mut self, term: &CountTerm) -> Lowering<Expr> {
+    pub(crate) fn count(&mut self, term: &CountTerm) -> Lowering<Expr> {
         match self.classify(term)? {
             Counted::Type(ty) => Ok(self.protocol.size_of(ty, term.span)),
             Counted::Set(set) => self.set_size(&set, term.span),

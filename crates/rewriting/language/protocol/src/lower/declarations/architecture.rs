@@ -8,16 +8,16 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use super::items;
+use crate::lower::items;
 
 /// Returns the atoms of all rules.
-pub(super) fn atoms(model: &Model) -> impl Iterator<Item = &Atom> {
+pub(crate) fn atoms(model: &Model) -> impl Iterator<Item = &Atom> {
     items!(model, Rule).flat_map(|rule| &rule.bodies).flat_map(|body| &body.atoms)
 }
 
 /// Locates the atoms with brackets in `system`, the architecture of `model`. Returns their rules and variables by the
 /// atom's span, which is the same in all rules that repeat a part of a shape.
-pub(super) fn bracketed_atoms(model: &Model, system: &System) -> FxHashMap<Span, Vec<(RuleId, VariableId)>> {
+pub(crate) fn bracketed_atoms(model: &Model, system: &System) -> FxHashMap<Span, Vec<(RuleId, VariableId)>> {
     let bodies = items!(model, Rule).flat_map(|rule| &rule.bodies);
     let mut located: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for (body, (id, rule)) in bodies.zip_eq(system.rules.enumerate()) {

@@ -26,7 +26,7 @@ use crate::model::{
 };
 
 /// Returns `number + offset`.
-pub(super) fn plus(number: Expr, offset: i64) -> Expr {
+pub(crate) fn plus(number: Expr, offset: i64) -> Expr {
     let offset = Expr::constant(offset, number.ty.clone(), number.span);
     Expr {
         ty: number.ty.clone(),
@@ -36,19 +36,19 @@ pub(super) fn plus(number: Expr, offset: i64) -> Expr {
 }
 
 /// Returns the condition `number >= least`.
-pub(super) fn at_least(number: Expr, least: i64) -> Expr {
+pub(crate) fn at_least(number: Expr, least: i64) -> Expr {
     let span = number.span;
     let least = Expr::constant(least, number.ty.clone(), span);
     Expr::compare(number, Comparison::AtLeast, least, span)
 }
 
 /// Returns a conditional expression whose branches have the same type.
-pub(super) fn conditional(test: Expr, then: Expr, otherwise: Expr) -> Expr {
+pub(crate) fn conditional(test: Expr, then: Expr, otherwise: Expr) -> Expr {
     Expr { ty: then.ty.clone(), span: then.span, kind: ExprKind::If(Box::new([test, then, otherwise])) }
 }
 
 /// Whether an ideal number is evidently not negative. The `signed` names are bound by `let` to one that may be.
-pub(super) fn is_nonnegative(protocol: &Protocol, number: &Expr, signed: &[LocalId]) -> bool {
+pub(crate) fn is_nonnegative(protocol: &Protocol, number: &Expr, signed: &[LocalId]) -> bool {
     let holds = |operand| is_nonnegative(protocol, operand, signed);
     match &number.kind {
         ExprKind::Constant(value) => *value >= 0,
@@ -68,7 +68,7 @@ pub(super) fn is_nonnegative(protocol: &Protocol, number: &Expr, signed: &[Local
 }
 
 /// Checks the initial value at `span` of a variable whose type `ty` is an unbounded type of numbers.
-pub(super) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: Span) -> Lowering<Initial> {
+pub(crate) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: Span) -> Lowering<Initial> {
     let (message, help) = if number < 0 && !protocol.is_signed(ty) {
         (format!("`{}` has no negative values", protocol.type_name(ty)), "use `int`".to_owned())
     } else if number.unsigned_abs() > MAX_BOUND as u64 {
@@ -84,7 +84,7 @@ pub(super) fn initial_number(protocol: &Protocol, number: i64, ty: &Type, span: 
 }
 
 /// Whether an ideal number is computed from constants, sizes and parameters alone, and without a runtime error.
-pub(super) fn is_fixed(protocol: &Protocol, number: &Expr) -> bool {
+pub(crate) fn is_fixed(protocol: &Protocol, number: &Expr) -> bool {
     match &number.kind {
         ExprKind::Constant(_) | ExprKind::Size(_) => true,
         ExprKind::Read(place) => protocol.parameters.variables.contains(&place.variable),
@@ -97,7 +97,7 @@ pub(super) fn is_fixed(protocol: &Protocol, number: &Expr) -> bool {
 }
 
 /// Gives all elements of `variable` an initial `value` that is not a constant, by means of an initial condition.
-pub(super) fn start_with(protocol: &mut Protocol, variable: VariableId, value: Expr, span: Span) {
+pub(crate) fn start_with(protocol: &mut Protocol, variable: VariableId, value: Expr, span: Span) {
     let names = protocol.operand_names(variable);
     let current = build::read(protocol, variable, build::values(&names));
     let condition = build::forall(&names, build::equal(current, value));
@@ -136,7 +136,7 @@ impl Scope<'_> {
 
     /// Gives the type `ty` to a number of a narrower type. A range is narrower than all unbounded types, and `nat`
     /// than `int`. Any other value is returned as it is.
-    pub(super) fn adapted(&self, value: Expr, ty: &Type) -> Expr {
+    pub(crate) fn adapted(&self, value: Expr, ty: &Type) -> Expr {
         if self.protocol.is_unbounded_number(ty) && value.ty.ends().is_some() {
             with_type(value, ty)
         } else if self.is_built_in(ty, INT) && self.is_built_in(&value.ty, NAT) {
@@ -148,7 +148,7 @@ impl Scope<'_> {
 
     /// Like [`Scope::adapted`], but also makes a number of a wider type compatible with `ty`. It keeps its value, which
     /// may be outside `ty`.
-    pub(super) fn converted(&self, value: Expr, ty: &Type) -> Expr {
+    pub(crate) fn converted(&self, value: Expr, ty: &Type) -> Expr {
         if ty.ends().is_some() && self.protocol.is_unbounded_number(&value.ty) {
             with_range(value)
         } else if self.is_built_in(ty, NAT) && self.is_built_in(&value.ty, INT) {
@@ -159,7 +159,7 @@ impl Scope<'_> {
     }
 
     /// Like [`Scope::adapted_value`], but applies [`Scope::converted`] to the parts that are single values.
-    pub(super) fn converted_value(&self, value: Value, ty: &DataType) -> Value {
+    pub(crate) fn converted_value(&self, value: Value, ty: &DataType) -> Value {
         match (self.adapted_value(value, ty), ty.content()) {
             (Value::Optional(optional), _) => {
                 Optional { content: self.converted_value(optional.content, ty), ..*optional }.into()
@@ -178,7 +178,7 @@ impl Scope<'_> {
     }
 
     /// Applies [`Scope::adapted`] to all parts of a value. The caller checks that the result is compatible with `ty`.
-    pub(super) fn adapted_value(&self, value: Value, ty: &DataType) -> Value {
+    pub(crate) fn adapted_value(&self, value: Value, ty: &DataType) -> Value {
         match (value, ty) {
             (value, _) if !self.protocol.has_value_sorts() => value,
             (Value::Scalar(value), DataType::Scalar(ty)) => self.adapted(*value, ty).into(),
@@ -203,7 +203,7 @@ impl Scope<'_> {
     }
 
     /// Adapts the members of a literal to the set type `ty`.
-    pub(super) fn adapted_set(&self, set: Set, ty: &DataType) -> Set {
+    pub(crate) fn adapted_set(&self, set: Set, ty: &DataType) -> Set {
         if let (Form::Listed(members), DataType::Set(Some(ty))) = (&set.form, ty)
             && ty.scalars().iter().any(|field| self.protocol.natural(field).is_some())
             && let Some((members, member)) = self.adapted_list(members, ty)
@@ -215,7 +215,7 @@ impl Scope<'_> {
     }
 
     /// Adapts some values to `ty`. Returns them with a common type, if there is one.
-    pub(super) fn adapted_list(&self, values: &[Value], ty: &DataType) -> Option<(Vec<Value>, DataType)> {
+    pub(crate) fn adapted_list(&self, values: &[Value], ty: &DataType) -> Option<(Vec<Value>, DataType)> {
         let values: Vec<_> = values.iter().map(|value| self.adapted_value(value.clone(), ty)).collect();
         let mut common = values.first()?.ty();
         for value in &values {
@@ -225,7 +225,7 @@ impl Scope<'_> {
     }
 
     /// Checks that an operand of the computation at `span` is a number.
-    pub(super) fn check_number(&self, operand: &Expr, span: Span) -> Lowering<()> {
+    pub(crate) fn check_number(&self, operand: &Expr, span: Span) -> Lowering<()> {
         match operand.ty.domain {
             Domain::Range { .. } => Ok(()),
             _ if self.protocol.is_unbounded_number(&operand.ty) => Ok(()),
@@ -243,7 +243,7 @@ impl Scope<'_> {
     }
 
     /// Builds a computation. Its type is the wider of those of its operands.
-    pub(super) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
+    pub(crate) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
         operands.iter().try_for_each(|operand| self.check_number(operand, span))?;
         let [left, right] = operands;
         let left = self.adapted(left, &right.ty);
@@ -275,7 +275,7 @@ impl Scope<'_> {
     }
 
     /// Returns the diagnostic for a number of one unbounded type where another is expected.
-    pub(super) fn mixed_numbers(&self, found: &Expr, expected: &Type) -> Option<Diagnostic> {
+    pub(crate) fn mixed_numbers(&self, found: &Expr, expected: &Type) -> Option<Diagnostic> {
         let protocol = self.protocol;
         if !protocol.is_unbounded_number(expected) || !protocol.is_unbounded_number(&found.ty) {
             return None;
@@ -293,7 +293,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `min(a, b)` if `comparison` is `<`, and `max(a, b)` if it is `>`.
-    pub(super) fn extremum(
+    pub(crate) fn extremum(
         &mut self,
         comparison: Comparison,
         written: &[Expression],
@@ -306,7 +306,7 @@ impl Scope<'_> {
     }
 
     /// Returns `left` if it compares in this way with the compatible value `right`, and otherwise `right`.
-    pub(super) fn first_by(
+    pub(crate) fn first_by(
         &mut self,
         comparison: Comparison,
         left: Expr,

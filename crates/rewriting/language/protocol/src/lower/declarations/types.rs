@@ -7,10 +7,10 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::declarations::{defined_twice, symbol};
-use super::did_you_mean;
-use super::expression::{Lowering, too_large};
+use super::{defined_twice, symbol};
 use crate::codes;
+use crate::lower::did_you_mean;
+use crate::lower::values::expression::{Lowering, too_large};
 use crate::model::names::Names;
 use crate::model::notation::DataType;
 use crate::model::value_sorts::{INT, NAT};
@@ -23,12 +23,12 @@ const MAX_ELEMENTS: u64 = 1 << 16;
 const MAX_DIMENSIONS: usize = 16;
 
 /// The maximum number of fields of a record, including nested ones.
-pub(super) const MAX_FIELDS: usize = 64;
+pub(crate) const MAX_FIELDS: usize = 64;
 
 const ONE_ENTRY: &str = "use one message or one step for each entry, with its position as a field";
 
 /// Resolves a written type.
-pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<DataType> {
+pub(crate) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<DataType> {
     let Names { types, constants, .. } = &protocol.names;
     if let data::Type::Range(bounds) = written {
         bounds.iter().try_for_each(super::counters::check_fixed)?;
@@ -92,7 +92,7 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
 }
 
 /// Returns the type of lengths and positions, for a sequence at `span`.
-pub(super) fn nat(protocol: &Protocol, span: Span) -> Lowering<Type> {
+pub(crate) fn nat(protocol: &Protocol, span: Span) -> Lowering<Type> {
     let help = match protocol.names.types.get(NAT) {
         Some(DataType::Scalar(ty)) if protocol.natural(ty).is_some() => return Ok(ty.clone()),
         Some(_) => "rename the type `nat` that the model declares",
@@ -102,7 +102,7 @@ pub(super) fn nat(protocol: &Protocol, span: Span) -> Lowering<Type> {
 }
 
 /// Checks that the elements of a sequence can have the type `ty`.
-pub(super) fn check_element(protocol: &Protocol, ty: &DataType, span: Span) -> Lowering<()> {
+pub(crate) fn check_element(protocol: &Protocol, ty: &DataType, span: Span) -> Lowering<()> {
     let Some((path, leaf)) = ty.leaves().into_iter().find(|(_, leaf)| !matches!(leaf, DataType::Scalar(_)))
     else {
         return Ok(());
@@ -112,7 +112,7 @@ pub(super) fn check_element(protocol: &Protocol, ty: &DataType, span: Span) -> L
 }
 
 /// Returns the diagnostic that `what` needs elements of a value sort that a state does not store.
-pub(super) fn unbounded_range(protocol: &Protocol, ty: &Type, what: &str, span: Span) -> Diagnostic {
+pub(crate) fn unbounded_range(protocol: &Protocol, ty: &Type, what: &str, span: Span) -> Diagnostic {
     let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
     let bound = if protocol.natural(ty).is_some() { "a stored bound as in `i < e`, " } else { "" };
     let help = format!(
@@ -143,7 +143,7 @@ fn optional(protocol: &Protocol, ty: DataType, span: Span) -> Lowering<DataType>
 }
 
 /// Resolves the record type whose name is at `span`.
-pub(super) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span) -> Lowering<DataType> {
+pub(crate) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span) -> Lowering<DataType> {
     check_fields(&groups.iter().flat_map(|fields| &fields.names).collect_vec())?;
     let mut record = Vec::new();
     for fields in groups {
@@ -154,12 +154,12 @@ pub(super) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span)
     if record.size() > MAX_FIELDS + 1 { Err(too_many_fields(span)) } else { Ok(record) }
 }
 
-pub(super) fn too_many_fields(span: Span) -> Diagnostic {
+pub(crate) fn too_many_fields(span: Span) -> Diagnostic {
     too_large(format!("the record has more than {MAX_FIELDS} fields"), span)
 }
 
 /// Checks that the fields of a record are distinct, and not too many.
-pub(super) fn check_fields(names: &[&Ident]) -> Lowering<()> {
+pub(crate) fn check_fields(names: &[&Ident]) -> Lowering<()> {
     if let Some(name) = names.get(MAX_FIELDS) {
         return Err(too_many_fields(name.span));
     }
@@ -170,7 +170,7 @@ pub(super) fn check_fields(names: &[&Ident]) -> Lowering<()> {
 }
 
 /// Checks that local names can take all values of `ty`, over which `what` ranges: no leaf is a collection or can be `none`.
-pub(super) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
+pub(crate) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
     let leaves = ty.leaves();
     for (position, optional) in ty.optionals() {
         if optional.scalars().iter().any(|field| protocol.has_own_none(field)) {
@@ -200,7 +200,7 @@ fn optional_range(protocol: &Protocol, ty: &DataType, path: &str, what: &str, sp
 }
 
 /// Like [`check_bindable`], and also checks that `ty` has no flag, and finitely many values in each instance.
-pub(super) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
+pub(crate) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
     for (path, leaf) in ty.leaves() {
         if let DataType::Scalar(ty) = leaf
             && (ty.sort().is_some() || protocol.is_signed(ty))
@@ -230,7 +230,7 @@ fn field_label(path: &str) -> String {
 }
 
 /// Resolves the type of an index.
-pub(super) fn resolve_index(protocol: &Protocol, written: &data::Type) -> Lowering<Type> {
+pub(crate) fn resolve_index(protocol: &Protocol, written: &data::Type) -> Lowering<Type> {
     let ty = resolve(protocol, written)?;
     check_finite(protocol, &ty, "an index", written.span())?;
     let DataType::Scalar(ty) = ty else {
@@ -242,7 +242,7 @@ pub(super) fn resolve_index(protocol: &Protocol, written: &data::Type) -> Loweri
 }
 
 /// Returns the number of values of a finite type.
-pub(super) fn value_count(ty: &Type) -> Option<u64> {
+pub(crate) fn value_count(ty: &Type) -> Option<u64> {
     match &ty.domain {
         Domain::Range { low, high } => Some(high.abs_diff(*low) + 1),
         Domain::Enumeration(values) => Some(values.len() as u64),
@@ -252,7 +252,7 @@ pub(super) fn value_count(ty: &Type) -> Option<u64> {
 }
 
 /// Checks the size of the array or the set `name`, which has these indices.
-pub(super) fn check_elements(name: &Ident, indices: &[Type]) -> Lowering<()> {
+pub(crate) fn check_elements(name: &Ident, indices: &[Type]) -> Lowering<()> {
     if indices.len() > MAX_DIMENSIONS
         || indices.iter().filter_map(value_count).fold(1, u64::saturating_mul) > MAX_ELEMENTS
     {

@@ -8,19 +8,19 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::did_you_mean;
 use super::expression::{Lowering, Scope};
 use super::optional::Optional;
 use super::sequences::{self, Sequence};
 use super::sets::{Form, Set};
-use super::types::{MAX_FIELDS, check_fields, too_many_fields};
 use crate::codes;
+use crate::lower::declarations::types::{MAX_FIELDS, check_fields, too_many_fields};
+use crate::lower::did_you_mean;
 use crate::model::notation::{DataType, field_named};
 use crate::model::{Expr, ExprKind, Local};
 
 /// A lowered expression of any type.
 #[derive(Clone, Debug)]
-pub(super) enum Value {
+pub(crate) enum Value {
     Scalar(Box<Expr>),
     Record(Vec<(String, Value)>),
     Set(Box<Set>),
@@ -48,27 +48,27 @@ impl From<Sequence> for Value {
 
 /// The number of nodes and the height of a tree.
 #[derive(Clone, Copy)]
-pub(super) struct Measure {
-    pub(super) size: usize,
-    pub(super) height: usize,
+pub(crate) struct Measure {
+    pub(crate) size: usize,
+    pub(crate) height: usize,
 }
 
 impl Measure {
     /// Measures a node with these children.
-    pub(super) fn above(children: impl IntoIterator<Item = Measure>) -> Measure {
+    pub(crate) fn above(children: impl IntoIterator<Item = Measure>) -> Measure {
         children.into_iter().fold(Measure { size: 1, height: 1 }, |parent, child| Measure {
             size: parent.size + child.size,
             height: parent.height.max(child.height + 1),
         })
     }
 
-    pub(super) fn of(expression: &Expr) -> Measure {
+    pub(crate) fn of(expression: &Expr) -> Measure {
         Measure::above(expression.operands().into_iter().map(Measure::of))
     }
 }
 
 impl Value {
-    pub(super) fn ty(&self) -> DataType {
+    pub(crate) fn ty(&self) -> DataType {
         match self {
             Value::Scalar(expression) => DataType::Scalar(expression.ty.clone()),
             Value::Record(fields) => {
@@ -80,7 +80,7 @@ impl Value {
         }
     }
 
-    pub(super) fn measure(&self) -> Measure {
+    pub(crate) fn measure(&self) -> Measure {
         match self {
             Value::Scalar(expression) => Measure::of(expression),
             Value::Record(fields) => Measure::above(fields.iter().map(|(_, field)| field.measure())),
@@ -93,7 +93,7 @@ impl Value {
     }
 
     /// Returns the scalars, flags, sets and sequences, in the order of the compatible type `ty`, which has the same flags.
-    pub(super) fn leaves(&self, ty: &DataType) -> Vec<Value> {
+    pub(crate) fn leaves(&self, ty: &DataType) -> Vec<Value> {
         match (self, ty) {
             (Value::Record(fields), DataType::Record(types)) => {
                 types.iter().flat_map(|(name, ty)| compatible_field(fields, name).leaves(ty)).collect()
@@ -109,7 +109,7 @@ impl Value {
     }
 
     /// The inverse of [`Value::leaves`].
-    pub(super) fn assembled(ty: &DataType, leaves: Vec<Value>) -> Value {
+    pub(crate) fn assembled(ty: &DataType, leaves: Vec<Value>) -> Value {
         fn take(ty: &DataType, leaves: &mut std::vec::IntoIter<Value>) -> Value {
             match ty {
                 DataType::Record(types) => {
@@ -128,7 +128,7 @@ impl Value {
 
 impl Scope<'_> {
     /// Returns `value` with a type that includes the compatible type `declared`.
-    pub(super) fn widened(&mut self, value: Value, declared: &DataType, span: Span) -> Lowering<Value> {
+    pub(crate) fn widened(&mut self, value: Value, declared: &DataType, span: Span) -> Lowering<Value> {
         let ty = self.joined(declared, &value.ty(), span)?;
         let value = self.aligned(value, &ty, span)?;
         let leaves =
@@ -145,12 +145,12 @@ impl Scope<'_> {
 }
 
 /// Looks up a field that a compatible record has.
-pub(super) fn compatible_field<'a, T>(fields: &'a [(String, T)], name: &str) -> &'a T {
+pub(crate) fn compatible_field<'a, T>(fields: &'a [(String, T)], name: &str) -> &'a T {
     field_named(fields, name).expect("the types are compatible")
 }
 
 /// Looks up a field, which must exist.
-pub(super) fn record_field<'a, T>(fields: &'a [(String, T)], name: &Ident) -> Lowering<&'a T> {
+pub(crate) fn record_field<'a, T>(fields: &'a [(String, T)], name: &Ident) -> Lowering<&'a T> {
     field_named(fields, &name.text).ok_or_else(|| {
         let mut names = fields.iter().map(|(name, _)| name.as_str());
         let help = did_you_mean(&name.text, names.clone())
@@ -161,7 +161,7 @@ pub(super) fn record_field<'a, T>(fields: &'a [(String, T)], name: &Ident) -> Lo
 }
 
 /// Returns the expression that the record at `span` gives for each of `fields`. It must give no others.
-pub(super) fn field_values<'e, T>(
+pub(crate) fn field_values<'e, T>(
     fields: &[(String, T)],
     written: &'e [NamedValue],
     span: Span,
@@ -182,7 +182,7 @@ pub(super) fn field_values<'e, T>(
 
 impl Scope<'_> {
     /// Returns the expression of a value that must be neither a record nor a set. It has a fault if its flag is false.
-    pub(super) fn scalar(&self, value: Value, span: Span) -> Lowering<Expr> {
+    pub(crate) fn scalar(&self, value: Value, span: Span) -> Lowering<Expr> {
         let (found, help) = match value {
             Value::Scalar(expression) => return Ok(*expression),
             Value::Optional(optional) => return self.scalar(optional.required(span), span),
@@ -202,7 +202,7 @@ impl Scope<'_> {
     }
 
     /// Returns the least type that includes `expected` and the type that was `found` at `span`.
-    pub(super) fn joined(&self, expected: &DataType, found: &DataType, span: Span) -> Lowering<DataType> {
+    pub(crate) fn joined(&self, expected: &DataType, found: &DataType, span: Span) -> Lowering<DataType> {
         expected.join(found).map(|ty| self.protocol.with_flags(ty)).ok_or_else(|| {
             let help = match (expected.content(), found) {
                 (DataType::Set(_), DataType::Set(_)) => "the members of both sets must have compatible types",
@@ -225,7 +225,7 @@ impl Scope<'_> {
     /// Lowers an expression that is compatible with `ty`. The parts of a literal are checked one by one.
     ///
     /// The result need not have the same flags as `ty`.
-    pub(super) fn typed(&mut self, expression: &Expression, ty: &DataType) -> Lowering<Value> {
+    pub(crate) fn typed(&mut self, expression: &Expression, ty: &DataType) -> Lowering<Value> {
         let span = expression.span;
         let is_optional = matches!(ty, DataType::Optional(_));
         match (&expression.kind, ty.content()) {
@@ -264,7 +264,7 @@ impl Scope<'_> {
     }
 
     /// Lowers a record whose type is not known from its context.
-    pub(super) fn record_literal(&mut self, written: &[NamedValue], span: Span) -> Lowering<Value> {
+    pub(crate) fn record_literal(&mut self, written: &[NamedValue], span: Span) -> Lowering<Value> {
         check_fields(&written.iter().map(|field| &field.name).collect_vec())?;
         let mut fields = Vec::new();
         for NamedValue { name, value } in written {
@@ -276,7 +276,7 @@ impl Scope<'_> {
 
     /// Returns a value that consists of new local names, and these names. A set is empty, which suffices for checking
     /// the types in a definition.
-    pub(super) fn symbolic(&mut self, name: &str, ty: &DataType, span: Span) -> (Value, Vec<Local>) {
+    pub(crate) fn symbolic(&mut self, name: &str, ty: &DataType, span: Span) -> (Value, Vec<Local>) {
         let mut locals = Vec::new();
         let mut leaves = Vec::new();
         for (path, leaf) in ty.leaves() {
@@ -297,7 +297,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `if … then … else …`.
-    pub(super) fn choice(&mut self, parts: &[Expression; 3], span: Span) -> Lowering<Value> {
+    pub(crate) fn choice(&mut self, parts: &[Expression; 3], span: Span) -> Lowering<Value> {
         let condition = self.condition(&parts[0])?;
         let then = self.operand(&parts[1])?;
         let otherwise = self.operand(&parts[2])?;
@@ -314,7 +314,7 @@ impl Scope<'_> {
     }
 
     /// Returns a conditional value. `ty` includes both branches.
-    pub(super) fn choose_leaves(
+    pub(crate) fn choose_leaves(
         &mut self,
         condition: &Expr,
         [then, otherwise]: [&Value; 2],

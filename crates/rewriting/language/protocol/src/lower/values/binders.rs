@@ -10,8 +10,8 @@ use super::expression::{Binding, Context, Lowering, Origin, Scope, ambiguous};
 use super::sequences::POSITION;
 use super::sequences::Sequence;
 use super::sets::{Form, Set};
-use super::types::{check_finite, resolve, unbounded_range};
 use super::value::Value;
+use crate::lower::declarations::types::{check_finite, resolve, unbounded_range};
 use crate::model::notation::DataType;
 use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier, Type, build};
 use crate::{codes, lint};
@@ -21,7 +21,7 @@ const MAX_TRIED: i64 = 1_000;
 
 /// The meaning that the local names of a binder need.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Names {
+pub(crate) enum Names {
     /// They are the members of a set.
     Members,
     /// They only enumerate the members, in one state.
@@ -93,7 +93,7 @@ impl Scope<'_> {
     /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the domain
     /// include its value. The condition for a record belongs to its last field. The local name for an element of a
     /// sequence is its position.
-    pub(super) fn binder(
+    pub(crate) fn binder(
         &mut self,
         binder: &Binder,
         what: &str,
@@ -246,7 +246,7 @@ impl Scope<'_> {
         }
     }
 
-    pub(super) fn quantified(
+    pub(crate) fn quantified(
         &mut self,
         quantifier: Quantifier,
         binder: &Binder,

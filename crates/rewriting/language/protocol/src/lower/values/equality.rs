@@ -13,7 +13,7 @@ use crate::model::{Expr, Place, Quantifier, build};
 
 impl Scope<'_> {
     /// Lowers `left == right` or `left != right`.
-    pub(super) fn equation(
+    pub(crate) fn equation(
         &mut self,
         comparison: Comparison,
         [left, right]: &[Expression; 2],
@@ -79,7 +79,7 @@ impl Scope<'_> {
     }
 
     /// Lowers `right`, which must be compatible with the record, the set or the sequence `left`. Returns both.
-    pub(super) fn compound_sides(&mut self, left: Value, right: &Expression) -> Lowering<[Value; 2]> {
+    pub(crate) fn compound_sides(&mut self, left: Value, right: &Expression) -> Lowering<[Value; 2]> {
         // The right side decides whether the literals on the left are natural numbers.
         let is_literal = matches!(right.kind, Kind::Record(_) | Kind::Set(_));
         let lowered = if is_literal { self.typed(right, &left.ty())? } else { self.operand(right)? };
@@ -106,7 +106,7 @@ impl Scope<'_> {
     }
 
     /// Returns the condition that two compatible values are equal.
-    pub(super) fn equal(&mut self, left: &Value, right: &Value, span: Span) -> Lowering<Expr> {
+    pub(crate) fn equal(&mut self, left: &Value, right: &Value, span: Span) -> Lowering<Expr> {
         Ok(Expr::all(self.equal_parts(left, right, span)?, span))
     }
 

@@ -5,12 +5,12 @@ use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::counters;
-use super::expression::{Context, Lowering, Origin, Scope};
-use super::optional::{not_optional, untested, unused};
-use super::places::Target;
-use super::value::{Value, compatible_field, field_values};
 use crate::codes;
+use crate::lower::declarations::counters;
+use crate::lower::values::expression::{Context, Lowering, Origin, Scope};
+use crate::lower::values::optional::{not_optional, untested, unused};
+use crate::lower::values::places::Target;
+use crate::lower::values::value::{Value, compatible_field, field_values};
 use crate::model::notation::DataType;
 use crate::model::{CHOICE, Expr, Place, Statement, Type, build};
 
@@ -28,7 +28,7 @@ fn no_choice(what: &str, span: Span) -> Diagnostic {
 
 impl<'a> Scope<'a> {
     /// Lowers `target := written`. A record is assigned field by field, so each field can be `any`.
-    pub(super) fn assign(&mut self, target: &Target<'a>, written: &Expression) -> Lowering<Vec<Statement>> {
+    pub(crate) fn assign(&mut self, target: &Target<'a>, written: &Expression) -> Lowering<Vec<Statement>> {
         if written.is_word("any") {
             return self.assign_any(target, written.span);
         }
@@ -97,7 +97,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Assigns a compatible value.
-    pub(super) fn store_value(&mut self, target: &Target<'a>, value: Value) -> Lowering<Vec<Statement>> {
+    pub(crate) fn store_value(&mut self, target: &Target<'a>, value: Value) -> Lowering<Vec<Statement>> {
         if let Some(content) = target.content() {
             return self.store_optional(target, &content, value);
         }
@@ -145,7 +145,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns statements that have only the faults of `value`.
-    pub(super) fn evaluate(&mut self, value: &Value, span: Span) -> Lowering<Vec<Statement>> {
+    pub(crate) fn evaluate(&mut self, value: &Value, span: Span) -> Lowering<Vec<Statement>> {
         let mut statements = Vec::new();
         for evaluation in self.evaluations(value, span)? {
             statements.push(Statement::Let(self.fresh("evaluation".to_owned(), Type::BOOL), evaluation));

@@ -22,11 +22,11 @@ use crate::model::{Domain, Expr, ExprKind, Protocol, Type, build};
 
 /// A value that may be `none`.
 #[derive(Clone, Debug)]
-pub(super) struct Optional {
+pub(crate) struct Optional {
     /// The condition that the value is not `none`. It has all faults of the value.
-    pub(super) flag: Expr,
+    pub(crate) flag: Expr,
     /// The value, which is not optional itself. It may be evaluated only where `flag` holds.
-    pub(super) content: Value,
+    pub(crate) content: Value,
 }
 
 impl From<Optional> for Value {
@@ -37,24 +37,24 @@ impl From<Optional> for Value {
 
 impl Optional {
     /// Returns the content, with a fault at `span` if there is none.
-    pub(super) fn required(self, span: Span) -> Value {
+    pub(crate) fn required(self, span: Span) -> Value {
         self.content.provided(&self.flag, span)
     }
 }
 
 impl Value {
     /// Returns the literal `none`.
-    pub(super) fn none(span: Span) -> Value {
+    pub(crate) fn none(span: Span) -> Value {
         Expr { span, ..build::none() }.into()
     }
 
     /// Whether the value has the type of the literal `none`.
-    pub(super) fn is_none(&self) -> bool {
+    pub(crate) fn is_none(&self) -> bool {
         matches!(self, Value::Scalar(scalar) if scalar.ty.domain == Domain::Empty)
     }
 
     /// Returns the value with a fault in each of its parts unless `flag` holds.
-    pub(super) fn provided(self, flag: &Expr, span: Span) -> Value {
+    pub(crate) fn provided(self, flag: &Expr, span: Span) -> Value {
         match self {
             Value::Scalar(scalar) => provided(flag, &scalar, span).into(),
             Value::Record(fields) => {
@@ -74,7 +74,7 @@ impl Value {
     }
 
     /// Replaces each optional part by its content. The result may be evaluated only after the appended `flags`.
-    pub(super) fn contents(self, flags: &mut Vec<Expr>) -> Value {
+    pub(crate) fn contents(self, flags: &mut Vec<Expr>) -> Value {
         match self {
             Value::Optional(optional) => {
                 flags.push(optional.flag);
@@ -88,7 +88,7 @@ impl Value {
     }
 
     /// Gives the declared type `ty` to a value that has the types of its variables.
-    pub(super) fn decoded(self, ty: &DataType) -> Value {
+    pub(crate) fn decoded(self, ty: &DataType) -> Value {
         match (self, ty) {
             (Value::Scalar(stored), DataType::Scalar(ty)) if stored.ty.is_optional && !ty.is_optional => {
                 Expr { ty: ty.clone(), ..provided(&is_set(&stored), &stored, stored.span) }.into()
@@ -124,7 +124,7 @@ fn is_set(reference: &Expr) -> Expr {
 }
 
 /// Removes the test that [`Value::decoded`] adds to a reference. It only narrows the type, since the flag implies it.
-pub(super) fn untested(scalar: &Expr) -> &Expr {
+pub(crate) fn untested(scalar: &Expr) -> &Expr {
     if let ExprKind::If(parts) = &scalar.kind
         && let ExprKind::Present(flag) = &parts[0].kind
         && let ExprKind::Compare(Comparison::NotEqual, _) = flag.kind
@@ -153,12 +153,12 @@ fn reference_tests(stored: &Value, ty: &DataType) -> Vec<Expr> {
 }
 
 /// Returns the type of a variable that stores a value of `ty`, or else the unused value.
-pub(super) fn with_unused(protocol: &Protocol, ty: &Type) -> Type {
+pub(crate) fn with_unused(protocol: &Protocol, ty: &Type) -> Type {
     Type { is_optional: protocol.has_own_none(ty), ..ty.clone() }
 }
 
 /// Returns the value that the variables for `ty` have while they are unused.
-pub(super) fn unused(protocol: &Protocol, ty: &DataType, span: Span) -> Value {
+pub(crate) fn unused(protocol: &Protocol, ty: &DataType, span: Span) -> Value {
     let mut leaves = Vec::new();
     for (_, leaf) in ty.leaves() {
         leaves.push(match leaf.clone() {
@@ -174,7 +174,7 @@ pub(super) fn unused(protocol: &Protocol, ty: &DataType, span: Span) -> Value {
 }
 
 /// Returns the diagnostic for the literal `none` in the place of a value of `ty`.
-pub(super) fn not_optional(protocol: &Protocol, ty: &DataType, span: Span) -> Diagnostic {
+pub(crate) fn not_optional(protocol: &Protocol, ty: &DataType, span: Span) -> Diagnostic {
     let name = protocol.data_type_name(ty);
     let help = match ty {
         DataType::Scalar(_) => format!("declare the variable with the type `{name}?`"),
@@ -191,7 +191,7 @@ impl Protocol {
     }
 
     /// Gives a flag to each unbounded number in `ty` that [`DataType::join`] has made optional like a reference.
-    pub(super) fn with_flags(&self, ty: DataType) -> DataType {
+    pub(crate) fn with_flags(&self, ty: DataType) -> DataType {
         let inside = |inner: Box<DataType>| Box::new(self.with_flags(*inner));
         match ty {
             DataType::Scalar(ty) if ty.is_optional && !self.has_own_none(&ty) => {
@@ -210,14 +210,14 @@ impl Protocol {
 
 impl Scope<'_> {
     /// Like [`Optional::required`], and accounts for the copies of the flag.
-    pub(super) fn required(&mut self, optional: Optional, span: Span) -> Lowering<Value> {
+    pub(crate) fn required(&mut self, optional: Optional, span: Span) -> Lowering<Value> {
         let content = optional.required(span);
         self.charge_copy(content.measure(), span)?;
         Ok(content)
     }
 
     /// Returns `value` with a flag exactly where the compatible type `ty` has one.
-    pub(super) fn aligned(&mut self, value: Value, ty: &DataType, span: Span) -> Lowering<Value> {
+    pub(crate) fn aligned(&mut self, value: Value, ty: &DataType, span: Span) -> Lowering<Value> {
         match (value, ty) {
             (Value::Optional(optional), DataType::Optional(ty)) => {
                 Ok(Optional { content: self.aligned(optional.content, ty, span)?, ..*optional }.into())
@@ -258,7 +258,7 @@ impl Scope<'_> {
     }
 
     /// Returns conditions that are true, but have the faults of `value`. A set is evaluated only by membership tests.
-    pub(super) fn evaluations(&mut self, value: &Value, span: Span) -> Lowering<Vec<Expr>> {
+    pub(crate) fn evaluations(&mut self, value: &Value, span: Span) -> Lowering<Vec<Expr>> {
         let scalar = match value {
             Value::Scalar(scalar) => untested(scalar).clone(),
             Value::Optional(optional) => optional.flag.clone(),
@@ -289,7 +289,7 @@ impl Scope<'_> {
     }
 
     /// Returns the conditions that freely chosen variables or parameters are the representation of a value of `ty`.
-    pub(super) fn canonical(&mut self, chosen: &Value, ty: &DataType, span: Span) -> Lowering<Vec<Expr>> {
+    pub(crate) fn canonical(&mut self, chosen: &Value, ty: &DataType, span: Span) -> Lowering<Vec<Expr>> {
         let mut conjuncts = Vec::new();
         match (chosen, ty) {
             (Value::Record(fields), DataType::Record(types)) => {

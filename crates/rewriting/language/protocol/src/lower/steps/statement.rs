@@ -6,15 +6,15 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::binders::Names;
-use super::counters;
-use super::expression::{Lowering, Origin, Scope, too_large};
-use super::numbers::is_nonnegative;
-use super::places::Target;
-use super::sets::{Change, Set};
-use super::value::Value;
 use crate::codes;
 use crate::lint::loops::Loop;
+use crate::lower::declarations::counters;
+use crate::lower::values::binders::Names;
+use crate::lower::values::expression::{Lowering, Origin, Scope, too_large};
+use crate::lower::values::numbers::is_nonnegative;
+use crate::lower::values::places::Target;
+use crate::lower::values::sets::{Change, Set};
+use crate::lower::values::value::Value;
 use crate::model::notation::DataType;
 use crate::model::value_sorts::NO_ELEMENT;
 use crate::model::{
@@ -25,7 +25,7 @@ use crate::model::{
 const MAX_ASSIGNMENTS: usize = 2_000;
 
 impl<'a> Scope<'a> {
-    pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
+    pub(crate) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
         let mut lacks_name = false;
         let statements = self.each(&block.statements, |scope, statement| {
@@ -188,7 +188,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Records an assignment whose paths have all been lowered, so that later ones have a later [time](Place::time).
-    pub(super) fn count_assignment(&mut self, target: &Place) -> Lowering<()> {
+    pub(crate) fn count_assignment(&mut self, target: &Place) -> Lowering<()> {
         if self.assigned.len() == MAX_ASSIGNMENTS {
             return Err(too_large(
                 format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
@@ -215,7 +215,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Assigns a compatible scalar, set or sequence.
-    pub(super) fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
+    pub(crate) fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
         if let Value::Set(set) = &value {
             return self.store_set(&place, set);
         }
