@@ -1,12 +1,13 @@
 //! Runs one API call in a child process. The request goes to the child's standard input, and its output lines
 //! form the response.
 //!
-//! When the connection closes, the task that owns the [`Running`] call is dropped, which kills the child.
+//! When the connection closes, the task that owns the [`Running`] call is dropped, which ends the child.
 
 use std::convert::Infallible;
 use std::io;
 use std::process::Stdio;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::body::Body;
 use axum::http::StatusCode;
@@ -25,8 +26,12 @@ use crate::upload::Upload;
 const CRASHED: &str = "the worker process ended without a result";
 const CRASHED_HELP: &str = "see the output of `paramcheck serve` for the cause";
 
+/// The time that a child gets to end its solver, before it is killed.
+const GRACE: Duration = Duration::from_secs(2);
+
 struct Running {
-    child: Child,
+    /// The child, until it is waited for.
+    child: Option<Child>,
     output: BufReader<ChildStdout>,
     /// The child's standard input. The child ends when it is closed. If it were killed instead, its solver would go on.
     _input: ChildStdin,
@@ -37,6 +42,9 @@ struct Running {
 impl Drop for Running {
     fn drop(&mut self) {
         self.connection.enter(Stage::Admitted);
+        if let Some(mut child) = self.child.take() {
+            tokio::spawn(async move { tokio::time::timeout(GRACE, child.wait()).await });
+        }
     }
 }
 
@@ -66,14 +74,20 @@ impl Running {
         calls: Arc<Semaphore>,
     ) -> io::Result<Self> {
         let permit = calls.acquire_owned().await.map_err(io::Error::other)?;
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()?;
         let (mut input, output) =
             child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         // The request must be a single line. In JSON, a tab is allowed exactly where a line break is.
         request.bytes.iter_mut().filter(|byte| **byte == b'\n').for_each(|byte| *byte = b'\t');
         input.write_all(&request.bytes).await?;
         input.write_all(b"\n").await?;
-        Ok(Running { child, output: BufReader::new(output), _input: input, _permit: permit, connection })
+        Ok(Running {
+            child: Some(child),
+            output: BufReader::new(output),
+            _input: input,
+            _permit: permit,
+            connection,
+        })
     }
 
     /// Reads the next complete line of output.
@@ -86,7 +100,7 @@ impl Running {
     /// Waits for the child, and maps its exit code to an HTTP status. Returns `None` if the child crashed or
     /// was killed.
     async fn status(mut self) -> Option<StatusCode> {
-        match self.child.wait().await.ok()?.code()? {
+        match self.child.take()?.wait().await.ok()?.code()? {
             0 => Some(StatusCode::OK),
             2 => Some(StatusCode::UNPROCESSABLE_ENTITY),
             _ => None,
