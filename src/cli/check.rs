@@ -283,7 +283,7 @@ impl Arguments {
                 let message =
                     format!("no certificate written to {name}: this method does not produce certificates");
                 let help = "MONA and Z3 have none, nor does the exhaustive search of a model with finitely many instances; \
-                     `--skip smt` searches for a proof without Z3";
+                     `--skip z3` searches for a proof without Z3";
                 return Err(Failure::unsupported(message, help).into());
             }
             session.note(&format!("no certificate written to {name}: the property is not proved"));

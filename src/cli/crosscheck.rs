@@ -6,12 +6,13 @@ use std::sync::Arc;
 use clap::Args;
 use itertools::Itertools;
 use paramcheck_checker::verifiers::{EXPLICIT, Verifier, engine_names};
-use paramcheck_driver::{ALL_ENGINES, text};
+use paramcheck_driver::ALL_ENGINES;
 use paramcheck_interface::{
     Bug, CheckResult, Crosscheck, Failure, Family, Kind, Model, Options, Reason, SizeCount, Status, Unknown,
     Verdict,
 };
 use paramcheck_picture::MAX_COMPONENTS;
+use paramcheck_text::counts::decimal;
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};
@@ -267,8 +268,8 @@ fn verdict_table(found: &Crosscheck, results: &[CheckResult], selected: &[String
         rows.push(row.into_iter().map(str::to_owned).collect());
 
         for (position, count) in found.sizes.iter().enumerate().filter(|(_, count)| count.instances != "0") {
-            let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
-            let mut row = vec![count.size.to_string(), text::decimal(&count.instances), states];
+            let states = count.states.as_deref().map(decimal).unwrap_or_default();
+            let mut row = vec![count.size.to_string(), decimal(&count.instances), states];
             row.extend(vec![String::new(); 1 + provers.len()]);
             let columns = [&comparison.by_size]
                 .into_iter()

@@ -4,7 +4,7 @@ use clap::Args;
 use itertools::Itertools;
 use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Needs, Output};
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 
 use super::command::{Command, Run};
 use super::error::Error;
@@ -119,7 +119,7 @@ fn find(session: &Session, input: &Input, name: &str) -> Result<&'static Output,
         driver::require(session.languages, info, &format!("`--as {name}`"), &has)?;
     }
     let help = match nearest(name, names()) {
-        Some(near) => format!("did you mean `{near}`?"),
+        Some(near) => suggestion(near),
         None => format!("the available formats are {}", names().join(", ")),
     };
     Err(Failure::invalid(format!("there is no format `{name}`"), help))

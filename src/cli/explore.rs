@@ -5,6 +5,7 @@ use paramcheck_base::cluster::Cluster;
 use paramcheck_base::limits::Stop;
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::Options;
+use paramcheck_text::counts::plural;
 
 use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
@@ -85,7 +86,7 @@ impl Arguments {
         printed?;
         if unlisted > 0 {
             session.describe(|file| file.unlisted = Some(unlisted));
-            session.print_result(&format!("and {} (--limit)\n", text::plural(unlisted, "more instance")))?;
+            session.print_result(&format!("and {} (--limit)\n", plural(unlisted, "more instance")))?;
         }
         Ok(explored?)
     }

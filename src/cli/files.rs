@@ -7,7 +7,7 @@ use std::path::Path;
 use paramcheck_files::{IsInput, Mode};
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::printable;
 use paramcheck_text::source::{SourceFile, Span};
 
@@ -134,7 +134,7 @@ fn missing(path: &Path, name: &str) -> String {
         return format!("there is no folder `{}` either", self::name(folder));
     }
     match similar_file(path, folder) {
-        Some(near) => format!("did you mean `{}`?", self::name(&path.with_file_name(near))),
+        Some(near) => suggestion(self::name(&path.with_file_name(near))),
         None => "check the name; it is relative to the current folder".to_owned(),
     }
 }

@@ -4,6 +4,7 @@ use clap::Args;
 use itertools::Itertools;
 use paramcheck_driver::text;
 use paramcheck_interface::Instances;
+use paramcheck_text::counts::decimal;
 use paramcheck_text::{columns, printable};
 
 use super::command::{Command, Run};
@@ -62,9 +63,7 @@ impl Run for Arguments {
 impl Arguments {
     fn describe(&self, found: &Instances, style: &text::Style) -> String {
         let mut rows = vec![["size", "instances"].map(str::to_owned).to_vec()];
-        rows.extend(
-            found.counts.iter().map(|count| vec![count.size.to_string(), text::decimal(&count.instances)]),
-        );
+        rows.extend(found.counts.iter().map(|count| vec![count.size.to_string(), decimal(&count.instances)]));
         let mut lines = table(&rows, 2);
         for (size, listed) in &found.listed.iter().chunk_by(|instance| instance.size) {
             for (number, instance) in (1..).zip(listed) {

@@ -300,8 +300,8 @@ pub(super) struct EngineOptions {
     /// Use exactly these kinds of invariants, as in trap,mutex. By default, cheap kinds are tried first
     #[arg(long, value_name = "LIST", help_heading = ENGINE)]
     pub invariants: Option<String>,
-    /// Give these methods for all sizes no turn, to measure what they are worth
-    #[arg(long, value_name = "LIST", hide = true)]
+    /// Do not use these methods for all sizes, as in z3,probe. --verbose lists those that were tried
+    #[arg(long, value_name = "LIST", help_heading = ENGINE)]
     skip: Option<String>,
 }
 

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueHint};
 use paramcheck_driver::{self as driver, ReplayError, Replayed, text};
 use paramcheck_interface::{End, Truth};
+use paramcheck_text::counts::plural;
 
 use super::command::{Command, Run};
 use super::document::{Acceptance, Judgment};
@@ -64,7 +65,7 @@ impl Run for Arguments {
                 trace.steps.truncate(replayed);
                 trace.end = End::Open;
                 trace.witnesses.clear();
-                (Acceptance::Rejected, format!("after {}: {message}", text::plural(replayed, "step")))
+                (Acceptance::Rejected, format!("after {}: {message}", plural(replayed, "step")))
             }
         };
         // If even the first step is invalid, the initial state may be invalid too, so print nothing.
@@ -81,13 +82,13 @@ impl Run for Arguments {
 }
 
 fn judge(Replayed { trace, truth, caveat }: &Replayed) -> (Acceptance, String) {
-    let run = format!("the trace is a run of {}", text::plural(trace.steps.len(), "step"));
+    let run = format!("the trace is a run of {}", plural(trace.steps.len(), "step"));
     let (Some(property), Some(truth)) = (&trace.property, truth) else { return (Acceptance::Accepted, run) };
     let name = match property.formula == property.name {
         true => format!("`{}`", property.name),
         false => format!("`{}` ({})", property.name, property.formula),
     };
-    let bound = trace.max_steps.map(|steps| format!(" on runs of at most {}", text::plural(steps, "step")));
+    let bound = trace.max_steps.map(|steps| format!(" on runs of at most {}", plural(steps, "step")));
     // The trace overrides the fairness that the model declares.
     let fairness = trace.settings.fairness.map(|fairness| format!(" with --fairness {}", fairness.name()));
     let name = name + &bound.unwrap_or_default() + &fairness.unwrap_or_default();

@@ -11,9 +11,10 @@ use std::time::{Duration, Instant};
 use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_driver::text::{self, plural};
+use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::{Bug, Failure, Verdict};
+use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 

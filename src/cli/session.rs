@@ -7,8 +7,9 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_driver::text::{self, Style, plural};
+use paramcheck_driver::text::{self, Style};
 use paramcheck_interface::{CheckResult, Failure, Scope};
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
 use paramcheck_text::source::SourceFile;

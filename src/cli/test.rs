@@ -13,13 +13,14 @@ use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_driver::text::{self, plural};
+use paramcheck_driver::text;
 use paramcheck_driver::{self as driver, Request};
 use paramcheck_expected::{self as expected, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use paramcheck_files::Mode;
 use paramcheck_interface::{
     Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
 };
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::printable;

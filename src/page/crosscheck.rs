@@ -5,7 +5,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, ReplayError};
-use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Status, Truth};
+use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
 use serde::Deserialize;
 
@@ -42,7 +42,7 @@ pub fn crosscheck(
     let model = &*subject.model;
     let half = driver::share(budget, 2);
     let results = driver::check_with_defaults(model, &driver::defaults(model), &default_options(), &half)?;
-    subject.compare(&results, request.max_size, budget)
+    subject.compare(&results, request.max_size, &default_options(), budget)
 }
 
 impl Subject {
@@ -50,6 +50,7 @@ impl Subject {
         &self,
         results: &[CheckResult],
         max_size: Option<usize>,
+        options: &Options<'_>,
         budget: &Budget,
     ) -> Result<Crosscheck, Failure> {
         let Some(family) = self.model.family() else {
@@ -62,7 +63,7 @@ impl Subject {
             results,
             max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest),
             &[],
-            &default_options(),
+            options,
             budget,
         ))
     }

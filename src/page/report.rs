@@ -6,17 +6,20 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Crosscheck, Explanation, Failure, Selection};
+use paramcheck_interface::{Crosscheck, Explanation, Failure, Options, Selection};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use serde::Serialize;
 
 use super::check::CheckJob;
 use super::subject::{LoadResult, Subject};
 use super::{Evidence, Example, Languages, Outcome, Overview, StreamEvent};
+use crate::default_options;
 use crate::diagnostic::DiagnosticReport;
 
 /// Proofs are drawn in every size up to this one.
 const MAX_SIZE: usize = 12;
+/// The number of states after which the cross-check ends, so that it does not delay the report.
+const CROSSCHECK_STATES: usize = 20_000;
 /// The minimum number of larger sizes in which a proof is drawn.
 const MIN_LARGER: usize = 2;
 
@@ -150,7 +153,8 @@ impl Reported {
             larger.extend(sizes.map_while(|(_, size)| explain(size).ok()));
         }
         let results = self.results.iter().map(|result| (*result.outcome.result).clone()).collect_vec();
-        self.crosscheck = subject.compare(&results, None, &budget()).ok();
+        let options = Options { max_states: Some(CROSSCHECK_STATES), ..default_options() };
+        self.crosscheck = subject.compare(&results, None, &options, &budget()).ok();
         Ok(())
     }
 }

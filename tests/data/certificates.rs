@@ -155,7 +155,7 @@ fn a_liveness_proof_on_the_control_expansion_is_checked_against_that_expansion()
     let model = file(&folder, "model.rws", text);
     let path = file(&folder, "proof.json", "");
     assert_eq!(
-        run(&[&model, "-p", "stops", "--skip", "limits/cone,ranking", "--certificate", &path]).code,
+        run(&[&model, "-p", "stops", "--skip", "recurrent-sets/cone,ranking", "--certificate", &path]).code,
         0
     );
     assert_eq!(certify(&model, &path)[0].code, 0);

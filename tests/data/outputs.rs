@@ -84,7 +84,7 @@ fn each_is_produced(language: &str) {
     let examples = entries_in("examples", language);
     let mut missing = declared(examples[0].language(ALL).info());
     // This picture shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
-    missing.remove(&Output { name: "limit", is_picture: true });
+    missing.remove(&Output { name: "recurrent-set", is_picture: true });
     for entry in &examples {
         for result in &run(entry).results {
             missing.retain(|&output| !is_produced(entry, result, output, &Budget::unlimited()));

@@ -8,8 +8,6 @@ mod advice;
 #[cfg(all(feature = "thorough", unix))]
 mod backends;
 mod caveats;
-#[cfg(feature = "thorough")]
-mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;
 mod commands;

@@ -77,6 +77,7 @@ fn the_guide_to_modeling_shows_all_its_models() {
     assert!(expected.len() >= 15);
     expected.extend(
         [
+            "examples/variables/backup-pool.rws",
             "examples/variables/bank.rws",
             "examples/ccs/observer.ccs",
             "examples/variables/alternating-bit.rws",

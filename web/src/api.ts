@@ -218,7 +218,7 @@ export type CheckResult = ({
     checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "bisimulation" | "none" | "other-verifier";
     /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
     invariants: Array<string>;
-    /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
+    /** The method, as a noun phrase: `trap invariant`, `recurrent sets`, `45 states`. */
     method: string;
   };
   verdict: "proved";
@@ -531,7 +531,7 @@ export type Document = {
       checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "bisimulation" | "none" | "other-verifier";
       /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
       invariants: Array<string>;
-      /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
+      /** The method, as a noun phrase: `trap invariant`, `recurrent sets`, `45 states`. */
       method: string;
     };
     verdict: "proved";

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paramcheck_driver::codes;
 use paramcheck_interface::{Bounds, Fairness, Schedule, Selection};
 use paramcheck_text::diagnostic::{Code, Severity};
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 
 use super::AssumedFairness;
 
@@ -46,7 +46,7 @@ pub(super) fn parse_denied(text: &str) -> Result<Denied, String> {
         None => {
             let warnings = codes::all().filter(|code| code.severity == Severity::Warning).map(|code| code.id);
             let hint = match nearest(&text.to_uppercase(), warnings).or_else(|| nearest(text, [ALL])) {
-                Some(near) => format!("did you mean `{near}`?"),
+                Some(near) => suggestion(near),
                 None => format!("give `{ALL}`, or codes such as W0206."),
             };
             Err(format!("no warning has this code; {hint} `paramcheck explain` lists all codes"))

@@ -51,7 +51,7 @@ fn commands_repeat_the_definition_of_every_kind_of_property() {
         ["-p", "again = #P * #P == 1000 ~> false"],
     ] {
         let [before, after] =
-            before_and_after(model, &[option, definition, "--max-states", "300", "--skip", "smt"], 0);
+            before_and_after(model, &[option, definition, "--max-states", "300", "--skip", "z3"], 0);
         assert_eq!([&before["kind"], &before["formula"]], [&after["kind"], &after["formula"]]);
     }
 }

@@ -72,7 +72,7 @@ fn ctrl_c_keeps_violations_that_were_seen() {
     assert_eq!(document["results"][1]["unknown"]["reason"], "interrupted");
 }
 
-/// The figures of DNI. Figure 1(b) has one agent, hence its sequence.
+/// The figures of Di Stefano et al. Figure 1(b) has one agent, hence its sequence.
 #[test]
 fn triples_are_those_of_the_figures() {
     for (name, text) in [

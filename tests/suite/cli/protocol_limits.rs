@@ -96,7 +96,8 @@ fn huge_choices_end_at_a_limit() {
 #[test]
 fn a_limit_in_the_smallest_instance_is_named_for_all_sizes() {
     let text = format!("{HEADER}var m[0..65535], n[0..65535]: bool = false; action s();");
-    let run = run_with(&["-", "--language", "rewriting", "--quiet", "--skip", "sets/control"], text);
+    let run =
+        run_with(&["-", "--language", "rewriting", "--quiet", "--skip", "sets/control,clauses,z3"], text);
     assert!(run.code == 3 && run.output.contains("too many variables"), "{run:?}");
 }
 

@@ -77,11 +77,14 @@ fn a_long_run_of_a_debug_build_names_the_fast_program_once() {
 fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
     // The property is true but has no proof, so the run lasts until it is ended.
     let Pseudoterminal { controller, terminal } = pseudoterminal(80);
-    let arguments = ["examples/variables/lamport-mutex.rws", "-p", "deadlock", "--time-limit", "1000"];
+    let (text, _lemmas) =
+        include_str!("../../../examples/variables/read-write.rws").split_once("invariant covered").unwrap();
+    let model = file(&folder("interim"), "register.rws", text);
+    let arguments = [&model, "-p", "fresh", "--skip", "z3", "--time-limit", "1000"];
     let mut child = command(&arguments).stderr(terminal).spawn_watched().unwrap();
 
     let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
-    let header = lines.find(|line| line.contains("checking  deadlock"));
+    let header = lines.find(|line| line.contains("checking  fresh"));
     let first = lines.next();
     child.kill().unwrap();
     child.wait().unwrap();

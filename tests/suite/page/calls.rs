@@ -5,9 +5,7 @@ use std::sync::Mutex;
 use itertools::Itertools;
 use paramcheck::Budget;
 use paramcheck::languages::ALL;
-use paramcheck::page::{
-    Example, Languages, ModelText, Rejection, Report, Reported, {self},
-};
+use paramcheck::page::{self, Example, Languages, ModelText, Rejection, Report, Reported};
 use paramcheck_interface::Failure;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

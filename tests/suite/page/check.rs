@@ -4,9 +4,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use paramcheck::languages::ALL;
-use paramcheck::page::{
-    ModelText, StreamEvent, {self},
-};
+use paramcheck::page::{self, ModelText, StreamEvent};
 use paramcheck::{Budget, Stop};
 use serde_json::{Value, from_value, json};
 
@@ -112,5 +110,5 @@ fn a_runtime_error_is_reported_with_its_run() {
 fn an_unknown_liveness_property_shows_its_limit() {
     let shown = evidence(&read("tests/cases/rewriting/liveness/dijkstra3.rws"), "moves");
     let picture = &shown["explanation"]["pictures"][0];
-    assert!(picture["kind"] == "limit" && picture["svg"].is_string(), "{shown}");
+    assert!(picture["kind"] == "recurrent-set" && picture["svg"].is_string(), "{shown}");
 }

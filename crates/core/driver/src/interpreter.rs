@@ -8,11 +8,12 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
 use paramcheck_interface::{End, Halt, Inclusion, Mismatch, Property, PropertyId, Simulator, Trace, Truth};
+use paramcheck_text::counts::plural;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 
 use crate::select::find;
-use crate::text::{self, DEFAULT_WIDTH, Margins, plural};
+use crate::text::{self, DEFAULT_WIDTH, Margins};
 
 /// The maximum number of enabled steps that are listed after each step.
 const MAX_LISTED: u64 = 20;

@@ -5,7 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_interface::{Bug, Inclusion, Kind, Model, Property, PropertyId};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_SUCH_ERROR;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::source::{SourceFile, Span};
 
 /// The maximum number of properties that a hint lists.
@@ -101,7 +101,7 @@ pub(crate) fn find(properties: &[Property], name: &str) -> Option<PropertyId> {
 fn no_such_property(properties: &[Property], text: &str) -> Diagnostic {
     let names = properties.iter().map(|property| property.name.as_str());
     let help = match nearest(text.trim(), names.clone()) {
-        Some(near) => format!("did you mean `{near}`?"),
+        Some(near) => suggestion(near),
         None if properties.len() > MAX_LISTED => "`--list` lists the properties of the model".to_owned(),
         None => format!("the model has {}", names.map(|name| format!("`{name}`")).join(", ")),
     };

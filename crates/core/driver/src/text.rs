@@ -16,10 +16,11 @@ use paramcheck_interface::{
     Assumption, Bound, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
     StateSpace, Status, Symbolic, Verdict,
 };
+use paramcheck_text::counts::{decimal, grouped, plural};
 use paramcheck_text::printable;
 pub(crate) use trace::{changes, state};
 pub use trace::{detail_row, end, length, trace};
-pub use words::{decimal, grouped, plural, progress, time};
+pub use words::{progress, time};
 pub use wrap::DEFAULT_WIDTH;
 pub(crate) use wrap::Margins;
 

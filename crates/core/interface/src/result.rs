@@ -299,7 +299,7 @@ pub enum Extent {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(inline))]
 pub struct Proof {
-    /// The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`.
+    /// The method, as a noun phrase: `trap invariant`, `recurrent sets`, `45 states`.
     pub method: String,
     /// The kinds of invariants that the proof uses, as accepted by `--invariants`.
     pub invariants: Vec<String>,

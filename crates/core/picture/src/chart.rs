@@ -12,9 +12,10 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form, Kind, Property, Trace, Value};
+use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
 
-use crate::{Bound, MAX_LIFELINES, MAX_STEPS, TooLarge, font, layout, plural};
+use crate::{Bound, MAX_LIFELINES, MAX_STEPS, TooLarge, font, layout};
 
 const STEPS: Bound =
     Bound { things: "steps", max: MAX_STEPS, help: "without `--full`, the first and last steps are drawn" };

@@ -83,7 +83,3 @@ impl From<TooLarge> for Failure {
 pub fn undrawable(message: impl Into<String>, help: impl Into<String>) -> Failure {
     Failure::input(&UNDRAWABLE, message, help)
 }
-
-fn plural(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}

@@ -29,6 +29,7 @@
 
 pub mod columns;
 pub mod comment;
+pub mod counts;
 pub mod diagnostic;
 pub mod document;
 pub mod dot;

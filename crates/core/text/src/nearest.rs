@@ -28,3 +28,8 @@ pub fn nearest<'a>(word: &str, names: impl IntoIterator<Item = &'a str>) -> Opti
         .max_by(|left, right| left.0.total_cmp(&right.0).then_with(|| right.1.cmp(left.1)))
         .map(|(_, name)| name)
 }
+
+/// Returns the hint that suggests `name` instead of an unknown name.
+pub fn suggestion(name: impl std::fmt::Display) -> String {
+    format!("did you mean `{name}`?")
+}

@@ -8,7 +8,7 @@
 //! A [`Counterexample`] is accepted only if [`replay`](paramcheck_program::replay::replay) confirms it. A proof cannot be
 //! rechecked, and is reported as the back end's claim.
 //!
-//! Source: DNI, Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing
+//! Source: Di Stefano et al., Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing
 //! their verdicts).
 
 pub mod cbmc;

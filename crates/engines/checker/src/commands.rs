@@ -10,7 +10,6 @@ mod sampler;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_explicit::interpreter::decide::{self, Decider, Outcome, is_about_prefixes};
 use paramcheck_explicit::interpreter::runs::NO_VALUE;
 use paramcheck_explicit::interpreter::sliced::Sliced;
@@ -18,6 +17,7 @@ use paramcheck_explicit::interpreter::{Fired, Interpreter, NoStart};
 use paramcheck_interface::{Detail, Failure, Options, PropertyId, Reason, Unknown};
 use paramcheck_program::command::{Path, Symmetry};
 use paramcheck_program::goal::{Goal, Modality, Part};
+use paramcheck_text::counts::plural;
 pub(crate) use program::count;
 pub use program::program;
 

@@ -4,13 +4,13 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::Ending;
 use paramcheck_driver::schedule::Method;
-use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope, Trace,
     Truth,
 };
 use paramcheck_program::command::Path;
 use paramcheck_temporal::system::End;
+use paramcheck_text::counts::{grouped, plural};
 use paramcheck_text::source::{SourceFile, Span};
 
 use crate::verifiers::Verifier;

@@ -10,9 +10,7 @@ use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_reference::Schedule;
 
-use crate::verifiers::{
-    Counts, {self},
-};
+use crate::verifiers::{self, Counts};
 
 /// The turn that explicit search gets before any diagram is built.
 const HEAD_START: Turn<Method> = Turn::limited(Method::Explicit, 200_000);

@@ -2,9 +2,7 @@
 
 use std::fmt::Display;
 
-use paramcheck_backends::writers::c::{
-    Liveness, Shape, Target, Verifier, {self},
-};
+use paramcheck_backends::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_backends::writers::{NotWritable, chc, promela, smv};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
@@ -24,7 +22,7 @@ use paramcheck_reference::lts::Lts;
 use paramcheck_symbolic::Circuit;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 
 use crate::{Finite, Integers, Request, Sequential, comparison};
 
@@ -316,8 +314,7 @@ pub fn lts(lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Fail
     }
     if let Some(unknown) = hidden.iter().find(|name| !occurs(name)) {
         let known = lts.labels.iter().flat_map(|label| label.split(words));
-        let help = nearest(unknown, known)
-            .map_or("`--as lts` shows the actions".to_owned(), |near| format!("did you mean `{near}`?"));
+        let help = nearest(unknown, known).map_or("`--as lts` shows the actions".to_owned(), suggestion);
         return Err(Failure::invalid(format!("there is no action `{unknown}` to hide"), help));
     }
 

@@ -4,10 +4,10 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Outcome};
-use paramcheck_driver::text::plural;
 use paramcheck_explicit::result::Incomplete;
 use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown};
 use paramcheck_program::triple::NotEncoded;
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 
 /// The three verdicts, each with its evidence.

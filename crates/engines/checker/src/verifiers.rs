@@ -10,9 +10,7 @@ mod symbolic;
 
 use std::path::PathBuf;
 
-use paramcheck_backends::backend::{
-    Backend, Command, Next, Output, {self},
-};
+use paramcheck_backends::backend::{self, Backend, Command, Next, Output};
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};

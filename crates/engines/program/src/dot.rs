@@ -1,4 +1,4 @@
-//! Graphviz drawings of structures, in the style of DNI's figures. Triples are three-part boxes,
+//! Graphviz drawings of structures, in the style of Di Stefano et al.'s figures. Triples are three-part boxes,
 //! symbolic links are edges, and agents are clusters. A legend makes the drawing self-contained.
 //!
 //! [`Drawing`] draws the [`Row`]s of any language; [`dot`] supplies those of a [`Structure`].

@@ -6,7 +6,7 @@
 //! [`replay`] confirms a counterexample on it.
 //!
 //! Triples are from Di Stefano, De Nicola and Inverso, *Verification of Distributed Systems via Sequential Emulation*,
-//! TOSEM 31(3) (DNI), Section 3.
+//! TOSEM 31(3), Section 3.
 
 pub mod command;
 pub mod dot;

@@ -1,9 +1,9 @@
 //! A sequential program: a triple structure, one property and one scheduler.
 
 use paramcheck_reference::Schedule;
+use paramcheck_text::counts::plural;
 
 use super::query::{Condition, Demand, Query};
-use super::table::plural;
 use super::triple::Structure;
 
 /// The input of the writers and back ends.

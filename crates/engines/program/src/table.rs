@@ -1,4 +1,4 @@
-//! Structures as tables, in the style of DNI's figures: entry condition, action, exit condition.
+//! Structures as tables, in the style of Di Stefano et al.'s figures: entry condition, action, exit condition.
 //!
 //! [`write()`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a
 //! [`Structure`]. A condition is a vector with one element per counter, and `·` for unconstrained counters.
@@ -10,6 +10,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_text::columns::width;
+use paramcheck_text::counts::plural;
 
 use super::expression::{Assignment, Reference};
 use super::notation::{Notation, Syntax};
@@ -100,11 +101,6 @@ pub fn locations(counters: impl Iterator<Item = Vec<[String; 2]>>, budget: &Budg
     Ok(text)
 }
 
-/// A number with a noun: `1 triple`, `2 triples`.
-pub fn plural(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
 /// Summarizes the number of triples of each kind.
 fn counted(structure: &Structure) -> String {
     let count = |is: &dyn Fn(&Triple) -> bool| structure.triples.iter().filter(|triple| is(triple)).count();
@@ -119,7 +115,7 @@ fn counted(structure: &Structure) -> String {
     ) + &key(starts + joins > 0, joins > 0)
 }
 
-/// Explains the notation, which differs from DNI's.
+/// Explains the notation, which differs from Di Stefano et al.'s.
 fn key(has_silent: bool, has_joins: bool) -> String {
     let mut text = String::from(
         "a list is a set of ids, all offered, none chosen yet; an entry k requires that k is offered; \

@@ -1,8 +1,8 @@
-//! Triples and triple structures (Definitions 3.1 and 3.2 of DNI, with corrections).
+//! Triples and triple structures (Definitions 3.1 and 3.2 of Di Stefano et al., with corrections).
 //!
 //! A program counter is a vector. Each element ([`Counter`]) holds a *location*, which is a set of offered
 //! ids. A triple is enabled if its guard holds and every counter in its entry condition offers the required
-//! id. Its exit condition moves some counters and leaves the others unchanged. In DNI, an exit
+//! id. Its exit condition moves some counters and leaves the others unchanged. In Di Stefano et al., an exit
 //! condition instead chooses one id from a disjunction, which is too early to preserve strong bisimilarity.
 
 use std::collections::BTreeMap;
@@ -56,7 +56,7 @@ pub fn counter_name(agent: &str, number: usize) -> String {
     if agent.chars().all(is_word) { format!("{agent}.{number}") } else { format!("({agent}).{number}") }
 }
 
-/// An id that a location may offer. It is positive and unique in the structure. DNI's 0 ("terminated")
+/// An id that a location may offer. It is positive and unique in the structure. Di Stefano et al.'s 0 ("terminated")
 /// also gets such an id if a join triple requires it; see [`Structure::is_done`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OfferId(pub u32);
@@ -236,7 +236,7 @@ impl Triple {
     }
 
     /// Whether this triple satisfies part of the entry condition of `other` and falsifies none of it.
-    /// DNI calls such triples symbolically linked.
+    /// Di Stefano et al. calls such triples symbolically linked.
     pub fn may_enable(&self, structure: &Structure, other: &Triple) -> bool {
         let mut is_concerned = self.targets().skip(self.exit.len()).any(|(counter, location)| {
             let offers = &structure.counters[counter].locations[location].offers;
@@ -278,7 +278,7 @@ impl Structure {
         itertools::join(triple.agents.iter().map(|&agent| &self.agents[agent as usize].name), ", ")
     }
 
-    /// Whether an id means "this operand has terminated" (0 in DNI). A terminated operand offers this
+    /// Whether an id means "this operand has terminated" (0 in Di Stefano et al.). A terminated operand offers this
     /// id to the join triple, and no action uses it.
     pub fn is_done(&self, counter: CounterId, offer: OfferId) -> bool {
         self.counters.get(counter).is_some_and(|counter| {

@@ -6,8 +6,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Extent, Fairness, Schedule, Settings, Status, Verdict};
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_EXPECTATIONS;
 use paramcheck_text::nearest::nearest;

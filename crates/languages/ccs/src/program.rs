@@ -1,4 +1,4 @@
-//! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of DNI, with
+//! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of Di Stefano et al., with
 //! corrections.
 //!
 //! `docs/reference/backends.md` describes the encoding, and explains why the result is

@@ -31,9 +31,7 @@ use semantics::Reference;
 use crate::program::triples::Texts;
 use crate::semantics::step::Rules;
 use crate::semantics::undefined::BlockedStep;
-use crate::syntax::model::{
-    System, {self},
-};
+use crate::syntax::model::{self, System};
 
 /// The LAbS language.
 pub struct Labs;

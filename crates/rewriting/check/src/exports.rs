@@ -142,7 +142,7 @@ fn no_expansion(format: &str, reason: NoExpansion) -> Failure {
     if let NoExpansion::Stopped(stop) = reason {
         return stop.into();
     }
-    let message = format!("the model cannot be written as `{format}`, because {reason}");
+    let message = format!("the model cannot be exported in the format `{format}`, because {reason}");
     let help = "docs/guides/workflow.md says which models have a formula and a net; check the others \
         with the default engine, or write one size with `--as promela`";
     Failure::input(&NOT_WRITABLE, message, help)

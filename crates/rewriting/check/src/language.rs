@@ -30,7 +30,10 @@ pub struct Rewriting;
 
 /// The engines for all sizes.
 const ENGINES: [Choice; 2] = [
-    Choice { name: engines::DIRECT, help: "Inductive invariants for all sizes, with a certificate" },
+    Choice {
+        name: engines::DIRECT,
+        help: "Inductive invariants for all sizes; uses an installed Z3 if necessary",
+    },
     Choice { name: engines::MONA, help: "The same invariants as WSkS formulas, decided by MONA" },
 ];
 

@@ -11,6 +11,7 @@ mod evidence;
 mod model;
 mod paths;
 mod repetitions;
+mod state_changes;
 mod tree;
 mod valuation;
 
@@ -20,7 +21,6 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace};
 use paramcheck_picture::automata::{Automaton, INTERNAL, State, Transition};
 use paramcheck_picture::{automata, key, violation, witness_agents};
@@ -31,6 +31,7 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
+use paramcheck_text::counts::plural;
 
 use crate::model::RewritingModel;
 pub(crate) use evidence::{invariant, recurrent_set, state, witnesses};
@@ -50,7 +51,7 @@ const PATHS: Output = Output::new(
 );
 const PROOF: Output = Output::new("proof", Needs::CheckResult, "an invariant of a proof, in an instance");
 const LIMIT: Output = Output::new(
-    "limit",
+    "recurrent-set",
     Needs::CheckResult,
     "the potential counterexample to a liveness property whose verdict is unknown",
 );
@@ -150,11 +151,11 @@ fn draw_scene(
         }
         "paths" => paths::draw(system, scene, about),
         "architecture" => draw_state(instance()?, error, about),
-        "proof" | "limit" if about.as_dot => {
+        "proof" | "recurrent-set" if about.as_dot => {
             Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))
         }
         "proof" => evidence::draw_proof(model, scene, about, budget),
-        "limit" => evidence::draw_recurrent_set(system, about),
+        "recurrent-set" => evidence::draw_recurrent_set(system, about),
         _ => {
             automata::check_name(picture)?;
             let all =

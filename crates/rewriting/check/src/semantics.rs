@@ -221,7 +221,7 @@ impl<'a> Reference<'a> {
     /// Describes the fault of a step, as in ``Thread#1 wake -> idle: `next.locked`, but Thread#1.next is none``.
     fn describe(&self, state: &State, step: &Step, fault: &Fault) -> String {
         let place = excerpt(Rewriting, &self.model.core.source.text, fault.span);
-        format!("{}: `{place}`, but {}", self.instance.step_name(state, step), fault.problem)
+        format!("{}: at `{place}`, {}", self.instance.step_name(state, step), fault.problem)
     }
 
     /// The end of a counterexample whose last state is `last`.

@@ -18,32 +18,32 @@ mod bounds;
 pub mod clauses;
 mod equations;
 mod lemmas;
-pub mod limits;
 pub(crate) mod mona;
 mod probe;
 pub mod ranking;
+pub mod recurrent_sets;
 mod relaxed;
 mod search;
 mod sets;
-pub(crate) mod smt;
+pub(crate) mod z3;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
 pub(crate) const TABLE: [Row; 14] = [
-    Row { name: "search",    share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
-    Row { name: "bounds",    share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
-    Row { name: "mona",      share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
-    Row { name: "clauses",   share: Some(15), role: Prover,     properties: Safety,   start: Joint(clauses::start) },
-    Row { name: "sets",      share: Some(8),  role: SetProver,  properties: Safety,   start: Each(sets::start) },
-    Row { name: "limits",    share: Some(6),  role: Prover,     properties: Liveness, start: Each(limits::start) },
-    Row { name: "ranking",   share: Some(15), role: Prover,     properties: Liveness, start: Each(ranking::start) },
-    Row { name: "equations", share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
-    Row { name: "relaxed",   share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
-    Row { name: "lemmas",    share: None,     role: Prover,     properties: All,      start: Joint(lemmas::unselected) },
-    Row { name: "smt",       share: None,     role: Prover,     properties: Safety,   start: Joint(smt::for_arithmetic) },
-    Row { name: "smt",       share: None,     role: LastResort, properties: All,      start: Joint(smt::for_all) },
-    Row { name: "lemmas",    share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
-    Row { name: "probe",     share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
+    Row { name: "search",         share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
+    Row { name: "bounds",         share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
+    Row { name: "mona",           share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
+    Row { name: "clauses",        share: Some(15), role: Prover,     properties: Safety,   start: Joint(clauses::start) },
+    Row { name: "sets",           share: Some(8),  role: SetProver,  properties: Safety,   start: Each(sets::start) },
+    Row { name: "recurrent-sets", share: Some(6),  role: Prover,     properties: Liveness, start: Each(recurrent_sets::start) },
+    Row { name: "ranking",        share: Some(15), role: Prover,     properties: Liveness, start: Each(ranking::start) },
+    Row { name: "equations",      share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
+    Row { name: "relaxed",        share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
+    Row { name: "lemmas",         share: None,     role: Prover,     properties: All,      start: Joint(lemmas::unselected) },
+    Row { name: "z3",             share: None,     role: Prover,     properties: Safety,   start: Joint(z3::for_arithmetic) },
+    Row { name: "z3",             share: None,     role: LastResort, properties: All,      start: Joint(z3::for_all) },
+    Row { name: "lemmas",         share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
+    Row { name: "probe",          share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
@@ -53,8 +53,8 @@ pub(crate) const PARTS: [&str; 10] = [
     "clauses/orders",
     "sets/control",
     "sets/cone",
-    "limits/control",
-    "limits/cone",
+    "recurrent-sets/control",
+    "recurrent-sets/cone",
     "ranking/lemmas",
     "ranking/orders",
     "ranking/plain",

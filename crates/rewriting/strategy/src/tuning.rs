@@ -88,7 +88,7 @@ pub enum EngineChoice {
     /// The direct engine.
     #[default]
     Direct,
-    /// BI's formulas, decided by the linked MONA.
+    /// Bozga and Iosif's formulas, decided by the linked MONA.
     Mona(MonaSetup),
     /// The same formulas, decided by the standalone program.
     MonaProgram(crate::MonaProgram),

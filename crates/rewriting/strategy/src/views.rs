@@ -42,7 +42,7 @@ use self::system::decider::Decider;
 use crate::Tuning;
 use crate::instances::sizes::{largest_size, searched_sizes};
 use crate::instances::sweep::Observations;
-use crate::methods::smt::Solved;
+use crate::methods::z3::Solved;
 use crate::subject::Subject;
 use crate::task::Ending;
 

@@ -2,10 +2,10 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Step, Trace, Value, Variable};
+use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
 use super::bindings::{Binding, fold_arrays, join_records};
-use super::words::plural;
 use super::wrap::{HANGING, Margins, words};
 use super::{DEFAULT_WIDTH, INDENT, Style};
 

@@ -1,30 +1,9 @@
-//! Formats numbers and durations.
+//! Formats durations and progress.
 
 use std::time::Duration;
 
 use paramcheck_base::limits::{Phase, Progress};
-
-/// Formats a count with its noun: `1 rule`, `12,345 rules`.
-pub fn plural(count: usize, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
-}
-
-/// Formats a number with thousands separators.
-pub fn grouped(number: usize) -> String {
-    decimal(&number.to_string())
-}
-
-/// Inserts thousands separators into a string of decimal digits.
-pub fn decimal(digits: &str) -> String {
-    let mut text = String::new();
-    for (position, digit) in digits.char_indices() {
-        if position > 0 && (digits.len() - position).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
+use paramcheck_text::counts::plural;
 
 /// Formats a duration with about two significant digits: `0.3 ms`, `12 ms`, `1.2 s`, `3 min 20 s`.
 pub fn time(duration: Duration) -> String {

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use paramcheck_interface::{Trace, Value};
+use paramcheck_text::list::list_items;
 
 /// The passage of an element through a channel.
 #[derive(Debug, PartialEq, Eq)]
@@ -46,11 +47,19 @@ pub(super) fn messages(trace: &Trace) -> Vec<Message<'_>> {
             if is_queue {
                 messages.extend(advance_queue(&mut held, &after, position));
             } else {
-                messages.extend(advance_set(&mut held, &after, position, &step.event.label));
+                let taken = advance_set(&mut held, &after, position, &step.event.label);
+                messages.extend(taken.into_iter().filter(|member| !is_reminder(trace, member)));
             }
         }
     }
     messages
+}
+
+/// Whether a member of a set is a component that another has inserted, as in a list of those still to be visited.
+fn is_reminder(trace: &Trace, member: &Message<'_>) -> bool {
+    let is_component = trace.variables.iter().any(|variable| variable.agent == member.text);
+    let sender = trace.steps[member.sent].event.participants.first();
+    is_component && sender.is_none_or(|sender| sender.agent != member.text)
 }
 
 /// Updates a queue to its contents `after` a step. Returns its head if the step has taken it.
@@ -105,12 +114,7 @@ fn elements(value: &Value) -> Vec<&str> {
     let Some(inner) = text.strip_prefix(['[', '{']).and_then(|rest| rest.strip_suffix([']', '}'])) else {
         return Vec::new();
     };
-    let mut depth = 0;
-    let parts = inner.split_terminator(|character| {
-        depth += i32::from(character == '{') - i32::from(character == '}');
-        character == ',' && depth == 0
-    });
-    parts.map(str::trim).collect()
+    list_items(inner)
 }
 
 #[cfg(test)]
@@ -121,8 +125,11 @@ mod tests {
 
     /// Returns the arrows of a channel with these successive values. The last step has the `label`.
     fn arrows(values: &[&str], label: &str) -> Vec<[usize; 2]> {
-        let mut trace =
-            Trace::new("", Settings::default(), vec![Variable { is_channel: true, ..Variable::default() }]);
+        let mut trace = Trace::new(
+            "",
+            Settings::default(),
+            vec![Variable { agent: "P#1".to_owned(), is_channel: true, ..Variable::default() }],
+        );
         trace.initial.push(Value::Text(values[0].to_owned()));
         for &value in &values[1..] {
             let changes = vec![Change { variable: 0, value: Value::Text(value.to_owned()) }];
@@ -136,6 +143,11 @@ mod tests {
     fn a_queue_delivers_equal_messages_in_order() {
         assert_eq!(arrows(&["[]", "[a]", "[a, a]", "[a]", "[b]", "[]"], ""), [[0, 2], [1, 3], [3, 4]]);
         assert!(arrows(&["[]", "[a]", "[a, b]", "[a]"], "").is_empty());
+    }
+
+    #[test]
+    fn a_component_that_another_has_inserted_is_no_message() {
+        assert!(arrows(&["{}", "{P#1}", "{}"], "skip(P#1)").is_empty());
     }
 
     #[test]

@@ -2,14 +2,15 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
+use paramcheck_text::counts::plural;
 
 use super::messages::{Message, messages};
 use super::{Chart, Lifeline, LocalState, MAX_LINE, Move, Row, violation};
 use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
 use crate::geometry::{Area, Curve, Point, point};
+use crate::key;
 use crate::palette::{self, FAINT, INK, MARK, REFERENCE, WHITE};
-use crate::{key, plural};
 
 const ROW_HEIGHT: f64 = 44.0;
 /// The distance between the lines of a text.

@@ -1,4 +1,4 @@
-//! Emulation programs in C, as in Listing 1 of DNI. Each triple is a function that assumes its entry
+//! Emulation programs in C, as in Listing 1 of Di Stefano et al. Each triple is a function that assumes its entry
 //! condition and assigns its exit condition. A loop in `main` calls `init`, `next` and `check`.
 //!
 //! A second function, `may_…`, tests whether the triple is enabled. Both are named after the triple's label

@@ -10,8 +10,8 @@ use std::thread;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase, STACK_BYTES};
-use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{Detail, Failure, Options, PropertyId, Reason, Unknown};
+use paramcheck_text::counts::{grouped, plural};
 use serde_json::json;
 
 use crate::{Declined, Finding, Judged, Sampler, Space};

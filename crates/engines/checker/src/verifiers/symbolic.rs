@@ -8,15 +8,9 @@ use paramcheck_program::program::Program;
 use paramcheck_program::query::Demand;
 use paramcheck_reference::Schedule;
 pub use paramcheck_symbolic::bdd::Counts;
-use paramcheck_symbolic::bdd::{
-    Diagram, Goal, {self},
-};
-use paramcheck_symbolic::check::{
-    Rejection, {self},
-};
-use paramcheck_symbolic::ic3::{
-    Unfinished, {self},
-};
+use paramcheck_symbolic::bdd::{self, Diagram, Goal};
+use paramcheck_symbolic::check::{self, Rejection};
+use paramcheck_symbolic::ic3::{self, Unfinished};
 use paramcheck_symbolic::order::Order;
 use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, random};
 

@@ -7,13 +7,13 @@ use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{export, verifiers};
 use paramcheck_driver::schedule::Method;
-use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
     About, CheckResult, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Model, Options,
     Property, PropertyId, Scope, Settings, StateSpace, Summary, Verdict, WithSimulator,
 };
 use paramcheck_reference::{Incomplete, Schedule};
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::source::{SourceFile, Span};

@@ -20,9 +20,7 @@ pub(super) use atlas::Atlas;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure, Output};
-use paramcheck_picture::automata::{
-    Automaton, INTERNAL, JOIN, State, Transition, parallel_name, {self},
-};
+use paramcheck_picture::automata::{self, Automaton, INTERNAL, JOIN, State, Transition, parallel_name};
 use paramcheck_picture::{MAX_STATES, undrawable};
 use paramcheck_program::triple::counter_name;
 use paramcheck_reference::Incomplete;

@@ -1,6 +1,6 @@
 //! Synchronization algebras: which actions can occur alone, which synchronize, and the resulting action.
 //!
-//! This is DNI's σ (Definition 2.3), extended to λ and to choreographies. Encoders consult an
+//! This is Di Stefano et al.'s σ (Definition 2.3), extended to λ and to choreographies. Encoders consult an
 //! [`Algebra`], so they are independent of the parallel operator. In every algebra here, an action has at
 //! most one partner: its co-action for `|`, and otherwise itself. Synchronizing triples can therefore be
 //! looked up by label.

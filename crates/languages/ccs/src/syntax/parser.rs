@@ -8,7 +8,7 @@
 //! their shared helpers. `merge` combines diagnostics that have a common cause.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{self};
+use paramcheck_text::reading;
 
 use crate::syntax::Language;
 use crate::syntax::ast::Model;

@@ -1,9 +1,7 @@
 //! The output formats of LAbS.
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_checker::export::{
-    format, {self},
-};
+use paramcheck_checker::export::{self, format};
 use paramcheck_driver::recheck;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_reference::Incomplete;

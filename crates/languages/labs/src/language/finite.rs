@@ -1,7 +1,7 @@
 //! A LAbS system as the checker sees it.
 //!
 //! LAbS has its own successor function ([`space`], [`sampler`]), because the interpreter of commands is too slow for
-//! stigmergies with many copies. It also has the triples of DNI ([`programs`]). These are read as [`commands`] for
+//! stigmergies with many copies. It also has the triples of Di Stefano et al. ([`programs`]). These are read as [`commands`] for
 //! the properties that need an automaton.
 
 mod commands;
@@ -17,10 +17,10 @@ use paramcheck_checker::{
     Declined, Finding, Finite, Integers, Limits, Rechecker, Request, Sequential, Space, Translation,
     needs_all_runs, rechecker, reference, verifiers,
 };
-use paramcheck_driver::text::decimal;
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, PropertyId, Trace};
 use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
+use paramcheck_text::counts::decimal;
 use paramcheck_text::source::Span;
 
 use super::load::NoStart;

@@ -17,9 +17,7 @@ use crate::program::emulation::FAULT;
 use crate::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use crate::syntax::ast::{Section, Variable};
 use crate::syntax::codes::meaning::{DUPLICATE, MISPLACED, NO_INITIAL_STATE, OUT_OF_RANGE};
-use crate::syntax::model::{
-    Modality, System, Within, {self},
-};
+use crate::syntax::model::{self, Modality, System, Within};
 use crate::syntax::number::{Fault, Width};
 use crate::syntax::{lower, parser};
 

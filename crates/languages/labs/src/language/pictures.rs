@@ -12,9 +12,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Failure, Output};
-use paramcheck_picture::automata::{
-    Automaton, JOIN, LegendEntry, State, Transition, parallel_name, {self},
-};
+use paramcheck_picture::automata::{self, Automaton, JOIN, LegendEntry, State, Transition, parallel_name};
 use paramcheck_picture::{Bound, undrawable};
 
 use crate::program::Unsupported;

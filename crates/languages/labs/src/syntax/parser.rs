@@ -11,7 +11,7 @@
 //! of a text with errors is therefore a best guess and must not be lowered.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{self};
+use paramcheck_text::reading;
 
 use crate::syntax::ast::{File, Property};
 use crate::syntax::vocabulary::Labs;

@@ -26,6 +26,7 @@ use paramcheck_interface::{
     Family, Instances, Kind, Language, Model, Options, Property, PropertyId, Scope, Selection, Settings,
     StateSpace, Status, Summary, WithSimulator,
 };
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::source::SourceFile;
 
@@ -243,7 +244,7 @@ impl Model for Agents {
         let mut title =
             format!("any number of {}", self.groups().map(|(_, group)| self.describe(group)).join(" and "));
         if let others @ 1.. = self.replicated.units().count() - self.groups().count() {
-            title += &format!(", and {}", paramcheck_driver::text::plural(others, "other agent"));
+            title += &format!(", and {}", plural(others, "other agent"));
         }
         Summary { title, scope: Scope::new(Extent::AllSizes, &self.base.settings), details: Vec::new() }
     }

@@ -7,12 +7,12 @@ use paramcheck_base::limits::Budget;
 use paramcheck_checker::Finite;
 use paramcheck_checker::temporal_fairness;
 use paramcheck_checker::verifiers;
-use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
     About, CheckResult, Checker, Defined, Extent, Failure, Inclusion, Kind, Language, Loaded, Model, Options,
     Property, PropertyId, Scope, Settings, StateSpace, Summary, Trace, WithSimulator,
 };
+use paramcheck_text::counts::plural;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::family::Agents;

@@ -8,9 +8,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_interface::{About, Failure, Output};
-use paramcheck_picture::automata::{
-    Automaton, LegendEntry, State, Transition, {self},
-};
+use paramcheck_picture::automata::{self, Automaton, LegendEntry, State, Transition};
 use paramcheck_picture::key;
 use paramcheck_text::reading::excerpt;
 

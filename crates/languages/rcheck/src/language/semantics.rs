@@ -23,7 +23,7 @@ use crate::semantics::evaluate::NoValue;
 use crate::semantics::initial::{NoStart, Quota, initial_states, initial_values, is_initial};
 use crate::semantics::property;
 use crate::semantics::step::{
-    Executed, Fault, MAX_FEW_VALUES, State, Step, enabled_instances, step_by, steps, steps_within, {self},
+    self, Executed, Fault, MAX_FEW_VALUES, State, Step, enabled_instances, step_by, steps, steps_within,
 };
 use crate::syntax::constraint::Constraint;
 use crate::syntax::model::{BROADCAST, InstanceId, System, Type};

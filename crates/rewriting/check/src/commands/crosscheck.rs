@@ -6,7 +6,7 @@ mod firing;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::{plural, qualified_verdict, with_bounds};
+use paramcheck_driver::text::{qualified_verdict, with_bounds};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
     Verdict,
@@ -22,6 +22,7 @@ use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_text::counts::plural;
 
 use self::firing::Unfired;
 use crate::engines::MONA;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase};
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Failure, Instances, ListedInstance, Selection, SizeCount, Unknown};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Protocol;
@@ -17,6 +16,7 @@ use paramcheck_rewriting_unfolding::path::Paths;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::term::print_term;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_text::counts::plural;
 use serde_json::json;
 
 use crate::model::instance::{Selected, SelectedInstance};

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_driver::text::grouped;
 use paramcheck_interface::{
     Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Reason, Unknown,
 };
@@ -15,6 +14,7 @@ use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{EngineChoice, Tuning};
+use paramcheck_text::counts::grouped;
 use paramcheck_text::diagnostic::Diagnostic;
 use serde_json::json;
 

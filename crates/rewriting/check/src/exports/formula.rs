@@ -33,7 +33,7 @@ pub(crate) fn emit(
     about: &About<'_>,
 ) -> Result<String, Failure> {
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
-        // By default, use the invariants of BI.
+        // By default, use the invariants of Bozga and Iosif.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
         Some(choice) if choice.clauses => {
             return Err(Failure::invalid("`clauses` has no formula", "remove it from --invariants"));

@@ -2,7 +2,6 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::export;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
@@ -12,6 +11,7 @@ use paramcheck_rewriting_successors::export::emit;
 use paramcheck_rewriting_successors::export::emit::{MAX_EXPANDED, NotEmitted};
 use paramcheck_rewriting_successors::export::instance::encode;
 use paramcheck_rewriting_successors::export::query::query_of_error;
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 
 use crate::model::Core;

@@ -8,11 +8,12 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_driver::text::{plural, with_bounds};
+use paramcheck_driver::text::with_bounds;
 use paramcheck_interface::{Bound, Extent};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
+use paramcheck_text::counts::plural;
 
 /// The maximum number of additions in [`maximum_counts`].
 const MAX_WORK: usize = 500_000;
@@ -73,7 +74,11 @@ pub(crate) fn of_total(system: &System, total: usize) -> String {
 /// The bound on the instances with at most `total` components, as in `up to 3 Phil and 3 Fork`.
 pub(crate) fn up_to(system: &System, total: usize) -> String {
     let Some(counts) = per_type(system, total) else {
-        let values = if system.bounded.is_empty() { "" } else { " and values" };
+        let values = if system.bounded.is_empty() {
+            ""
+        } else {
+            ", where each value of an unbounded type counts as one"
+        };
         return format!("up to {}{values}", plural(total, "component"));
     };
     up_to_counts(system, &counts)

@@ -1,7 +1,6 @@
 //! Phrases for the states, interactions and instances of a rewriting system.
 
 use itertools::Itertools;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::Detail;
 use paramcheck_rewriting_protocol::model::{Protocol, VariableId};
 use paramcheck_rewriting_rules::property::Component;
@@ -14,6 +13,7 @@ use paramcheck_rewriting_translation::expansion::LiveExpansion;
 use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use serde_json::json;
@@ -112,7 +112,7 @@ pub(crate) fn variable(protocol: &Protocol, id: VariableId) -> String {
 /// Returns the numbers of local states of an expansion.
 pub(crate) fn expansion_size(system: &System) -> Detail {
     let sizes = system.types.iter().map(|ty| format!("{} of {}", plural(ty.states.len(), "state"), ty.name));
-    Detail::verbose("product-size", listed(&sizes.collect_vec()))
+    Detail::verbose("expansion-size", listed(&sizes.collect_vec()))
 }
 
 /// The detail that names the variables that an expansion omits, if there are any.

@@ -21,12 +21,12 @@ mod variables;
 use super::{Scene, View};
 use diagram::Diagram;
 pub(super) use diagram::links;
-use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::Canvas;
 use paramcheck_picture::geometry::{Curve, Point, centroid};
 use paramcheck_picture::labels::Labels;
 use paramcheck_picture::palette::{FAINT, INK};
 use paramcheck_picture::{Bound, MAX_COMPONENTS, TooLarge};
+use paramcheck_text::counts::plural;
 use placement::Placement;
 use table::Table;
 

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, CheckResult, Failure, Verdict};
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
@@ -20,6 +19,7 @@ use paramcheck_rewriting_unfolding::marking::{Marking, evaluate};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::structure::ground;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_text::counts::plural;
 
 use super::{Chip, Scene, View, architecture};
 use crate::evidence::Evidence;
@@ -144,7 +144,7 @@ fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
     about.result.ok_or_else(|| Failure::invalid("this picture needs a property", "select one with `-p NAME`"))
 }
 
-/// Draws the picture `limit`.
+/// Draws the picture `recurrent-set`.
 pub(super) fn draw_recurrent_set(system: &System, about: &About<'_>) -> Result<String, Failure> {
     let result = required_result(about)?;
     if let Some(Evidence { recurrent_set: Some((live, found)), .. }) = Evidence::of(result) {
@@ -154,7 +154,7 @@ pub(super) fn draw_recurrent_set(system: &System, about: &About<'_>) -> Result<S
     let verdict = result.verdict().name();
     Err(undrawable(
         format!("there is no potential counterexample to draw for `{name}`, whose verdict is {verdict}"),
-        "`limit` is for liveness properties with the verdict unknown; `draw --trace PATH` draws a counterexample",
+        "`recurrent-set` is for liveness properties with the verdict unknown; `draw --trace PATH` draws a counterexample",
     ))
 }
 

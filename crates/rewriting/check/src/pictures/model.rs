@@ -22,6 +22,7 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::reading::excerpt;
 
+use super::state_changes::{self, Change};
 use super::{PICTURES, Scene, Valuation, component_key, interaction_key, quantified_key};
 use crate::model::RewritingModel;
 use crate::pictures;
@@ -38,7 +39,7 @@ pub(crate) fn draw(
     let system = &*model.core.system.without_bounds();
     match picture {
         _ if model.trivial.is_some() => draw_net(model, picture, about, budget),
-        "limit" => Err(Failure::unsupported(
+        "recurrent-set" => Err(Failure::unsupported(
             format!("there is no picture `{picture}` for a model with variables"),
             "`--why` explains the result as text",
         )),
@@ -140,7 +141,8 @@ fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Ite
             && protocol.enclosing_flag(*id).is_none()
     });
     variables.map(|(id, variable)| {
-        let indices = variable.indices.iter().map(|ty| protocol.type_name(ty)).join(", ");
+        let indices =
+            variable.indices[..protocol.dimensions(id)].iter().map(|ty| protocol.type_name(ty)).join(", ");
         let indices = if indices.is_empty() { indices } else { format!("[{indices}]") };
         format!("var {}{indices}: {}", variable.name.trim_end_matches(FLAG), protocol.value_type_name(id))
     })
@@ -190,6 +192,14 @@ fn automaton(model: &RewritingModel, id: TypeId, is_unabridged: bool) -> Automat
             label: label.clone(),
         }));
     }
+    if let Some(states) = &protocol.states[id] {
+        for action in protocol.actions.iter() {
+            for Change { from, to } in state_changes::of_action(action, states).into_iter().unique() {
+                automaton.transitions.push(Transition { from, to, label: action.name.clone() });
+            }
+        }
+    }
+
     automaton.notes.extend(declarations(protocol, Some(id)));
     automaton
 }

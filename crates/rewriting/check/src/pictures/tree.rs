@@ -2,20 +2,14 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
-use paramcheck_picture::font::{
-    Font, {self},
-};
+use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
-use paramcheck_picture::layout::{
-    TreeNode, {self},
-};
-use paramcheck_picture::palette::{
-    FAINT, INK, WHITE, {self},
-};
+use paramcheck_picture::layout::{self, TreeNode};
+use paramcheck_picture::palette::{self, FAINT, INK, WHITE};
 use paramcheck_picture::{Bound, TooLarge};
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::counts::plural;
 
 use super::repetitions::{self, ellipsis};
 use super::{Scene, architecture, component_key, with_state};

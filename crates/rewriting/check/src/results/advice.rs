@@ -41,7 +41,7 @@ pub(crate) fn advise(model: &RewritingModel, result: &mut CheckResult, options: 
         all.push(advisor.with_command(
             "draw the potential counterexample",
             "draw",
-            &["--what", "limit", "-o", "limit.svg"],
+            &["--what", "recurrent-set", "-o", "recurrent-set.svg"],
         ));
     }
 

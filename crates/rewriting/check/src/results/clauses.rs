@@ -2,7 +2,6 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Detail};
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::Printer;
@@ -14,6 +13,7 @@ use paramcheck_rewriting_strategy::views::TheoryView;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::{Approximations, NoTheory};
+use paramcheck_text::counts::plural;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 

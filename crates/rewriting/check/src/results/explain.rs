@@ -101,7 +101,7 @@ impl Explainer<'_> {
     fn recurrent_set(&self, live: &NamedLiveness, recurrent_set: &RecurrentSet) -> Explanation {
         let remark = "no invariant found excludes the potential counterexample";
         let draw = || pictures::recurrent_set(self.system, live, recurrent_set, false);
-        let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
+        let pictures = Vec::from_iter(self.picture("recurrent-set", "The potential counterexample", draw));
         Explanation { pictures, ..self.within(&recurrent_set.tree, vec![remark.to_owned()]) }
     }
 }

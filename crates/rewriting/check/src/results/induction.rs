@@ -156,7 +156,7 @@ impl Reporter<'_> {
             (Err(fault), _) => {
                 facts.push(Fact {
                     label: "fault",
-                    text: format!("{}, but {}", self.quoted(fault.span), fault.problem),
+                    text: format!("at {}, {}", self.quoted(fault.span), fault.problem),
                 });
             }
             (Ok(target), SafetyGoal::Condition(error)) => {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::{grouped, plural, time};
+use paramcheck_driver::text::time;
 use paramcheck_interface::{CheckResult, CheckedBy, Detail, Proof, Property, Status};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_automata::record::{Finding, QueryRecord};
@@ -20,6 +20,7 @@ use paramcheck_rewriting_strategy::task::{self, Exhaustive, RecurrenceProof, Tas
 use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_strategy::{Proved, remarks};
 use paramcheck_rewriting_translation::expansion::Expansion;
+use paramcheck_text::counts::{grouped, plural};
 use serde_json::json;
 
 use super::{counters, fairness, smt};
@@ -104,7 +105,7 @@ pub(crate) fn result(
                 details.push(words::expansion_size(&expansion.system));
                 details.extend(projection);
             }
-            CheckResult { details, ..new(by_limits(certificate)) }
+            CheckResult { details, ..new(by_recurrent_sets(certificate)) }
         }
 
         task::Proof::Ranking { certificate, argument, .. } => {
@@ -191,7 +192,7 @@ pub(crate) fn certified(proof: &AnyProof) -> Proof {
         AnyProof::Clauses(clauses) => {
             with_invariants(kind_names(&[], clauses.size() > 0), "no invariant needed")
         }
-        AnyProof::Liveness(limits) => by_limits(limits),
+        AnyProof::Liveness(certificate) => by_recurrent_sets(certificate),
         AnyProof::Ranking(certificate) => {
             let mut proofs = certificate.rankings.iter().flat_map(|ranking| &ranking.proofs);
             let invariants = kind_names(&[], proofs.any(|proof| proof.size() > 0));
@@ -227,12 +228,12 @@ fn by_invariant(proved: &Proved) -> Proof {
 }
 
 /// Describes the method of a liveness proof, omitting the reasoning that all of them share.
-fn by_limits(certificate: &LivenessCertificate) -> Proof {
+fn by_recurrent_sets(certificate: &LivenessCertificate) -> Proof {
     let proofs = safety_proofs(certificate).flat_map(Certificate::proofs);
     let mut names: BTreeSet<_> = proofs.flat_map(|proof| &proof.sets).map(|set| &set.kind).collect();
     names.extend(certificate.sets.iter().map(|set| &set.kind));
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    with_invariants(kind_names(&kinds, false), "cycle analysis")
+    with_invariants(kind_names(&kinds, false), "recurrent sets")
 }
 
 /// Returns the proofs of the safety properties that a certificate relies on.

@@ -1,4 +1,4 @@
-//! Reports the results of the method `smt`, and validates its export.
+//! Reports the results of the method `z3`, and validates its export.
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof, Status};
@@ -56,7 +56,7 @@ pub(crate) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckRe
         }
         SmtGap::NoHost => result.advice.push(Advice { text: NO_HOST.to_owned(), command: Vec::new() }),
         SmtGap::NoExport(reason) => {
-            result.details.push(Detail::new("smt", format!("Z3 was not tried, because {reason}")))
+            result.details.push(Detail::new("z3", format!("Z3 was not tried, because {reason}")))
         }
         SmtGap::Failed(problem) => result.remarks.push(format!("Z3 {problem}, so its results were not used")),
         SmtGap::Open(name, gap) => add_obligation(model, name, gap, result, budget),

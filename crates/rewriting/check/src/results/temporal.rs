@@ -2,7 +2,6 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{Bug, CheckResult, End, Property, Trace};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
@@ -15,6 +14,7 @@ use paramcheck_rewriting_strategy::instances::cycle::Cycle;
 use paramcheck_rewriting_strategy::instances::temporal::{Lasso, Refutation};
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::counts::plural;
 
 use crate::model::{RewritingModel, words};
 use crate::semantics::Reference;

@@ -291,7 +291,7 @@ fn add_obstacle(
 ) {
     // If clauses or rankings are tried too, their obstacle is the one that helps.
     let on_expansion =
-        |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("product", text) };
+        |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("expansion", text) };
 
     match obstacle {
         Obstacle::Counters(gap) => {

@@ -9,7 +9,6 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress, Stop};
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, PropertyId, Selection};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_protocol::codes::{NEVER_FIRED, VACUOUS_INSTANCE};
@@ -26,6 +25,7 @@ use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{Tuning, Vacuous};
+use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use crate::model::instance::SelectedInstance;

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Halt, Property, Validation};
 use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering, Replay};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
@@ -14,6 +13,7 @@ use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::instances::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
+use paramcheck_text::counts::plural;
 
 use crate::model::RewritingModel;
 

@@ -12,7 +12,7 @@ use paramcheck_test_support::corpus;
 
 use super::replay::{case_text, check, is_counterexample, model};
 
-/// Every × in Table 1 of BI is a potential counterexample that traps and mutexes do not exclude. Each
+/// Every × in Table 1 of Bozga and Iosif is a potential counterexample that traps and mutexes do not exclude. Each
 /// is either violated, with a trace that replays from JSON alone, or unknown after exploration up to the
 /// expected size.
 #[test]

@@ -10,7 +10,7 @@
 //!
 //! # Reading order
 //!
-//! Each module uses only those before it. BI's method, traps and mutexes without quantified interactions:
+//! Each module uses only those before it. Bozga and Iosif's method, traps and mutexes without quantified interactions:
 //!
 //! 1. [`base`]: places, parts of sets, names.
 //! 2. [`rejection`]: the reasons for rejecting a certificate.

@@ -1,5 +1,5 @@
 //! Concrete instances of a rewriting system: the marked, 1-safe Petri nets that rewriting trees denote
-//! (BI, sections 2.1 and 2.2).
+//! (Bozga and Iosif, sections 2.1 and 2.2).
 //!
 //! [`unfold`] builds a [`net::Net`] from a rewriting tree. [`enumerate`] lists trees by size, [`term`] prints
 //! and parses them, and [`path`] names the position of a component in a tree. [`census`] counts the

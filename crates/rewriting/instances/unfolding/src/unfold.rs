@@ -1,5 +1,5 @@
 //! Unfolds a rewriting tree into its instance: the components, transitions and patterns of all its nodes
-//! (BI's characteristic term, Def. 4, with all variables bound).
+//! (Bozga and Iosif's characteristic term, Def. 4, with all variables bound).
 //!
 //! An interaction yields one net transition for each combination of transitions of the components bound to
 //! its variables, and none if a component lacks the port. No function here is recursive, so trees may be as

@@ -18,7 +18,7 @@ use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::vocabulary::Keyword;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::names::Names;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::{Ident, MAX_DIAGNOSTICS, Spelled};
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -201,7 +201,7 @@ fn unknown<'n>(what: &str, name: &Ident, known: impl Iterator<Item = &'n str>) -
     /// The maximum length of the names that are compared, which takes quadratic time.
     const MAX_COMPARED: usize = 100;
     let known = known.filter(|known| known.len().max(name.text.len()) <= MAX_COMPARED).sorted();
-    let help = nearest(&name.text, known).map(|near| format!("did you mean `{near}`?"));
+    let help = nearest(&name.text, known).map(suggestion);
     invalid(
         format!("unknown {what} `{}`", name.text),
         name.span,

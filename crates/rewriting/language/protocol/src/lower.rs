@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use paramcheck_rewriting_rules::lower::{Constants, expand_shape};
 use paramcheck_rewriting_syntax::{ast, parse};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::source::Span;
 pub use steps::temporal::{lower_ltl, lower_response};
 pub use values::counts::compare_count;
@@ -202,7 +202,7 @@ fn did_you_mean<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Opt
     }
 
     let near = nearest(name, names)?;
-    Some(format!("did you mean `{near}`?"))
+    Some(suggestion(near))
 }
 
 /// Returns the `Item`s of one variant.

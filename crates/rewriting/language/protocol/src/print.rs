@@ -217,6 +217,9 @@ impl Protocol {
         if let Some(optional) = self.names.notation.optionals.get(&variable) {
             return self.data_type_name(optional);
         }
+        if let Some(member) = self.names.notation.parts.get(&variable).and_then(|part| part.member.as_ref()) {
+            return format!("set of {}", self.data_type_name(member));
+        }
         match self.names.notation.sequences.get(&variable) {
             Some(elements) => format!("seq of {}", self.data_type_name(&elements.ty)),
             None => self.type_name(&self.variables[variable].ty),

@@ -15,7 +15,7 @@
 //! The [strategy](crate::strategy) determines the order of the queries. Later queries reuse the invariants
 //! learned by earlier ones. An error condition with many disjuncts is split into [`cases`].
 //!
-//! For BI's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`],
+//! For Bozga and Iosif's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`],
 //! [`derivation`], [`refute`] and [`certify`]. Quantified interactions and structural
 //! formulas are added through the trait in [`extension`] and combined in [`extensions`]. The effect of
 //! quantified interactions on invariants is in `sets/quantified_interaction.rs` and

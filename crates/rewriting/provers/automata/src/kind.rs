@@ -5,7 +5,7 @@
 //! number of its initially marked places, and one on `pre` = |θ ∩ •t| and `post` = |θ ∩ t•| for every
 //! transition t. In a 1-safe net, the number of marked places of θ then satisfies a fixed constraint forever.
 //! A marking that violates this constraint is *refuted* by θ: it is unreachable. Traps and mutexes are Def. 2
-//! of BI. The mutex condition here is weaker: it allows a transition to consume more tokens from θ
+//! of Bozga and Iosif. The mutex condition here is weaker: it allows a transition to consume more tokens from θ
 //! than θ ever holds.
 //!
 //! Two kinds are *weighted*: θ assigns a weight to every place, and sums of weights replace numbers of

@@ -5,7 +5,7 @@
 //! whether it is reachable. Two engines share this module and the [strategy](crate::strategy):
 //!
 //! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for every proof;
-//! - crate `wsks`: BI's formulas, decided by MONA.
+//! - crate `wsks`: Bozga and Iosif's formulas, decided by MONA.
 
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_rules::tree::{RewritingTree, TreeMarking};

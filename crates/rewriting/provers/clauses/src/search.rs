@@ -1,8 +1,8 @@
-//! The backward search: it keeps candidate lemmas and their cubes to block, until all are covered.
+//! The backward search: it keeps candidate lemmas and their bad cubes, until all are covered.
 //!
-//! A *cube to block* (a proof obligation of IC3) is a set of states that the clauses must cover: the error states
+//! A *bad cube* (a proof obligation of IC3) is a set of states that the clauses must cover: the error states
 //! of a property, the initial states in a clause's cube, or a pre-image of that cube. This file does the
-//! bookkeeping. `discharge` handles one cube to block, `generalize` turns an uncovered part into a clause, and
+//! bookkeeping. `discharge` handles one bad cube, `generalize` turns an uncovered part into a clause, and
 //! `deadlock` has what only a deadlock needs.
 //!
 //! The algorithm is backward reachability with approximations (Conchon, Goel, Krstić, Mebsout and Zaïdi, FMCAD 2013).
@@ -39,7 +39,7 @@ use crate::tuning::resampling::{MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
 use crate::{DirectEngine, Obstacle, Property};
 
-/// The work for one cube to block, or for its part between two pauses.
+/// The work for one bad cube, or for its part between two pauses.
 const BLOCKING_WORK: u64 = 100_000_000;
 
 /// The work for writing the proofs of an attempt.
@@ -107,9 +107,9 @@ impl Ending {
     }
 }
 
-/// The reason why the work on a cube to block ends before it is covered.
+/// The reason why the work on a bad cube ends before it is covered.
 enum Interrupt {
-    /// A new sample refutes the clause that the cube to block belongs to.
+    /// A new sample refutes the clause that the bad cube belongs to.
     Refuted,
     /// A pause is due. The cube stays open, and its new clauses are kept.
     Paused,
@@ -133,7 +133,7 @@ impl From<Obstacle> for Interrupt {
 /// The claim of a [`Clause`] about its cube.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Role {
-    /// Nothing. This entry only owns the cubes to block of the property at this position.
+    /// Nothing. This entry only owns the bad cubes of the property at this position.
     Property(usize),
     /// No reachable state is in it.
     Invariant,
@@ -150,15 +150,15 @@ struct Clause {
     role: Role,
     cube: Cube,
     pattern: Pattern,
-    /// The cubes to block, once the clause has been needed.
-    cubes_to_block: Option<Vec<ToBlockId>>,
-    /// Whether the cubes to block of some property depend on it.
+    /// The bad cubes, once the clause has been needed.
+    bad_cubes: Option<Vec<ToBlockId>>,
+    /// Whether the bad cubes of some property depend on it.
     is_needed: bool,
     is_proved: bool,
     is_refuted: bool,
 }
 
-/// The origin of a cube to block.
+/// The origin of a bad cube.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Origin {
     /// The error states of the property at this position.
@@ -167,7 +167,7 @@ enum Origin {
     Step(StepId),
 }
 
-struct CubeToBlock {
+struct BadCube {
     owner: ClauseId,
     origin: Origin,
     region: Region,
@@ -188,7 +188,7 @@ pub(crate) struct Search<'a> {
     pub(crate) properties: Vec<Property<'a>>,
     direct_engine: Box<dyn DirectEngine + 'a>,
     clauses: IndexVec<ClauseId, Clause>,
-    cubes_to_block: IndexVec<ToBlockId, CubeToBlock>,
+    bad_cubes: IndexVec<ToBlockId, BadCube>,
     /// The invariants and the axioms that covers may use.
     live: Vec<ClauseId>,
     starts: Vec<ClauseId>,
@@ -196,14 +196,14 @@ pub(crate) struct Search<'a> {
     splits: Vec<ClauseId>,
     /// The properties of the attempt that have not ended.
     roots: Vec<ClauseId>,
-    /// The open cubes to block, by their numbers of components, elements and literals.
+    /// The open bad cubes, by their numbers of components, elements and literals.
     queue: BinaryHeap<Reverse<([usize; 3], ToBlockId)>>,
     /// Whether the queue must be rebuilt.
     is_stale: bool,
     /// The current attempt, with the work that it has left.
     attempt: Attempt,
     candidates: usize,
-    /// The number of candidates of the attempt that one of their own cubes to block has refuted, perhaps by an
+    /// The number of candidates of the attempt that one of their own bad cubes has refuted, perhaps by an
     /// abstract sample.
     pub(crate) wrong_candidates: usize,
     reliability: Reliability,
@@ -226,7 +226,7 @@ impl<'a> Search<'a> {
             properties,
             direct_engine,
             clauses: IndexVec::new(),
-            cubes_to_block: IndexVec::new(),
+            bad_cubes: IndexVec::new(),
             live: Vec::new(),
             starts: Vec::new(),
             splits: Vec::new(),
@@ -280,7 +280,7 @@ impl<'a> Search<'a> {
             role,
             cube,
             pattern,
-            cubes_to_block: None,
+            bad_cubes: None,
             is_needed: false,
             is_proved: false,
             is_refuted: false,
@@ -318,7 +318,7 @@ impl<'a> Search<'a> {
     }
 
     fn cover<'c>(&self, cube: &Cube, clauses: impl Iterator<Item = &'c ClauseId> + Clone) -> Cover {
-        // A clause that is needed anyway brings no new cubes to block.
+        // A clause that is needed anyway brings no new bad cubes.
         let all = clauses.map(|id| (*id, &self.clauses[*id]));
         let is_free = |(_, clause): &(ClauseId, &Clause)| clause.is_needed || clause.is_proved;
         let ordered = all.clone().filter(is_free).chain(all.filter(move |item| !is_free(item)));
@@ -395,7 +395,7 @@ impl<'a> Search<'a> {
         while !has_ended && !self.effort.must_pause() {
             let before = self.effort.spent();
             self.effort.allow(self.attempt.max_work.min(BLOCKING_WORK));
-            let taken = self.take_cube_to_block(&mut endings);
+            let taken = self.take_bad_cube(&mut endings);
             has_ended = self.effort.unless_spent(taken)? != Some(true);
             self.attempt.max_work = self.attempt.max_work.saturating_sub(self.effort.spent() - before);
         }
@@ -408,7 +408,7 @@ impl<'a> Search<'a> {
         Ok(endings)
     }
 
-    /// Ends the properties whose cubes to block are all covered, and the others too if the attempt `has_ended`.
+    /// Ends the properties whose bad cubes are all covered, and the others too if the attempt `has_ended`.
     fn conclude(&mut self, has_ended: bool, endings: &mut Vec<(usize, Ending)>) -> Result<(), Stop> {
         for root in std::mem::take(&mut self.roots) {
             let support = self.support(root);
@@ -424,14 +424,14 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Whether all cubes to block of a clause are covered.
+    /// Whether all bad cubes of a clause are covered.
     fn is_closed(&self, id: ClauseId) -> bool {
-        let Some(cubes_to_block) = &self.clauses[id].cubes_to_block else { return false };
-        cubes_to_block.iter().all(|to_block| self.cubes_to_block[*to_block].used.is_some())
+        let Some(bad_cubes) = &self.clauses[id].bad_cubes else { return false };
+        bad_cubes.iter().all(|to_block| self.bad_cubes[*to_block].used.is_some())
     }
 
-    /// Works on the smallest open cube to block, and appends the properties that fail by it. Returns whether there is one.
-    fn take_cube_to_block(&mut self, endings: &mut Vec<(usize, Ending)>) -> Result<bool, Stop> {
+    /// Works on the smallest open bad cube, and appends the properties that fail by it. Returns whether there is one.
+    fn take_bad_cube(&mut self, endings: &mut Vec<(usize, Ending)>) -> Result<bool, Stop> {
         if self.is_stale {
             self.schedule()?;
         }
@@ -440,7 +440,7 @@ impl<'a> Search<'a> {
         self.is_stale = true;
         match self.discharge(id) {
             Ok(used) => {
-                self.cubes_to_block[id].used = Some(used[..].into());
+                self.bad_cubes[id].used = Some(used[..].into());
                 self.is_stale = self.purge();
                 if !self.is_stale {
                     self.need(used)?;
@@ -457,7 +457,7 @@ impl<'a> Search<'a> {
             Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
             Err(Interrupt::Ends(ending)) => {
                 for root in std::mem::take(&mut self.roots) {
-                    if self.support(root).contains(&self.cubes_to_block[id].owner) {
+                    if self.support(root).contains(&self.bad_cubes[id].owner) {
                         endings.push((self.property_of(root), Ending::clone(&ending)));
                     } else {
                         self.roots.push(root);
@@ -486,7 +486,7 @@ impl<'a> Search<'a> {
     }
 
     /// If clauses have grown, walks some more, because a wrong candidate may be the cause. Returns whether that has
-    /// refuted a clause that led to this cube to block.
+    /// refuted a clause that led to this bad cube.
     fn has_second_thoughts(&mut self, id: ToBlockId, ending: &Ending) -> Result<bool, Stop> {
         let steps: usize = self.samples.instances.iter().map(|instance| instance.steps).sum();
         if !matches!(ending, Ending::Failed(Obstacle::Width(_))) || steps > MAX_STEPS {
@@ -495,18 +495,18 @@ impl<'a> Search<'a> {
         self.samples.explore(|steps| 2 * steps, &self.effort)?;
         self.purge();
         self.schedule()?;
-        Ok(!self.clauses[self.cubes_to_block[id].owner].is_needed)
+        Ok(!self.clauses[self.bad_cubes[id].owner].is_needed)
     }
 
     /// Returns the clauses that `id` relies on directly.
     fn used_by(&self, id: ClauseId) -> impl Iterator<Item = ClauseId> {
         let clause = &self.clauses[id];
-        let cubes_to_block = clause
-            .cubes_to_block
+        let bad_cubes = clause
+            .bad_cubes
             .iter()
             .flatten()
-            .filter_map(|to_block| self.cubes_to_block[*to_block].used.as_deref());
-        cubes_to_block
+            .filter_map(|to_block| self.bad_cubes[*to_block].used.as_deref());
+        bad_cubes
             .chain(if let Role::Split(_, used) = &clause.role { Some(&used[..]) } else { None })
             .flatten()
             .copied()
@@ -524,28 +524,26 @@ impl<'a> Search<'a> {
         self.need(self.roots.clone())
     }
 
-    /// Marks clauses and all that they rely on as needed, and queues their open cubes to block.
+    /// Marks clauses and all that they rely on as needed, and queues their open bad cubes.
     fn need(&mut self, mut open: Vec<ClauseId>) -> Result<(), Stop> {
         while let Some(id) = open.pop() {
             self.effort.count(1);
             if self.clauses[id].is_needed || self.clauses[id].is_proved {
                 continue;
-            } else if self.clauses[id].cubes_to_block.is_none() {
-                let cubes_to_block = self
-                    .new_cubes_to_block(id)?
-                    .into_iter()
-                    .map(|to_block| self.cubes_to_block.push(to_block));
-                self.clauses[id].cubes_to_block = Some(cubes_to_block.collect());
+            } else if self.clauses[id].bad_cubes.is_none() {
+                let bad_cubes =
+                    self.new_bad_cubes(id)?.into_iter().map(|to_block| self.bad_cubes.push(to_block));
+                self.clauses[id].bad_cubes = Some(bad_cubes.collect());
             }
             self.clauses[id].is_needed = true;
             open.extend(self.used_by(id).filter(|used| !self.clauses[*used].is_needed));
             for &to_block in self.clauses[id]
-                .cubes_to_block
+                .bad_cubes
                 .iter()
                 .flatten()
-                .filter(|to_block| self.cubes_to_block[**to_block].used.is_none())
+                .filter(|to_block| self.bad_cubes[**to_block].used.is_none())
             {
-                let CubeToBlock { origin, region: Region { cube, .. }, .. } = &self.cubes_to_block[to_block];
+                let BadCube { origin, region: Region { cube, .. }, .. } = &self.bad_cubes[to_block];
                 let size = [cube.width(&self.theory), cube.sorts.len(), cube.literals.len()];
                 self.queue.push(Reverse((if *origin == Origin::Start { [0; 3] } else { size }, to_block)));
             }
@@ -553,7 +551,7 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    fn new_cubes_to_block(&self, id: ClauseId) -> Result<Vec<CubeToBlock>, Stop> {
+    fn new_bad_cubes(&self, id: ClauseId) -> Result<Vec<BadCube>, Stop> {
         let Clause { role, cube, .. } = &self.clauses[id];
         let expander = self.expander();
         let (origin, formula) = match role {
@@ -564,8 +562,8 @@ impl<'a> Search<'a> {
             Role::Start | Role::Axiom | Role::Split(..) => return Ok(Vec::new()),
         };
         let to_block =
-            |origin, region, arguments| CubeToBlock { owner: id, origin, region, arguments, used: None };
-        let mut cubes_to_block = expander
+            |origin, region, arguments| BadCube { owner: id, origin, region, arguments, used: None };
+        let mut bad_cubes = expander
             .satisfying(cube, formula)?
             .into_iter()
             .map(|region| to_block(origin, region, Elements::new()))
@@ -575,17 +573,17 @@ impl<'a> Search<'a> {
         for (step, definition) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
             let components = definition.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
             for (scope, region) in expander.preimage(cube, &body, definition)? {
-                cubes_to_block.push(to_block(
+                bad_cubes.push(to_block(
                     Origin::Step(step),
                     region,
                     components.clone().map(|(name, _)| scope.get(*name)).collect(),
                 ));
             }
         }
-        Ok(cubes_to_block)
+        Ok(bad_cubes)
     }
 
-    /// Removes the candidates that new samples refute, and reopens the cubes to block that used them. Returns
+    /// Removes the candidates that new samples refute, and reopens the bad cubes that used them. Returns
     /// whether there were any.
     fn purge(&mut self) -> bool {
         let before = self.live.len();
@@ -615,16 +613,11 @@ impl<'a> Search<'a> {
         }
         self.splits.retain(|id| !self.clauses[*id].is_refuted);
 
-        for &to_block in self
-            .live
-            .iter()
-            .chain(&self.roots)
-            .flat_map(|id| self.clauses[*id].cubes_to_block.iter().flatten())
+        for &to_block in
+            self.live.iter().chain(&self.roots).flat_map(|id| self.clauses[*id].bad_cubes.iter().flatten())
         {
             self.effort.count(1);
-            self.cubes_to_block[to_block]
-                .used
-                .take_if(|used| used.iter().any(|id| self.clauses[*id].is_refuted));
+            self.bad_cubes[to_block].used.take_if(|used| used.iter().any(|id| self.clauses[*id].is_refuted));
         }
         true
     }

@@ -1,8 +1,8 @@
-//! Encodes a rewriting system as formulas. The submodules have one function per definition of section 4 of BI.
+//! Encodes a rewriting system as formulas. The submodules have one function per definition of section 4 of Bozga and Iosif.
 //!
 //! An [`Encoder`] holds the κ-normalized system, the formulas and their free variables ([`Tracks`]: the rewriting
 //! tree U, the marking X and the initial choices I). Sets θ of places are quantified as tuples of the same form as X.
-//! BI's Z (which node is an instance of which type) is a function of U and is omitted. So is the condition
+//! Bozga and Iosif's Z (which node is an instance of which type) is a function of U and is omitted. So is the condition
 //! inst(Z, U), which Theorem 1 forgets.
 //!
 //! Three choices are decisive for MONA's performance:
@@ -11,7 +11,7 @@
 //! - The components bound to variables are tracked one property at a time (`binding`).
 //! - The conditions that relate θ and X are added one at a time, starting with mark.
 //!
-//! Quantified interactions are not in BI. `cast` encodes their participants, and `quantified_interaction`
+//! Quantified interactions are not in Bozga and Iosif. `cast` encodes their participants, and `quantified_interaction`
 //! their moves.
 
 use paramcheck_base::index::Idx;

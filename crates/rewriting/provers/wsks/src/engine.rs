@@ -1,4 +1,4 @@
-//! BI's engine: encodes queries as WSκS formulas and decides them with MONA.
+//! Bozga and Iosif's engine: encodes queries as WSκS formulas and decides them with MONA.
 //!
 //! Each query, with some kinds of invariants, is one formula (Theorem 1). If it is unsatisfiable, no instance
 //! has such a marking. Otherwise its model is an instance with a marking. The order of queries comes from the

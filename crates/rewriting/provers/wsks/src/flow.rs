@@ -2,7 +2,7 @@
 //! transitions, and the internal transitions of components.
 //!
 //! A [`Firing`] represents one net transition at every node with its rule whose variables are bound to
-//! components of its types. This is BI's Inter(r) with the ports resolved, except that a component
+//! components of its types. This is Bozga and Iosif's Inter(r) with the ports resolved, except that a component
 //! without the port gives no transition, rather than one with an empty pre-set. Component types that offer
 //! the same port are merged as cases of one firing, so that a formula need not distinguish them. Interactions
 //! with `all` or `some` are in `quantified_interaction`.

@@ -1,4 +1,4 @@
-//! Hash-consed WSκS formulas (BI, section 2): equal formulas have the same [`FormulaId`] in a [`Store`].
+//! Hash-consed WSκS formulas (Bozga and Iosif, section 2): equal formulas have the same [`FormulaId`] in a [`Store`].
 //!
 //! First-order variables ([`NodeVariable`]) range over nodes of the infinite κ-ary tree, and second-order
 //! variables ([`SetVariable`]) over finite sets of nodes. Invariants:
@@ -67,7 +67,7 @@ pub enum Formula {
     False,
     /// τ = τ′
     Equal(TermId, TermId),
-    /// τ ∈ X, BI's X(τ)
+    /// τ ∈ X, Bozga and Iosif's X(τ)
     Member(TermId, SetVariable),
     /// X ⊆ Y
     Subset(SetVariable, SetVariable),

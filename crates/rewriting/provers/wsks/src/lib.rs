@@ -1,11 +1,11 @@
-//! The method of Bozga and Iosif (BI), section 4: parameterized verification as satisfiability in WSκS, the
+//! The method of Bozga and Iosif, section 4: parameterized verification as satisfiability in WSκS, the
 //! weak monadic second-order logic of κ successors.
 //!
 //! The input is a system, an error and kinds of invariants. The output is a formula, which is printed ([`emit`]) or
 //! decided by MONA ([`engine`], [`mona`]). [`formula`] represents formulas, [`mod@print`] prints them, and
 //! [`simplify`] simplifies them with e-graphs. [`normalize`] turns rewriting trees into words or binary trees, and
 //! [`flow`] lists their transitions. The automata of [`paths`] connect variables to components.
-//! [`encoding`] has one function per definition of BI,
+//! [`encoding`] has one function per definition of Bozga and Iosif,
 //! [`query`](mod@query) combines them, and [`tracks`] decodes a model of the formula as an instance with a marking.
 //!
 //! Other crates contain MONA itself (`mona-sys`), the order of the queries (`automata`) and the handling of

@@ -3,7 +3,7 @@
 //! The input is a system. The [`encoding`](crate::encoding) turns each transition into a local constraint, and pictures
 //! show the same transitions.
 //!
-//! There are three differences from BI. A rule can follow itself on a path, since BI's "any two distinct
+//! There are three differences from Bozga and Iosif. A rule can follow itself on a path, since Bozga and Iosif's "any two distinct
 //! rules" would lose interactions. A path ends at the node whose instance atom creates the component. And ownership
 //! determines the direction of each state, so the automata are deterministic on a given tree, and every run accepts.
 
@@ -14,7 +14,7 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use rustc_hash::FxHashMap;
 
-/// BI's q_{r,z}: at a node with the rule r, the automaton tracks the variable z.
+/// Bozga and Iosif's q_{r,z}: at a node with the rule r, the automaton tracks the variable z.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
     /// The rule of the node.
@@ -32,7 +32,7 @@ pub enum Direction {
     Down,
 }
 
-/// A move along one edge of the tree. BI labels it (α, d).
+/// A move along one edge of the tree. Bozga and Iosif labels it (α, d).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Transition {
     /// The position of the lower node among the children of the upper one, from 0.

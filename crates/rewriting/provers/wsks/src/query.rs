@@ -1,4 +1,4 @@
-//! The query of BI's Theorem 1 as one formula: some instance has a marking that satisfies every invariant and is
+//! The query of Bozga and Iosif's Theorem 1 as one formula: some instance has a marking that satisfies every invariant and is
 //! in the error set.
 
 use paramcheck_rewriting_automata::kind::InvariantKind;

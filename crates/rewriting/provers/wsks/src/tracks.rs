@@ -3,7 +3,7 @@
 //! - U: for each rule, the nodes labeled with it.
 //! - X: a marking. A component belongs to the node whose rule creates it, as that node's j-th component.
 //!   X\[j\]\[s\] contains the nodes whose j-th component is in its state number s. Rules share these tracks,
-//!   because a node's rule determines its j-th component. Unlike BI's X_S, this distinguishes two
+//!   because a node's rule determines its j-th component. Unlike Bozga and Iosif's X_S, this distinguishes two
 //!   components of one type at one node.
 //! - I: likewise, the initial state of each component that has several.
 

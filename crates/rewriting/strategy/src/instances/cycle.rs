@@ -141,7 +141,7 @@ impl<'a> Cycle<'a> {
         } else if let Some(offer) = exits.find(|offer| action_of(&self.taken[offer.at]).0 == offer.action) {
             remarks.push(format!(
                 "`{}` could leave the cycle, but any step of its action satisfies fairness, whichever values it \
-                 chooses and even if it changes nothing",
+                 chooses and even if it changes nothing; a guard can disable such useless steps",
                 self.name(offer.at, offer.step)
             ));
         }

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::text::grouped;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -12,6 +11,7 @@ use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_within};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
+use paramcheck_text::counts::grouped;
 use rustc_hash::FxHashSet;
 
 use super::sizes::counts_of;

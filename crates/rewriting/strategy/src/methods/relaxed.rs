@@ -11,7 +11,7 @@ use crate::task::{Ending, Proof, require};
 use crate::views::{Problem, RelaxedView};
 
 /// The provers that work on the theory, followed by those that work on an expansion.
-const METHODS: [&str; 6] = ["clauses", "ranking", "equations", "mona", "sets", "limits"];
+const METHODS: [&str; 6] = ["clauses", "ranking", "equations", "mona", "sets", "recurrent-sets"];
 
 /// The number of the former.
 const ON_THEORY: usize = 3;

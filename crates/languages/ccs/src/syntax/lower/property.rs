@@ -2,7 +2,7 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -196,7 +196,7 @@ impl<'a> Resolution<'a> {
             _ if name.text == "tau" => {
                 diagnostic.help("the invisible action belongs to no peer: write `tau` without `@`")
             }
-            Some(id) => diagnostic.help(format!("did you mean `{}`?", show::label(self.system, *id))),
+            Some(id) => diagnostic.help(suggestion(show::label(self.system, *id))),
             None => diagnostic.help(self.known()),
         }
     }

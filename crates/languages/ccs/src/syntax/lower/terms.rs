@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -211,7 +211,7 @@ impl Lowering<'_, '_> {
                 {
                     diagnostic.help("the terminated process is written `0`")
                 }
-                Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
+                Some(near) => diagnostic.help(suggestion(near)),
                 None => diagnostic.help(format!("define it: `{name} = …;`")),
             });
             return self.term(Term::Nil);

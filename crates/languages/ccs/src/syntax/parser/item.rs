@@ -2,6 +2,7 @@
 
 use paramcheck_temporal::formula::parser;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -50,7 +51,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
             let near = if input.word().to_lowercase().starts_with('c') { "check" } else { "system" };
             input.fail(
                 input.diagnose(&codes::UNEXPECTED, format!("expected a definition, `system` or `check`, found {}", input.found()), "")
-                .help(format!("did you mean `{near}`?")),
+                .help(suggestion(near)),
             )
         }
         TokenKind::Name if input.word() == "agent" => input.fail(

@@ -75,7 +75,7 @@ pub(super) fn of_formulas<'a>(
     Ok(Some(Origin { model, program, property, is_about_formulas: true, max_steps }.sequential()))
 }
 
-/// Whether a property is beyond the queries of DNI's programs. Fairness excludes no bounded run.
+/// Whether a property is beyond the queries of Di Stefano et al.'s programs. Fairness excludes no bounded run.
 fn needs_automaton(model: &LabsModel, property: &Property, max_steps: Option<usize>) -> bool {
     match property.modality {
         Modality::Ltl(_) => true,

@@ -7,8 +7,8 @@ use paramcheck_checker::{
     Declined, Finding, Limits, Proof, Risk, Sampler, Searched, Size, Space, Status, incomplete, no_value,
     within_bound,
 };
-use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Options, PropertyId, Unknown};
+use paramcheck_text::counts::plural;
 
 use super::sampler::Walks;
 use super::{always_true, detail, fault, with_failing_step};

@@ -6,9 +6,9 @@ use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::concrete::fault_position;
 use paramcheck_checker::{Finding, no_value};
-use paramcheck_driver::text::plural;
 use paramcheck_driver::{Ending, Guided, Outline, RuntimeError, confirm};
 use paramcheck_interface::{Detail, Failure, Halt, PropertyId, Reason, Trace, Unknown};
+use paramcheck_text::counts::plural;
 use serde_json::json;
 
 use super::{Reference, Transition, states};

@@ -10,9 +10,10 @@ use std::fmt::Write as _;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_program::dot::{Drawing, Style};
-use paramcheck_program::table::{Row, Section, locations, plural, write};
+use paramcheck_program::table::{Row, Section, locations, write};
 use paramcheck_program::triple::counter_name;
 use paramcheck_text::columns;
+use paramcheck_text::counts::plural;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 

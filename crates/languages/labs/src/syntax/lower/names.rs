@@ -1,7 +1,7 @@
 //! Diagnostics for unknown and duplicate names.
 
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashMap;
 
@@ -18,7 +18,7 @@ pub(super) fn unknown<'n>(
     let message = format!("unknown {what} `{}`", name.text);
     let diagnostic = Diagnostic::new(code, message, name.span, "");
     if let Some(near) = nearest(&name.text, known.clone()) {
-        return diagnostic.help(format!("did you mean `{near}`?"));
+        return diagnostic.help(suggestion(near));
     }
     /// The maximum number of names that the diagnostic lists.
     const MAX_LISTED: usize = 12;

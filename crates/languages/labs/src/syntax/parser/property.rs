@@ -1,6 +1,7 @@
 //! Parses assumptions and properties.
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
@@ -127,7 +128,7 @@ fn no_modality(input: Input<'_>, span: Span) -> Diagnostic {
         ("globally" | "invariant" | "AG", _) => diagnostic.help("write `always`"),
         ("G" | "F" | "X" | "LTL", _) => diagnostic.help("start a temporal formula with `ltl`: `ltl G F φ`"),
         ("until" | "inevitably" | "AF", _) => diagnostic.help("write `eventually`"),
-        (word, Some(near)) if !word.is_empty() => diagnostic.help(format!("did you mean `{near}`?")),
+        (word, Some(near)) if !word.is_empty() => diagnostic.help(suggestion(near)),
         _ => {
             diagnostic.help("write `always φ` for an invariant, or `eventually φ` if every run must reach φ")
         }

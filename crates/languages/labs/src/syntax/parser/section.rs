@@ -1,7 +1,7 @@
 //! Parses sections and their parts. The parser recovers after each part, so one error does not hide the next.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -81,7 +81,7 @@ fn section_word(input: Input<'_>) -> ParseResult<'_, &'static str> {
     let near = nearest(word, SECTIONS).and_then(|near| SECTIONS.iter().find(|section| **section == near));
     match near {
         Some(near) => {
-            input.report(diagnostic.help(format!("did you mean `{near}`?")));
+            input.report(diagnostic.help(suggestion(near)));
             Ok((input.advance(), near))
         }
         None if input.begins_part() => input.fail(
@@ -237,7 +237,7 @@ fn part_word<'a>(
         }
         None => match nearest(known, words.iter().copied()) {
             Some(near) => {
-                input.report(unknown_part(input, words).help(format!("did you mean `{near}`?")));
+                input.report(unknown_part(input, words).help(suggestion(near)));
                 words.iter().find(|word| **word == near).copied().unwrap_or("")
             }
             None if PARTS.contains(&known) || is_foreign(known) => {

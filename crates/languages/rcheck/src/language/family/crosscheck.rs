@@ -4,12 +4,13 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verifiers::EXPLICIT;
-use paramcheck_driver::text::{plural, qualified_verdict};
+use paramcheck_driver::text::qualified_verdict;
 use paramcheck_driver::{Plan, check_all};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Model, Options, PropertyId, Reason,
     SizeCount, Status, Unknown, Validation, Verdict,
 };
+use paramcheck_text::counts::plural;
 
 use super::certificate::Evidence;
 use super::validation::validate;

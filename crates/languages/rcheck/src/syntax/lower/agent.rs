@@ -2,7 +2,7 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
@@ -112,7 +112,7 @@ impl AgentLowering<'_, '_> {
                 let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared");
                 let known = self.system.properties.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
-                    Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
+                    Some(near) => diagnostic.help(suggestion(near)),
                     None => diagnostic.help("declare it: `property-variables: name : type`"),
                 });
                 continue;
@@ -211,7 +211,7 @@ impl AgentLowering<'_, '_> {
                 let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared");
                 let known = self.system.messages.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
-                    Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
+                    Some(near) => diagnostic.help(suggestion(near)),
                     None => diagnostic.help("declare it: `message-structure: NAME : type`"),
                 });
                 None
@@ -243,7 +243,7 @@ impl AgentLowering<'_, '_> {
                     name.text,
                     global.what()
                 )),
-                (Some(near), None) => diagnostic.help(format!("did you mean `{near}`?")),
+                (Some(near), None) => diagnostic.help(suggestion(near)),
                 (None, None) => diagnostic.help(format!("declare it: `local: {} : type`", name.text)),
             });
             None

@@ -6,7 +6,7 @@
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -111,7 +111,7 @@ impl<'f> Names<'f> {
             "not declared",
         );
         context.report(match (nearest(&name.text, names), self.global(&name.text)) {
-            (Some(near), _) => diagnostic.help(format!("did you mean `{near}`?")),
+            (Some(near), _) => diagnostic.help(suggestion(near)),
             (None, Some(other)) => diagnostic.help(format!("`{}` is {}", name.text, other.what())),
             (None, None) => diagnostic,
         });
@@ -324,7 +324,7 @@ impl Types<'_, '_> {
                     let meant =
                         alias.as_ref().map(|alias| if *alias == TypeName::Bool { "bool" } else { "int" });
                     context.report(diagnostic.help(match meant.or_else(|| nearest(name, names)) {
-                        Some(near) => format!("did you mean `{near}`?"),
+                        Some(near) => suggestion(near),
                         None => format!(
                             "use `bool`, `int`, a range such as `0..5`, `location` or `channel`, \
                              or declare `enum {name} {{…}}`"

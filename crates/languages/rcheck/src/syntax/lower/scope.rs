@@ -2,7 +2,7 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
@@ -81,7 +81,7 @@ impl ModelScope<'_, '_> {
                 "`{name}` is local to `{}`; share it through a message or a property variable",
                 owner.tree.name.text
             )),
-            (Some(near), None) => diagnostic.help(format!("did you mean `{near}`?")),
+            (Some(near), None) => diagnostic.help(suggestion(near)),
             (None, None) => diagnostic,
         });
     }

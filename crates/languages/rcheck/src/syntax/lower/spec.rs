@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use paramcheck_base::index::Idx;
 use paramcheck_temporal::formula::{Binary, Modality};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -353,7 +353,7 @@ impl StateScope<'_, '_> {
                 _ if is_kind => {
                     "this is an agent type; name one of its instances, or quantify over them".to_owned()
                 }
-                Some(near) => format!("did you mean `{near}`?"),
+                Some(near) => suggestion(near),
                 None => format!("the system has {}", listed(&known)),
             };
             context
@@ -497,7 +497,7 @@ pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, sp
         (Some(owner), _) => diagnostic.help(format!("name the instance: `{}-{name}`", owner.name.text)),
         // The article's formulas write `ch` for the channel.
         (None, _) if name == "ch" => diagnostic.help("write `chan`, or `channel` in the article's syntax"),
-        (None, Some(near)) => diagnostic.help(format!("did you mean `{near}`?")),
+        (None, Some(near)) => diagnostic.help(suggestion(near)),
         (None, None) => diagnostic,
     }
 }

@@ -5,6 +5,7 @@
 //! then yield `None` without further diagnostics.
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -370,7 +371,7 @@ fn unknown_guard(context: &mut Context<'_>, names: &Names<'_>, name: &Ident) {
     let guards = names.guards.iter().map(|guard| guard.tree.name.text.as_str());
     let near = paramcheck_text::nearest::nearest(&name.text, guards);
     context.report(match (near, names.global(&name.text)) {
-        (Some(near), _) => diagnostic.help(format!("did you mean `{near}`?")),
+        (Some(near), _) => diagnostic.help(suggestion(near)),
         (None, Some(global)) => diagnostic.help(format!("`{}` is {}", name.text, global.what())),
         (None, None) => diagnostic,
     });

@@ -1,7 +1,7 @@
 //! Parses top-level items. The parser recovers after each item, so one error does not hide the next.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 
 use super::agent::agent;
@@ -38,7 +38,7 @@ fn unknown(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         return input.fail(diagnostic.help("this belongs in an agent definition, after `agent NAME`"));
     }
     let help = match nearest(input.word(), WORDS) {
-        Some(near) if input.kind() == TokenKind::Name => format!("did you mean `{near}`?"),
+        Some(near) if input.kind() == TokenKind::Name => suggestion(near),
         _ => "a declaration starts with `enum`, `message-structure:`, `property-variables:`, `guard`, \
              `agent`, `system =` or `SPEC`"
             .to_owned(),

@@ -3,13 +3,9 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
-use paramcheck_picture::font::{
-    Font, {self},
-};
+use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Point, point};
-use paramcheck_picture::palette::{
-    FAINT, FRAMES, MARK, WHITE, {self},
-};
+use paramcheck_picture::palette::{self, FAINT, FRAMES, MARK, WHITE};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::diagram::{ComponentBox, Diagram};

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_driver::text::plural;
 use paramcheck_picture::font;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::counts::plural;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::variables::Rows;

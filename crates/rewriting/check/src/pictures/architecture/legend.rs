@@ -2,13 +2,9 @@
 
 use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
-use paramcheck_picture::font::{
-    Font, {self},
-};
+use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
-use paramcheck_picture::palette::{
-    CHANGED, FAINT, FRAMES, INK, REFERENCE, {self},
-};
+use paramcheck_picture::palette::{self, CHANGED, FAINT, FRAMES, INK, REFERENCE};
 
 use super::diagram::Diagram;
 use super::table::{self, Table};

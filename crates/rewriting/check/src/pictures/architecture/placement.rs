@@ -4,9 +4,7 @@
 use itertools::Itertools;
 use paramcheck_picture::font::Font;
 use paramcheck_picture::geometry::{Area, Point, point};
-use paramcheck_picture::layout::{
-    Edge, Graph, TreeNode, {self},
-};
+use paramcheck_picture::layout::{self, Edge, Graph, TreeNode};
 
 use super::diagram::{Diagram, Wire};
 

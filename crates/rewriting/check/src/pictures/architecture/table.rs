@@ -8,11 +8,8 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas};
-use paramcheck_picture::font::{
-    Font, {self},
-};
+use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
 use paramcheck_picture::palette::{FAINT, INK, WHITE};
 use paramcheck_picture::{Bound, TooLarge};
@@ -21,6 +18,7 @@ use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_unfolding::choices::Roles;
 use paramcheck_rewriting_unfolding::quantified_interaction::{Menu, QuantifiedInteraction};
+use paramcheck_text::counts::plural;
 
 use super::diagram::Diagram;
 use crate::model::words;

@@ -4,9 +4,7 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas};
-use paramcheck_picture::font::{
-    Font, {self},
-};
+use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
 use paramcheck_picture::palette::{CHANGED, FAINT, REFERENCE, WHITE};
 use paramcheck_picture::{key, layout};

@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
-use paramcheck_rewriting_strategy::methods::limits::prover::prove_claim;
+use paramcheck_rewriting_strategy::methods::recurrent_sets::prover::prove_claim;
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::live;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;

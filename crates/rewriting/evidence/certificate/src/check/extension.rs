@@ -1,4 +1,4 @@
-//! The interface between the closure check and whatever goes beyond BI's method.
+//! The interface between the closure check and whatever goes beyond Bozga and Iosif's method.
 //!
 //! The closure check computes markings and sets of places atom by atom. A [`Tracker`] attaches a *note* to each
 //! marking, or to each set: a number that only the extension understands. It may also rule a marking or a set out.

@@ -45,7 +45,6 @@ pub enum AnyProof {
     /// A safety proof by clauses.
     Clauses(Box<ClauseCertificate>),
     /// A proof about an expansion, which is a system without variables.
-    #[serde(rename = "product")]
     Expansion {
         /// Whether that is the control expansion, rather than the one over the cone of influence.
         #[serde(rename = "coarse")]

@@ -14,12 +14,9 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use paramcheck_backends::writers::{
-    Legend, {self},
-};
+use paramcheck_backends::writers::{self, Legend};
 use paramcheck_base::index::Idx;
 use paramcheck_program::query::Query;
-use paramcheck_program::table::plural;
 use paramcheck_program::triple::NotEncoded;
 use paramcheck_rewriting_rules::error::print::print_formula;
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
@@ -28,6 +25,7 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::net::{Component, Net, NetTransitionId};
 use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_text::counts::plural;
 
 use crate::export::instance::encode;
 use crate::export::instance::quantified_interaction::parties;

@@ -12,6 +12,7 @@ use paramcheck_rewriting_syntax::vocabulary::{Rewriting, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_SUCH_TREE;
 use paramcheck_text::nearest;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::{Input, read, shortened};
 use paramcheck_text::source::Span;
 
@@ -149,7 +150,7 @@ impl<'a> Parser<'a> {
             std::iter::once(wanted).chain(&system.predicates).find(|predicate| predicate.name == name);
         let Some(named) = named else {
             let message = format!("the system has no predicate `{word}`");
-            let help = nearest(system, name).map_or_else(rules, |near| format!("did you mean `{near}`?"));
+            let help = nearest(system, name).map_or_else(rules, suggestion);
             return Err(problem(message, span, "unknown predicate").help(help));
         };
 

@@ -207,7 +207,7 @@ impl Protocol {
     }
 
     /// Returns the number of indices of `variable` that do not describe a member of a set.
-    pub(crate) fn dimensions(&self, variable: VariableId) -> usize {
+    pub fn dimensions(&self, variable: VariableId) -> usize {
         self.names
             .notation
             .parts

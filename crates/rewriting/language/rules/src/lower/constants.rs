@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::source::Span;
 
 use super::link::{report_cycle, used_first};
@@ -108,7 +108,7 @@ impl Constants {
                         "a parameter has many values; for a single one, write `const {} = 3;`",
                         name.text
                     ),
-                    Some(near) => format!("did you mean `{near}`?"),
+                    Some(near) => suggestion(near),
                     None => format!("declare it, as in `const {} = 3;`", name.text),
                 };
                 error(&format!("`{}` is not a constant", name.text), &help)
@@ -144,7 +144,7 @@ fn no_such_constant(model: &Model, name: &str, known: &[&str]) -> Diagnostic {
         .any(|item| matches!(item, Item::Component(component) if component.name.text == name));
     let help = match nearest(name, known.iter().copied()) {
         _ if is_type => format!("`{name}` is a component type; select its size with `--size {name}=3`"),
-        Some(near) => format!("did you mean `{near}`?"),
+        Some(near) => suggestion(near),
         None => "the model covers all sizes; select sizes with `--size 3` or `--size 2..5`".to_owned(),
     };
     let message = format!("the model has no constant `{name}`");

@@ -1,6 +1,7 @@
 //! Collects diagnostics, and suggests similar names for unknown ones.
 
 use paramcheck_text::diagnostic::{Code, Diagnostic};
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
@@ -64,7 +65,7 @@ impl Report {
         name: &str,
         candidates: impl IntoIterator<Item = &'c str>,
     ) -> Option<String> {
-        self.nearest(name, candidates).map(|near| format!("did you mean `{near}`?"))
+        self.nearest(name, candidates).map(suggestion)
     }
 
     /// Returns the candidate with the smallest edit distance from `name`. The distance may be at most a third

@@ -4,7 +4,7 @@
 //! rule that applies the links which start at it or, in a star or a tree, which end at it.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::nearest::nearest;
+use paramcheck_text::nearest::{nearest, suggestion};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -85,7 +85,7 @@ impl<'a> Builder<'a> {
         }
         if let Some(part) = shape.parts.iter().find(|part| !types.contains(&part.name.text)) {
             let help = match nearest(&part.name.text, types.iter().map(String::as_str)) {
-                Some(near) => format!("did you mean `{near}`?"),
+                Some(near) => suggestion(near),
                 None => format!("declare it: `component {} {{ … }}`", part.name.text),
             };
             let message = format!("unknown component type `{}`", part.name.text);

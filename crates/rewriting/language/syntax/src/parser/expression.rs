@@ -634,11 +634,34 @@ fn simple_type(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
     {
         return Ok((input.advance(), Type::Named(input.ident())));
     }
+    if begins_enclosed_range(input) {
+        let (rest, low) = climb(input.advance(), Level::Sum, depth + 1)?;
+        let (rest, ty) = range(low, rest, depth)?;
+        return Ok((rest.close(input.peek().span, Symbol::RightParen)?.0, ty));
+    }
     if !begins_operand(input) {
         return input.expected("a type");
     }
     let (rest, low) = climb(input, Level::Sum, depth + 1)?;
     range(low, rest, depth)
+}
+
+/// Whether `input` begins with a range in parentheses, as in `(0..3)?`, rather than with a bound, as in `(N - 1)..N`.
+fn begins_enclosed_range(mut input: Input<'_>) -> bool {
+    let mut open = 0;
+    loop {
+        match input.word() {
+            "(" => open += 1,
+            ")" => open -= 1,
+            ".." => return open == 1,
+            "" | ";" => return false,
+            _ => {}
+        }
+        if open <= 0 {
+            return false;
+        }
+        input = input.advance();
+    }
 }
 
 /// Parses the rest of a range, after its lower bound.

@@ -3,6 +3,7 @@
 use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
@@ -418,7 +419,7 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         return diagnostic.help(help);
     }
     match nearest {
-        Some(nearest) => diagnostic.help(format!("did you mean `{nearest}`?")),
+        Some(nearest) => diagnostic.help(suggestion(nearest)),
         None if lower == "rule" => diagnostic.help(
             "write a guarded command as `action enter(i: Proc) when … { … }`, and a rewriting rule as \
              `Chain(x, y) <- …`",

@@ -1,4 +1,4 @@
-//! The interface between the [frame](super::frame) and the extensions of BI's method.
+//! The interface between the [frame](super::frame) and the extensions of Bozga and Iosif's method.
 //!
 //! An [`Extension`] attaches a *note* to each marking of a subtree, and may rule the marking out. The
 //! certificate checker has an interface of the same form, with its own code.

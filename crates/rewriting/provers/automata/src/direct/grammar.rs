@@ -4,7 +4,7 @@
 //! consists of the variables that are still needed. Interactions and patterns are checked as soon as all
 //! their variables are bound, and a variable is projected away after its last use. The cost of a rule
 //! therefore depends on the number of variables needed at once, not on their total number. The same splitting
-//! makes a rule with many predicate atoms binary, as BI's κ requires.
+//! makes a rule with many predicate atoms binary, as Bozga and Iosif's κ requires.
 //!
 //! There are three kinds of symbols: predicates, prefixes of rules, and leaves. There is a leaf for each
 //! instance atom, and for each borrowed parameter that a rule passes to no predicate (its type and state are

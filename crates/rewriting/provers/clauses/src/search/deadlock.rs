@@ -1,7 +1,7 @@
 //! The parts of the search that only a deadlock needs.
 //!
 //! The negation of all guards is never multiplied out. Instead, each guard gives *enabled cubes*, which help to cover
-//! the cube to block. Where some sample is still not covered, another component can move in it, and a split names that one.
+//! the bad cube. Where some sample is still not covered, another component can move in it, and a split names that one.
 
 use std::ops::ControlFlow;
 

@@ -1,4 +1,4 @@
-//! Covers one cube to block, with new clauses if necessary, or else refutes the clause that it belongs to.
+//! Covers one bad cube, with new clauses if necessary, or else refutes the clause that it belongs to.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
@@ -29,7 +29,7 @@ const TREE_CHECK_COST: u64 = 1_000;
 /// The same for a formula with sets.
 const SETS_CHECK_COST: u64 = 30_000;
 
-/// The part of a cube to block that is being covered.
+/// The part of a bad cube that is being covered.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
     to_block: ToBlockId,
@@ -47,11 +47,11 @@ pub(super) struct Context {
 }
 
 impl Search<'_> {
-    /// Returns the clauses that cover a cube to block.
+    /// Returns the clauses that cover a bad cube.
     pub(super) fn discharge(&mut self, id: ToBlockId) -> Result<Vec<ClauseId>, Interrupt> {
-        let owner = self.cubes_to_block[id].owner;
-        let origin = self.cubes_to_block[id].origin;
-        let mut region = self.cubes_to_block[id].region.clone();
+        let owner = self.bad_cubes[id].owner;
+        let origin = self.bad_cubes[id].origin;
+        let mut region = self.bad_cubes[id].region.clone();
         let is_deadlock =
             matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
         let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
@@ -72,7 +72,7 @@ impl Search<'_> {
             region.universals.clear();
             (context.anchors, context.depth) = (usize::MAX, deadlock_splits::MAX_SPLITS);
         }
-        let used = self.close(context, region)?.expect("guessing covers the cube to block or interrupts");
+        let used = self.close(context, region)?.expect("guessing covers the bad cube or interrupts");
         Ok(used.into_iter().unique().collect())
     }
 
@@ -320,7 +320,7 @@ impl Search<'_> {
             return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
         }
         // Some other component blocks the step, or the sample is abstract. A split may name a component that
-        // contradicts the cube to block.
+        // contradicts the bad cube.
         let mut best = None;
         for &place in forced.iter().filter(|_| context.depth > 0) {
             let literal = Literal { place, mask: TRUE };
@@ -407,7 +407,7 @@ impl Search<'_> {
 
         if let Origin::Step(step) = context.origin {
             let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
-            let arguments = self.cubes_to_block[context.to_block]
+            let arguments = self.bad_cubes[context.to_block]
                 .arguments
                 .iter()
                 .flat_map(|argument| leaf.elements.iter().positions(move |element| element == argument));

@@ -1,4 +1,4 @@
-//! Turns a part of a cube to block that contains no sample into a clause, by making it as large as the samples allow.
+//! Turns a part of a bad cube that contains no sample into a clause, by making it as large as the samples allow.
 //!
 //! This is the approximation step of Conchon, Goel, Krstić, Mebsout and Zaïdi (FMCAD 2013).
 
@@ -20,9 +20,9 @@ use crate::tuning::distant_components::MAX_EMBEDDINGS;
 /// An escape with all relations among its components. Its components come first, and all its values are held.
 pub(super) struct Leaf {
     pub(super) cube: Cube,
-    /// The element of the cube to block that each element stands for.
+    /// The element of the bad cube that each element stands for.
     pub(super) elements: Elements,
-    /// The cube to block, and what the clauses add to it without a choice.
+    /// The bad cube, and what the clauses add to it without a choice.
     to_block: Cube,
     implied: Cube,
 }
@@ -177,15 +177,15 @@ impl<'s> Search<'s> {
     fn add_topology_lemma(&mut self, cube: Cube, start: crate::cover::ClauseId) {
         let owner = self.add(Role::Invariant, cube.clone());
         let region = cube.into();
-        let to_block = self.cubes_to_block.push(super::CubeToBlock {
+        let to_block = self.bad_cubes.push(super::BadCube {
             owner,
             origin: super::Origin::Start,
             region,
             arguments: Elements::new(),
             used: Some(smallvec::smallvec![start]),
         });
-        (self.clauses[owner].cubes_to_block, self.clauses[owner].is_proved) = (Some(vec![to_block]), true);
-        (self.clauses[start].cubes_to_block, self.clauses[start].is_proved) = (Some(Vec::new()), true);
+        (self.clauses[owner].bad_cubes, self.clauses[owner].is_proved) = (Some(vec![to_block]), true);
+        (self.clauses[start].bad_cubes, self.clauses[start].is_proved) = (Some(Vec::new()), true);
         self.live.push(owner);
     }
 

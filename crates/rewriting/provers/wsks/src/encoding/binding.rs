@@ -1,6 +1,6 @@
 //! Encodes "the component of the variable v at the node x has a property", by the [path automata](crate::paths).
 //!
-//! BI quantifies a run from x to the node that creates the component. Here one family of sets describes all runs:
+//! Bozga and Iosif quantifies a run from x to the node that creates the component. Here one family of sets describes all runs:
 //! L_p contains the nodes from whose p-th parameter the run ends at a component with the *property*, such as having a type
 //! or having a given place in a tuple of sets.
 //!
@@ -188,7 +188,7 @@ impl Encoder<'_> {
         closure: &Closure,
         sets: &BTreeMap<usize, SetVariable>,
     ) -> FormulaId {
-        // BI's Υ: a state occurs only at nodes with its rule.
+        // Bozga and Iosif's Υ: a state occurs only at nodes with its rule.
         let mut parts = Vec::new();
         for (&position, &set) in sets {
             let members = closure.members.iter().filter(|member| member.position == position);

@@ -11,7 +11,7 @@ use crate::flow::Firing;
 use crate::formula::FormulaId;
 
 impl Encoder<'_> {
-    /// Encodes that the marking X of the tree U satisfies `error` (BI, section 4).
+    /// Encodes that the marking X of the tree U satisfies `error` (Bozga and Iosif, section 4).
     ///
     /// # Errors
     /// The error is too large.

@@ -1,4 +1,4 @@
-//! Encodes which sets θ are invariants, and which markings they refute (BI, Def. 2).
+//! Encodes which sets θ are invariants, and which markings they refute (Bozga and Iosif, Def. 2).
 
 use paramcheck_rewriting_automata::kind::InvariantKind;
 

@@ -1,4 +1,4 @@
-//! Rewriting trees and markings: RTree (BI, Fig. 4), mark, and where components start.
+//! Rewriting trees and markings: RTree (Bozga and Iosif, Fig. 4), mark, and where components start.
 
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::StateId;
@@ -11,7 +11,7 @@ use crate::tracks::Places;
 impl Encoder<'_> {
     /// *RTree*(U), Fig. 4: U is a rewriting tree.
     ///
-    /// Line (8) in BI makes the first rule label the root and nothing else. Here the root has any
+    /// Line (8) in Bozga and Iosif makes the first rule label the root and nothing else. Here the root has any
     /// rule of the system's predicate, which may occur below again.
     pub fn rtree(&mut self) -> FormulaId {
         if let Some(known) = self.rtree {
@@ -91,7 +91,7 @@ impl Encoder<'_> {
         self.everywhere(formula)
     }
 
-    /// BI's *inst*(Z, U) with Z eliminated: the places of `set` belong to components that exist.
+    /// Bozga and Iosif's *inst*(Z, U) with Z eliminated: the places of `set` belong to components that exist.
     pub fn inst(&mut self, set: &Places) -> FormulaId {
         let mut parts = Vec::new();
         for (j, tracks) in set.iter().enumerate() {
@@ -106,7 +106,7 @@ impl Encoder<'_> {
         self.everywhere(all)
     }
 
-    /// *mark*(X, U): every component is in exactly one state of its own type. BI's definition does not
+    /// *mark*(X, U): every component is in exactly one state of its own type. Bozga and Iosif's definition does not
     /// constrain the type.
     pub fn mark(&mut self) -> FormulaId {
         if let Some(known) = self.mark {
@@ -203,7 +203,7 @@ impl Encoder<'_> {
         self.store.or([fixed, chosen])
     }
 
-    /// Per component of node x: it starts in a place of `set`. (BI quantifies the initial marking,
+    /// Per component of node x: it starts in a place of `set`. (Bozga and Iosif quantifies the initial marking,
     /// *init*, instead.)
     pub(crate) fn initially_in(&mut self, set: &Places) -> Vec<FormulaId> {
         let mut result = Vec::new();

@@ -101,7 +101,7 @@ fn the_definitions_of_the_paper() {
     let mutex = Kind::parse("mutex").unwrap();
     assert!(mutex.admits(0, 0) && mutex.admits(1, 1));
     assert!(!mutex.admits(0, 1) && !mutex.admits(1, 0) && !mutex.admits(1, 2));
-    // Beyond BI: a transition that takes two cannot fire.
+    // Beyond Bozga and Iosif: a transition that takes two cannot fire.
     assert!(mutex.admits(2, 0) && mutex.admits(2, 5));
 }
 

@@ -2,6 +2,7 @@
 
 use nom::Parser;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::suggestion;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
@@ -126,7 +127,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
             let help = if left.component.is_none() && name == "deadlock" {
                 "combine error conditions outside the braces: `deadlock & wsks { … }`".to_owned()
             } else if let Some(quantifier) = quantifier {
-                format!("did you mean `{quantifier}`?")
+                suggestion(quantifier)
             } else if name == "wsks" {
                 "`wsks { … }` cannot be nested; use parentheses instead".to_owned()
             } else if matches!(token.kind, TokenKind::Symbol(Symbol::AtMost)) {

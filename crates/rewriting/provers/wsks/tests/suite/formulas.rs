@@ -11,6 +11,7 @@ use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_test_support::{NetModel, components, is_small};
+use paramcheck_rewriting_translation::expansion::load;
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
@@ -187,6 +188,26 @@ fn for_subjects(
 }
 
 #[test]
+fn the_formulas_define_the_traps_and_mutexes_of_the_ring() {
+    let ring = load(&fs::read_to_string(root().join("examples/ring.rs")).unwrap()).system.unwrap();
+    let normal = normalize(&ring);
+    let mut subject = Subject::new(&normal, trees(&normal.system, 3).next().unwrap());
+    let valuation = subject.valuation(&subject.net.initial());
+    let theta = subject.encoder.theta.clone();
+    assert_eq!(subject.net.place_count(), 6);
+
+    for kind in [InvariantKind::TRAP, InvariantKind::MUTEX] {
+        let formula = subject.encoder.is_set_of(kind, &theta).unwrap();
+        for set in std::iter::repeat_n([false, true], 6).multi_cartesian_product() {
+            let expected = subject.flow(&set).iter().all(|&(pre, post)| kind.admits_transition(pre, post));
+            let found = subject.holds(formula, &subject.with_places(&valuation, &theta, &set));
+            assert_eq!(found, expected, "{kind}: {set:?}");
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn rtree_holds_of_rewriting_trees_only() {
     let mut wrong = 0;
     for_subjects(&["table1", "topologies"], 4, 8, |name, mut subject, mut rng| {
@@ -224,6 +245,7 @@ fn rtree_holds_of_rewriting_trees_only() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn mark_holds_of_markings_only() {
     for_subjects(&["table1", "topologies", "classic"], 3, 4, |name, mut subject, mut rng| {
         let mark = subject.encoder.mark();
@@ -248,6 +270,7 @@ fn mark_holds_of_markings_only() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn sets_are_those_of_the_net() {
     let mut counts = [[0, 0]; 8];
     for_subjects(
@@ -275,6 +298,7 @@ fn sets_are_those_of_the_net() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn invariants_are_those_of_the_net() {
     let mut counts = [[0, 0]; 8];
     // Few models have an instance that the evaluator can handle, so start with the smallest.
@@ -321,6 +345,7 @@ fn invariants_are_those_of_the_net() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn errors_are_those_of_the_net() {
     let mut counts = [0, 0];
     for_subjects(&["table1", "topologies", "classic"], 3, 4, |name, mut subject, mut rng| {
@@ -342,6 +367,7 @@ fn errors_are_those_of_the_net() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn formulas_over_components_are_what_is_evaluated() {
     let system = components::system();
     let normal = normalize(&system);
@@ -375,6 +401,7 @@ fn formulas_over_components_are_what_is_evaluated() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "thorough tier")]
 fn the_papers_flow_formula_defines_the_transitions() {
     let mut counts = [0, 0];
     for name in ["token-ring.rws", "star.rws", "tree-back-root.rws"] {

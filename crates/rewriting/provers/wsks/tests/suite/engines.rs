@@ -56,7 +56,7 @@ const TOO_LARGE: [&str; 3] = [
     "tests/cases/rewriting/classic/dining-cryptographers.rws, deadlock by trap, mutex, siphon",
 ];
 
-/// Every kind alone, BI's pair, and all together.
+/// Every kind alone, Bozga and Iosif's pair, and all together.
 fn choices() -> Vec<Vec<InvariantKind>> {
     use InvariantKind as Kind;
     let single = Kind::all_up_to(2).into_iter().map(|kind| vec![kind]);
@@ -100,7 +100,7 @@ fn corpus() -> Vec<(String, NetModel)> {
     models.retain(|(name, system)| {
         !system.has_quantified_interactions() && !name.starts_with("examples/structure")
     });
-    // Remove duplicates: BI's models also appear among the examples.
+    // Remove duplicates: Bozga and Iosif's models also appear among the examples.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
     models.retain(|(_, system)| seen.insert(format!("{:?}", system.expansion.system)));

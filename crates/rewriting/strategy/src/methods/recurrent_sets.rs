@@ -29,9 +29,11 @@ use crate::work::{EXPANSION, LIMITS, metered, translating};
 
 /// Starts the searches with all variables that can affect the property, and with only those that it reads.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let mut inputs = vec![Input { name: "limits/cone", method: start_with(problem, Variables::Cone) }];
+    let mut inputs =
+        vec![Input { name: "recurrent-sets/cone", method: start_with(problem, Variables::Cone) }];
     if problem.subject.trivial.is_none() {
-        inputs.push(Input { name: "limits/control", method: start_with(problem, Variables::Control) });
+        inputs
+            .push(Input { name: "recurrent-sets/control", method: start_with(problem, Variables::Control) });
     }
     over_inputs(problem, inputs)
 }

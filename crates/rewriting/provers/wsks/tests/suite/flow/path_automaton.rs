@@ -1,4 +1,4 @@
-//! BI's formula for a run of a path automaton (section 4.2 and Fig. 6).
+//! Bozga and Iosif's formula for a run of a path automaton (section 4.2 and Fig. 6).
 //!
 //! Queries encode the same automata by local constraints, which are much easier for MONA. Tests show that both
 //! encodings define the nets of the instances.
@@ -139,7 +139,7 @@ impl Flow<'_, '_> {
         self.encoder.store.exists_node(above, both)
     }
 
-    /// Υ(Y, U): a run visits only nodes with the rules that its states name. BI's version covers free
+    /// Υ(Y, U): a run visits only nodes with the rules that its states name. Bozga and Iosif's version covers free
     /// variables only, but bound variables are needed too.
     fn upsilon(&mut self, automaton: &PathAutomaton, sets: &[SetVariable]) -> FormulaId {
         let mut parts = Vec::new();

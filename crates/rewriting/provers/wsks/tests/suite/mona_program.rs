@@ -1,5 +1,5 @@
 //! Runs the stand-alone `mona` on emitted programs: the published properties, all other models with known
-//! results, and the equivalence of BI's definitions with ours.
+//! results, and the equivalence of Bozga and Iosif's definitions with ours.
 
 use std::fs;
 

@@ -1,8 +1,8 @@
-//! BI's definitions in terms of a flow formula (4.1, 4.2). Φ quantifies the pre-set and post-set of a
+//! Bozga and Iosif's definitions in terms of a flow formula (4.1, 4.2). Φ quantifies the pre-set and post-set of a
 //! transition and the nodes of its components. Invariants and deadlocks quantify over all transitions.
 //!
 //! Queries use equivalent node-by-node formulas instead (crate `wsks`, `encoding`), which quantify no
-//! unnecessary sets. With stand-alone MONA, BI's formulas take a hundred times as long on the token
+//! unnecessary sets. With stand-alone MONA, Bozga and Iosif's formulas take a hundred times as long on the token
 //! ring, and run out of memory on larger systems. Tests compare the two encodings.
 
 use paramcheck_base::index::Idx;
@@ -123,7 +123,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         self.somewhere(any)
     }
 
-    /// *single*(X, Y): exactly one place is in both. BI counts nodes, but here a node may have several
+    /// *single*(X, Y): exactly one place is in both. Bozga and Iosif counts nodes, but here a node may have several
     /// components.
     fn single(&mut self, one: &Places, two: &Places) -> FormulaId {
         let common = self.common(one, two);
