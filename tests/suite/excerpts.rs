@@ -105,3 +105,18 @@ fn the_usual_queries_about_structure_are_those_of_the_examples() {
 fn the_page_about_liveness_shows_its_models() {
     assert_eq!(models_shown("docs/guides/liveness.md").len(), 6);
 }
+
+#[test]
+#[cfg(feature = "thorough")]
+fn the_commands_in_the_tables_of_the_readme_succeed() {
+    use crate::common::program::{arguments, run};
+
+    let text = fs::read_to_string(root().join("README.md")).unwrap();
+    let calls: Vec<_> = text.split("| `paramcheck ").skip(1).collect();
+    assert!(calls.len() >= 10);
+    for rest in calls {
+        let (call, _) = rest.split_once('`').unwrap();
+        let run = run(&arguments(call).collect::<Vec<_>>());
+        assert_eq!(run.code, 0, "{call}: {run:?}");
+    }
+}
