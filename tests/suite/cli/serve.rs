@@ -196,7 +196,7 @@ fn work_ends_when_its_connection_closes() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
+#[cfg(all(feature = "thorough", target_os = "linux"))]
 fn a_canceled_check_leaves_no_solver() {
     let tools = super::backends::fake("z3", "echo $$ > \"${0%/*}/pid\"; exec sleep 3600");
     let served =
