@@ -10,8 +10,19 @@ const HEADER: &str =
 /// Asserts the exit code for the model with these further items, and a part of what it prints.
 #[track_caller]
 fn assert_ends(items: &str, code: i32, part: &str) {
+    assert_ends_with(&[], items, code, part);
+}
+
+/// Asserts that an engine which needs ground commands gives up with `part`.
+#[track_caller]
+fn assert_not_grounded(items: &str, part: &str) {
+    assert_ends_with(&["--engine", "bdd"], items, 3, part);
+}
+
+#[track_caller]
+fn assert_ends_with(options: &[&str], items: &str, code: i32, part: &str) {
     let arguments = ["-", "--language", "rewriting", "--quiet", "--size", "2", "--max-states", "1000"];
-    let run = run_with(&arguments, format!("{HEADER}{items}"));
+    let run = run_with(&[&arguments, options].concat(), format!("{HEADER}{items}"));
     let printed = run.errors + &run.output;
     assert!(run.code == code && printed.contains(part), "{}: {printed:.2000}", run.code);
 }
@@ -30,7 +41,8 @@ fn huge_arrays_and_numbers_are_rejected() {
     assert_ends("var m[0..999999]: bool = false;", 2, "the variable `m` is too large");
     assert_ends("var m[0..999, 0..999]: bool = false;", 2, "the variable `m` is too large");
     assert_ends("var m, n, o[0..65535], q[0..65535]: bool = false; action s();", 3, "too many variables");
-    assert_ends("var n: 0..2000000000 = 0; action s() when n * n * n == 0;", 3, "may exceed 2^61");
+    assert_not_grounded("var n: 0..2000000000 = 0; action s() when n * n * n == 0;", "may exceed 2^61");
+    assert_ends("var n: 0..2000000000 = 2000000000; action s() when n * n * n == 0;", 3, "exceeds 64 bits");
     assert_ends("var n: 0..1 = 0; action s() when n + 9223372036854775807 == 0;", 2, "is 2^61 or more");
     assert_ends("var n: 0..99999999999 = 0;", 2, "is too large");
 }
@@ -68,11 +80,9 @@ fn exponential_definitions_are_rejected() {
 #[test]
 fn exponential_and_deep_lets_end_at_a_limit() {
     let doubling = chain(100, |last, next| format!("let x{next} = x{last} <=> !x{last};"));
-    assert_ends(
-        &format!("action s(p: P) {{ let x0 = p.on; {doubling} p.on := x100; }}"),
-        3,
-        "too many cases",
-    );
+    let items = format!("action s(p: P) {{ let x0 = p.on; {doubling} p.on := x100; }}");
+    assert_not_grounded(&items, "too many cases");
+    assert_ends(&items, 0, "4 states");
     let deep = chain(190, |last, next| format!("let x{next} = (x{last}{}) % 2;", " + n".repeat(80)));
     let items = format!("var n: 0..1 = any; action s() {{ let x0 = n; {deep} n := x190; }}");
     assert_ends(&items, 3, "too many nested operations");
@@ -82,9 +92,9 @@ fn exponential_and_deep_lets_end_at_a_limit() {
 fn very_wide_steps_end_in_a_diagnostic_or_at_a_limit() {
     assert_ends(&format!("action s({}: P);", names("p", 5_000)), 2, "more than 200 names");
     assert_ends(&format!("action s(p: P) {{ {} }}", "p.on := true;\n".repeat(2_001)), 2, "2000 assignments");
-    assert_ends(&format!("action s({}: P);", names("p", 150)), 3, "too many cases");
+    assert_ends(&format!("action s({}: P);", names("p", 150)), 3, "too many steps");
     assert_ends(&format!("action s({}: bool) when b149 != b149;", names("b", 150)), 3, "too many steps");
-    assert_ends("action s() { for i in 0..2000000000 { } }", 3, "too many cases");
+    assert_ends("action s() { for i in 0..2000000000 { assert i * i != 2; } }", 3, "too many steps");
 }
 
 #[test]
@@ -116,9 +126,12 @@ fn instances_that_are_too_large_to_search_are_not_said_to_lack_initial_states() 
 
 #[test]
 fn a_step_with_too_many_cases_is_named_and_tried_by_one_engine() {
-    let text = format!("{HEADER}action small(); action wide() {{ for i in 0..2000000000 {{ }} }}");
-    let run = run_with(&["-", "--language", "rewriting", "--size", "2", "-p", "deadlock", "--json"], text);
-    let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
-    assert!(run.output.contains("too many cases in the step `wide`"), "{run:?}");
+    let items = "action small(); action wide() { for i in 0..2000000000 { } }";
+    assert_not_grounded(items, "too many cases in the step `wide`");
+
+    let arguments = ["-", "--language", "rewriting", "--size", "2", "-p", "deadlock", "--json"];
+    let output = run_with(&arguments, format!("{HEADER}{items}")).output;
+    let document: serde_json::Value = serde_json::from_str(&output).unwrap();
+    assert_eq!(document["results"][0]["verdict"], "proved");
     assert_eq!(document["results"][0]["engines"].as_array().map(Vec::len), Some(1));
 }

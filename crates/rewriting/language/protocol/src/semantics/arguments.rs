@@ -176,7 +176,8 @@ impl Interpreter<'_> {
                         )?;
                         steps.retain(is_wanted);
                         tries += 1;
-                        if tries > MAX_STEPS {
+                        // A search relies on this function to succeed wherever `steps` does.
+                        if tries > MAX_STEPS && matches!(self.selection, Selection::Random(_)) {
                             return Err(Stop::Work);
                         }
                         Ok(if steps.is_empty() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
