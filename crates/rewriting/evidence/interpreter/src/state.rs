@@ -431,7 +431,9 @@ impl<'a> SyntaxInterpreter<'a> {
                     return Err(TOO_LARGE);
                 }
                 for (mut target, value) in std::iter::repeat_n(target, values.len()).zip(values) {
-                    self.tick()?;
+                    // Each target has its own copy of a set.
+                    let members = if let Value::Set(members) = &value { members.len() } else { 0 };
+                    (0..=members).try_for_each(|_| self.tick())?;
                     place.store(&mut target[place.element], value)?;
                     targets.push(target);
                 }

@@ -102,7 +102,7 @@ fn random_blocks_run_in_order() {
     for seed in seeds(900, 3_000) {
         let text = random::blocks::text(seed);
         for error in load(&text).diagnostics.iter().filter(|diagnostic| diagnostic.is_error()) {
-            assert!(matches!(error.code.id, "E1107" | "E1108"), "seed {seed}: {error:?}\n{text}");
+            assert!(matches!(error.code.id, "E1107" | "E1108" | "E1111"), "seed {seed}: {error:?}\n{text}");
         }
         compared += usize::from(validate(&format!("seed {seed}"), &text));
     }
@@ -361,7 +361,7 @@ fn with_first_steps<T>(lowering: &Lowering<'_>, run: impl FnOnce(&Instance<'_>, 
 
     let reference = Interpreter::new(&instance, budget);
     let initial = reference.partial();
-    run(&instance, &initial, &reference.enabled_steps(&initial).unwrap())
+    run(&instance, &initial, &reference.steps(&initial, &reference.known(&initial)).unwrap())
 }
 
 /// Replays the first step of the lowering of `lowered` on the text `written`, as a counterexample to `property`.

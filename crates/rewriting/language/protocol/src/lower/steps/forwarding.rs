@@ -62,7 +62,8 @@ pub(crate) fn forward(
         variables.push(whole);
         variables.extend(protocol.cells(whole).unwrap_or_default());
     }
-    let is_exact = !variables.iter().any(|id| guards_reference(protocol, *id));
+    let is_exact =
+        !variables.iter().any(|id| guards_reference(protocol, *id) || is_chosen(protocol, block, *id));
 
     let mut forwarding = Forwarding {
         scope,
@@ -84,6 +85,18 @@ fn guards_reference(protocol: &Protocol, variable: VariableId) -> bool {
         .variables
         .iter()
         .any(|field| field.ty.is_optional && field.name.starts_with(&format!("{record}.")))
+}
+
+/// Whether `variable` is part of an optional value to which `block` assigns `any`.
+fn is_chosen(protocol: &Protocol, block: &[Statement], variable: VariableId) -> bool {
+    let flag = protocol.enclosing_flag(variable).unwrap_or(variable);
+    let mut is_chosen = false;
+    Statement::visit(block, &mut |statement| {
+        if let Statement::Assign { place, value: None } = statement {
+            is_chosen |= protocol.enclosing_flag(place.variable) == Some(flag);
+        }
+    });
+    is_chosen
 }
 
 /// Marks the reads of a copy as reads of the state before the step. Those of the original are tested where they are.

@@ -391,12 +391,14 @@ impl<'a> Scope<'a> {
         Ok(Some(Statement::For(local, vec![Statement::If(is_used, copying, clearing)])))
     }
 
-    /// Whether `source` is the variable `target`, which the block has not assigned since `source` was written.
+    /// Whether `source` is the variable `target`, and the block has assigned neither it nor a part of their paths since.
     fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
         let Form::Stored(source) = source else { return false };
         let cells = &self.elements(target).cells;
         let mut since = self.assigned[source.time..].iter();
+        let is_outdated = |part: &Expr| matches!(&part.kind, ExprKind::Read(read) if self.assigned.iter().skip(read.time).contains(&read.variable));
         source.variable == target.variable
+            && !source.operands().chain(target.operands()).any(|operand| operand.contains(&is_outdated))
             && source.operands().zip_eq(target.operands()).all(|(left, right)| is_same(left, right, &[]))
             && since.all(|variable| *variable != target.variable && !cells.contains(variable))
     }
