@@ -75,6 +75,35 @@ struct Wait {
     to: Expr,
 }
 
+impl Wait {
+    /// Replaces each subject of a value sort by a new variable of `protocol`, which starts with any value and never changes.
+    fn fix_values(&mut self, protocol: &mut Protocol) {
+        for subject in std::mem::take(&mut self.subjects) {
+            if !protocol.is_value_sort(&subject.ty) {
+                self.subjects.push(subject);
+                continue;
+            }
+
+            let variable = protocol.add_arbitrary(&subject);
+            let value = read(protocol, variable, Vec::new());
+            for side in self.from.iter_mut().chain([&mut self.to]) {
+                replace(side, &subject, &value);
+            }
+        }
+    }
+}
+
+/// Replaces the free occurrences of `name` by a `value` without names.
+fn replace(expression: &mut Expr, name: &Local, value: &Expr) {
+    if expression.is_local(name.id) {
+        expression.clone_from(value);
+    } else if expression.kind.bound_name().is_none_or(|bound| bound.id != name.id) {
+        for operand in expression.operands_mut() {
+            replace(operand, name, value);
+        }
+    }
+}
+
 /// Returns the waits of which one never ends in a violating run.
 fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
     let violation = match goal {
@@ -91,8 +120,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
                 subjects.push(name.clone());
                 from = Some(body);
             }
-            subjects
-                .sort_by_key(|subject| (subject.ty.component().is_none(), !protocol.is_actor(&subject.ty)));
+            subjects.sort_by_key(|subject| subject.ty.component().is_none());
             return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
         }
     };
@@ -118,7 +146,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
 /// A protocol that records which subjects wait.
 #[derive(Clone, Debug)]
 pub struct Monitor {
-    /// The protocol with the history variable, which changes none of its steps.
+    /// The protocol with the history variable, and a constant variable for each quantified number. They change no step.
     pub protocol: Protocol,
     /// The history variable, if there is one. It is true of the subjects that waited in the previous state.
     pub history: Option<VariableId>,
@@ -141,7 +169,15 @@ impl Monitor {
     /// # Errors
     /// A condition of the protocol or the property has no translation.
     pub fn all(protocol: &Protocol, goal: LiveGoal<'_>) -> Result<Vec<Monitor>, Inexpressible> {
-        waits(protocol, goal).iter().map(|wait| Monitor::new(protocol, goal, wait)).collect()
+        let mut monitors = Vec::new();
+        for mut wait in waits(protocol, goal) {
+            let mut protocol = protocol.clone();
+            if matches!(goal, LiveGoal::Response(_)) {
+                wait.fix_values(&mut protocol);
+            }
+            monitors.push(Monitor::new(&protocol, goal, &wait)?);
+        }
+        Ok(monitors)
     }
 
     fn new(
@@ -149,10 +185,8 @@ impl Monitor {
         goal: LiveGoal<'_>,
         Wait { subjects, from, to }: &Wait,
     ) -> Result<Monitor, Inexpressible> {
-        // A number has no state. As the subject of a condition, it is fixed, and [`Monitor::assume`] allows no induction on it.
-        if matches!(goal, LiveGoal::States(_))
-            && subjects.iter().any(|subject| protocol.is_value_sort(&subject.ty))
-        {
+        // Of infinitely many subjects, as in `nat.*`, none need be the rightmost that starves.
+        if subjects.iter().any(|subject| protocol.is_value_sort(&subject.ty)) {
             return Err(Inexpressible);
         }
 

@@ -116,3 +116,11 @@ fn a_number_does_not_wait() {
         assert!(Monitor::all(protocol, goal).is_err(), "{form}");
     }
 }
+
+#[test]
+fn there_is_no_induction_with_a_quantified_number() {
+    let protocol = model(&format!("{TICK} live it = forall p in P, j in nat: j < n ~> done;"));
+    let mut monitor = Monitor::all(&protocol, goal(&protocol)).unwrap().remove(0);
+    let assumed = monitor.assume("it", goal(&protocol), Some(true));
+    assert_rejected(assumed.map_err(str::to_owned), "values other than components");
+}

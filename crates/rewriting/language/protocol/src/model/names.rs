@@ -9,6 +9,7 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::notation::{DataType, Notation};
+use super::{Initial, Local, Protocol, Variable};
 use super::{LinkId, SymbolId, VariableId};
 
 /// The symbol tables of a protocol.
@@ -49,4 +50,27 @@ pub(crate) enum NamedCondition {
     Expression(ast::data::Safety),
     /// `critical`, or a group of `forbid` patterns.
     Formula(ErrorFormula),
+}
+
+impl Protocol {
+    /// Declares a shared variable that is named after `local`, and starts with any value of its type.
+    pub fn add_arbitrary(&mut self, local: &Local) -> VariableId {
+        let mut name = local.name.replace(|character: char| !character.is_alphanumeric(), "_");
+        while self.declares(&name) {
+            name.push('_');
+        }
+
+        let span = Span::default();
+        let id = self.variables.push(Variable {
+            name: name.clone(),
+            owner: None,
+            indices: Vec::new(),
+            ty: local.ty.clone(),
+            initial: Initial::Any,
+            span,
+        });
+        self.names.globals.insert(name, (Global::Variable(id), span));
+        self.names.declared.insert(id, DataType::Scalar(local.ty.clone()));
+        id
+    }
 }

@@ -3,7 +3,9 @@
 use std::slice;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Initial, Local, Statement, Type, VariableId};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
@@ -14,7 +16,6 @@ use crate::monitor::{Condition, FairAction, Monitor, Rewriter, StepKind, Time};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::model::build::values;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Initial, Local, Statement, Type};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::action_of;
 
@@ -112,6 +113,8 @@ impl Comparison<'_> {
             .filter_map(|slot| {
                 if Some(slot.variable) == self.monitor.history {
                     Some(has_waited.into())
+                } else if self.is_added(slot.variable) {
+                    Some(self.fixed(&self.monitor.protocol.variables[slot.variable].ty))
                 } else {
                     values.next()
                 }
@@ -119,13 +122,20 @@ impl Comparison<'_> {
             .collect()
     }
 
-    /// Removes the history variable from a state.
+    /// Whether only the monitor has this variable.
+    fn is_added(&self, variable: VariableId) -> bool {
+        variable.index() >= self.samples.interpreter.instance.protocol.variables.len()
+    }
+
+    /// Returns the value that is compared of a quantified number.
+    fn fixed(&self, ty: &Type) -> i64 {
+        self.interpreter.instance.values(ty).take(2).last().expect("a value sort is not empty")
+    }
+
+    /// Removes the variables of the monitor from a state.
     fn projected(&self, state: &State) -> State {
         let slots = self.interpreter.instance.slots.iter().zip(state);
-        slots
-            .filter(|(slot, _)| Some(slot.variable) != self.monitor.history)
-            .map(|(_, value)| *value)
-            .collect()
+        slots.filter(|(slot, _)| !self.is_added(slot.variable)).map(|(_, value)| *value).collect()
     }
 
     fn arguments(&self, names: &[Local]) -> Vec<Vec<i64>> {
@@ -154,11 +164,12 @@ impl Comparison<'_> {
     fn quantified(&self, subjects: &[i64]) -> Vec<i64> {
         let LiveGoal::Response(response) = self.goal else { return subjects.to_vec() };
         let named = self.monitor.subjects().iter().zip(subjects);
-        response
-            .locals
-            .iter()
-            .filter_map(|local| Some(*named.clone().find(|(name, _)| name.name == local.name)?.1))
-            .collect()
+        let mut values = Vec::new();
+        for local in &response.locals {
+            let subject = named.clone().find(|(name, _)| name.name == local.name);
+            values.push(subject.map_or_else(|| self.fixed(&local.ty), |(_, value)| *value));
+        }
+        values
     }
 
     /// Checks that a wait begins in the monitor if it does in the protocol.
