@@ -94,7 +94,7 @@ fn every_family_has_a_liveness_property() {
 #[test]
 fn no_model_has_a_warning() {
     for (name, text) in texts() {
-        if name.starts_with("variables/") {
+        if name.starts_with("variables/") || name.starts_with("deadlocks/") {
             assert_eq!(paramcheck_rewriting_protocol::lower::load(&text).diagnostics, [], "{name}");
         } else {
             system(&name, &text);

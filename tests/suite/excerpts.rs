@@ -86,7 +86,8 @@ fn the_guide_to_modeling_shows_all_its_models() {
         ]
         .map(str::to_owned),
     );
-    pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md"), expected);
+    let about_deadlocks = &models_shown("docs/guides/deadlocks.md") & &expected;
+    pretty_assertions::assert_eq!(&models_shown("docs/guides/modeling.md") | &about_deadlocks, expected);
 }
 
 #[test]

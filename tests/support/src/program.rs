@@ -49,7 +49,7 @@ pub fn examples(extension: &str) -> Vec<String> {
         for entry in fs::read_dir(root.join(&folder)).unwrap() {
             let entry = entry.unwrap();
             let name = format!("{folder}/{}", entry.file_name().into_string().unwrap());
-            if entry.path().is_dir() && name != "examples/variables" {
+            if entry.path().is_dir() && name != "examples/variables" && name != "examples/deadlocks" {
                 open.push(name);
             } else if name.ends_with(extension) {
                 found.push(name);

@@ -34,9 +34,12 @@ struct Finder<'a> {
 
 impl Finder<'_> {
     fn block(&mut self, block: &[Statement], known: &[Known<'_>]) {
-        for statement in block {
+        for (position, statement) in block.iter().enumerate() {
             match statement {
-                Statement::Assign { place, value } if place.variable == self.states.variable => {
+                Statement::Assign { place, value }
+                    if place.variable == self.states.variable
+                        && !is_assigned(place, &block[position + 1..]) =>
+                {
                     self.assignment(place, value.as_ref(), known)
                 }
                 Statement::If(condition, then, otherwise) => {
@@ -69,6 +72,18 @@ impl Finder<'_> {
     }
 }
 
+/// Whether `block` assigns the state of the same component in any case.
+fn is_assigned(state: &Place, block: &[Statement]) -> bool {
+    block
+        .iter()
+        .any(|statement| matches!(statement, Statement::Assign { place, .. } if is_same_place(place, state)))
+}
+
+fn is_same_place(left: &Place, right: &Place) -> bool {
+    left.variable == right.variable
+        && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
+}
+
 /// The assumption that a component is in some state.
 struct Source<'a> {
     place: &'a Place,
@@ -80,9 +95,7 @@ impl Source<'_> {
     fn value(&self, expression: &Expr) -> Option<i64> {
         match &expression.kind {
             ExprKind::Constant(value) => Some(*value),
-            ExprKind::Read(read) if read.variable == self.place.variable => {
-                is_same(read.owner.as_ref()?, self.place.owner.as_ref()?, &[]).then_some(self.state)
-            }
+            ExprKind::Read(read) if is_same_place(read, self.place) => Some(self.state),
             _ => None,
         }
     }

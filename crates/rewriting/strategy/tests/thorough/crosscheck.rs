@@ -274,6 +274,8 @@ fn no_folder_of_examples_is_left_out() {
     let checked = [
         "chains",
         "classic",
+        // The tests of `corpus::` cross-check this folder.
+        "deadlocks",
         "hierarchies",
         "modeling",
         "philosophers",

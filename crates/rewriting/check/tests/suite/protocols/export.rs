@@ -26,7 +26,7 @@ fn exports_that_would_be_wrong_or_huge_are_rejected() {
         ("promela", wide, "32 bits"),
         ("smv", "var a: bool = true; init !a; action f(p: P) { a := !a; }", "has an initial state"),
         ("chc", "var a: 0..999 = 0; action f(x, y, z: 0..999) { a := x; }", "too many choices"),
-        ("pnml", "var a: 0..999999 = any; action f(p: P) { a := 1; }", "cannot be written"),
+        ("pnml", "var a: 0..999999 = any; action f(p: P) { a := 1; }", "cannot be exported"),
         ("lts", "var a[0..29]: bool = any; action f(p: P) { a[0] := true; }", "too many combinations"),
     ];
     for (format, items, expected) in cases {

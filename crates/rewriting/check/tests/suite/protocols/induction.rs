@@ -29,7 +29,7 @@ pub(super) fn read(name: &str) -> String {
 /// Returns the result without Z3 and orders from history, which would prove some of the examples of a failure.
 fn decide(text: &str, property: &str) -> CheckResult {
     let model = load(&source(text));
-    let options = Options { max_states: Some(1), skip: Some("clauses/orders,smt"), ..Options::default() };
+    let options = Options { max_states: Some(1), skip: Some("clauses/orders,z3"), ..Options::default() };
     check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
@@ -472,7 +472,7 @@ fn only_the_arithmetic_of_the_file_is_quoted() {
     ] {
         let mut model = load(&source(&text));
         let id = select(&mut *model, &[Request { text: request.to_owned(), kind: None }]).properties[0];
-        let options = Options { skip: Some("search,bounds,probe,smt"), ..Options::default() };
+        let options = Options { skip: Some("search,bounds,probe,z3"), ..Options::default() };
         let result = check_one(&*model, id, &options, &Budget::unlimited()).unwrap();
         assert!(result.remarks.concat().contains(expected), "{:?}", result.remarks);
     }

@@ -65,7 +65,7 @@ fn a_model_outside_the_finite_fragment_has_no_net() {
         "var next[P]: P? = none; action f(p, q: P) when next[p] != q { next[p] := q; }",
     ] {
         let failure = pair_with(items).emit("pnml", &About::default(), &Budget::unlimited()).unwrap_err();
-        assert!(failure.to_string().contains("cannot be written"), "{items}: {failure}");
+        assert!(failure.to_string().contains("cannot be exported"), "{items}: {failure}");
     }
 }
 

@@ -401,7 +401,7 @@ fn no_ranking_along_an_order_is_refuted() {
     const SEARCH: Search = Search { sizes: 2..=5, max_states: 5_000, work: 5_000 };
     let row = Row {
         cases: generate(seeds(30, 970), random::tokens::text),
-        prover: |case| provers::certified(case, &["it"], &format!("{SEARCHES},limits"), 1_500),
+        prover: |case| provers::certified(case, &["it"], &format!("{SEARCHES},recurrent-sets"), 1_500),
         oracles: &[("false", |case, names| SEARCH.each_property(case, names))],
         confirm: oracles::replays,
         minimums: &[("order", OneIn(10)), ("false", OneIn(10))],

@@ -97,7 +97,7 @@ impl Explored {
 fn models(folder: &Path, found: &mut BTreeSet<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
-        if path.is_dir() && !path.ends_with("variables") {
+        if path.is_dir() && !path.ends_with("variables") && !path.ends_with("deadlocks") {
             models(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rws" || extension == "rs") {
             found.insert(path);

@@ -89,7 +89,7 @@ fn corpus() -> Vec<(String, NetModel)> {
         for entry in fs::read_dir(&folder).unwrap() {
             let path = entry.unwrap().path();
             if path.is_dir() {
-                open.extend((!path.ends_with("variables")).then_some(path));
+                open.extend((!path.ends_with("variables") && !path.ends_with("deadlocks")).then_some(path));
             } else if path.extension().is_some_and(|extension| extension == "rws" || extension == "rs") {
                 let name = path.strip_prefix(root).unwrap().display().to_string();
                 models.push((name, support::system(&fs::read_to_string(&path).unwrap())));

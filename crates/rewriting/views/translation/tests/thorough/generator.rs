@@ -269,14 +269,14 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
         Limit::Counted => {
             theory().is_some_and(|theory| theory.fields.iter().any(|field| field.is_threshold()))
         }
-        Limit::Coefficient => {
+        Limit::Coefficient | Limit::Cases => {
             Translation::new(protocol, budget).is_ok_and(|translation| !translation.approximated.is_empty())
         }
         Limit::Unrolling => has_no_theory("`t` has too many values"),
         Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
         Limit::Fields => has_no_theory("too many variables"),
         Limit::Steps => has_no_theory("too many steps"),
-        Limit::Cases | Limit::Premises => has_no_theory("too many cases"),
+        Limit::Premises => has_no_theory("too many cases"),
         Limit::ParameterCombinations => has_no_theory("the parameters of `raise`"),
         Limit::Cells | Limit::InitialStates | Limit::States => {
             has_no_expansion("too many states for the shared")

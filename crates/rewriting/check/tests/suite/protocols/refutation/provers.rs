@@ -238,7 +238,7 @@ pub(super) fn certified(case: &Case, names: &[&str], skip: &str, work: u64) -> F
 
 /// Runs the provers that use counter equations, orders from history, hinted sets or liveness lemmas.
 pub(super) fn progress(case: &Case) -> Findings {
-    let mut skip = format!("{SEARCHES},sets,limits");
+    let mut skip = format!("{SEARCHES},sets,recurrent-sets");
 
     // A ranking without the lemmas would often come first.
     if case.protocol().hints.values().any(|hints| !hints.lemmas.is_empty()) {
