@@ -102,7 +102,11 @@ fn random_blocks_run_in_order() {
     for seed in seeds(900, 3_000) {
         let text = random::blocks::text(seed);
         for error in load(&text).diagnostics.iter().filter(|diagnostic| diagnostic.is_error()) {
-            assert!(matches!(error.code.id, "E1107" | "E1108" | "E1111"), "seed {seed}: {error:?}\n{text}");
+            // A read of an assigned sequence may also make an expression too long or too large.
+            assert!(
+                matches!(error.code.id, "E1107" | "E1108" | "E1111" | "E0229"),
+                "seed {seed}: {error:?}\n{text}"
+            );
         }
         compared += usize::from(validate(&format!("seed {seed}"), &text));
     }
