@@ -116,7 +116,7 @@ fn normal(line: &str) -> String {
             let number = last.trim_start_matches('(');
             !number.is_empty() && number.chars().all(|c| c.is_ascii_digit() || c == '.')
         });
-        if matches!(unit, "ms" | "s" | "MiB") && measured {
+        if matches!(unit, "ms" | "s" | "min" | "MiB") && measured {
             result.pop();
         } else {
             result.push(word);

@@ -284,6 +284,7 @@ impl<'s> Run<'_, 's, '_> {
         }
 
         let lemmas = inference.lemmas;
+        let has_inferred = lemmas.len() > self.solved.lemmas.len();
         let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
         let wanted = stated.iter().positions(is_wanted).collect_vec();
         let outcomes = Export::new(subject.protocol, &properties, self.budget)?.prove(&wanted, solver)?;
@@ -294,6 +295,14 @@ impl<'s> Run<'_, 's, '_> {
                 Outcome::Open(gap) => Err(SmtGap::Open(properties[gap.property].name.to_owned(), gap.into())),
             };
             self.solved.results.insert(properties[position].name.to_owned(), result);
+        }
+
+        // Lemmas that have not helped would hide the counterexamples to the invariants that the model states.
+        let open =
+            stated.iter().filter(|property| is_wanted(property) && self.solved.has_failed_on(property.name));
+        let wanted = open.map(|property| property.name.to_owned()).collect_vec();
+        if has_inferred && !wanted.is_empty() {
+            return self.prove(&Request { wanted, inferring: Vec::new() });
         }
         Ok(())
     }
