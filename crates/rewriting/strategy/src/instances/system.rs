@@ -155,13 +155,21 @@ impl Searchable for Interpreted {
         limits: &Limits<'_>,
     ) -> Searched {
         let runs = &self.runs(instance, &[], &Assumption::PerComponent(Strength::Progress), limits);
-        let is_terminated = |packed: &Packed| {
+        let is_terminated = |packed: &Packed, is_dead: bool| {
+            if !is_dead {
+                return Some(false);
+            }
+            // The deadlocks cannot be counted unless `final when` has a value.
+            if let Some(condition) = &instance.protocol.termination {
+                runs.satisfies(condition, packed).ok()?;
+            }
+
             let interpreter = &Interpreter::new(instance, limits.budget);
             let state = &self.state(interpreter, packed);
-            interpreter.is_terminated(state) || interpreter.is_open(state) != Ok(false)
+            Some(interpreter.is_terminated(state) || interpreter.is_open(state) != Ok(false))
         };
 
-        let mut goals = vec![StateGoal::of_dead(is_terminated).counted()];
+        let mut goals = vec![StateGoal::new(is_terminated).counted()];
         for violation in violations {
             goals.push(match violation {
                 Violation::Fault => StateGoal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
