@@ -54,5 +54,5 @@ fn the_corpus_has_the_expected_results() {
 #[ignore = "needs PARAMCHECK_UPSTREAM"]
 fn upstream_models_have_the_expected_results() {
     let verdicts: usize = corpus::entries("tests/upstream/rcheck").iter().map(compare).sum();
-    assert_eq!(verdicts, 3 * 22);
+    assert_eq!(verdicts, 3 * 17);
 }

@@ -26,6 +26,9 @@ use crate::system::NoSystem;
 /// The last word of an ended state.
 const ENDED: u64 = 1 << 63;
 
+/// A function that receives a step with its action and, unless it has a runtime error, its target.
+type OnTarget<'f> = &'f mut dyn FnMut(Action, &Step, Option<Packed>) -> ControlFlow<()>;
+
 /// The initial states of an interned instance, and what its searches have seen.
 pub struct Interpreted {
     /// The initial states.
@@ -169,11 +172,7 @@ impl Runs<'_> {
     }
 
     /// Calls `each` with the action and each copy of the target of every step.
-    fn expand(
-        &self,
-        from: &Packed,
-        each: &mut dyn FnMut(Action, &Step, Option<Packed>) -> ControlFlow<()>,
-    ) -> Expanded {
+    fn expand(&self, from: &Packed, each: OnTarget<'_>) -> Expanded {
         let interpreter = &self.interpreter();
         let listed = match from.words()[self.instance.slots.len()] {
             ENDED => Ok(Vec::new()),

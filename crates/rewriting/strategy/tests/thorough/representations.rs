@@ -157,7 +157,6 @@ fn both_representations_agree_on_random_models() {
     }
 
     let counts = features.into_iter().counts();
-    println!("{counts:?}");
     assert_enough!(counts.len() == 4 && counts.values().all(|count| *count >= 10), "{counts:?}");
 }
 
@@ -178,6 +177,5 @@ fn both_representations_agree_on_the_corpus() {
         let _context = Context(0, &entry.source.name);
         compared += usize::from(!compare(&entry.source.text).is_empty());
     }
-    println!("{compared} models");
     assert_enough!(compared >= 20, "{compared}");
 }

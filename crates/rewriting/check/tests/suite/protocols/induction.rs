@@ -28,8 +28,12 @@ pub(super) fn read(name: &str) -> String {
 
 /// Returns the result without Z3 and orders from history, which would prove some of the examples of a failure.
 fn decide(text: &str, property: &str) -> CheckResult {
+    decide_without("clauses/orders,z3", text, property)
+}
+
+fn decide_without(methods: &str, text: &str, property: &str) -> CheckResult {
     let model = load(&source(text));
-    let options = Options { max_states: Some(1), skip: Some("clauses/orders,z3"), ..Options::default() };
+    let options = Options { max_states: Some(1), skip: Some(methods), ..Options::default() };
     check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
@@ -401,7 +405,12 @@ fn a_counterexample_to_induction_shows_a_count_as_written() {
 #[test]
 fn a_potential_deadlock_is_small_and_says_why_its_steps_are_disabled() {
     let text = corpus::read("examples/variables/clh.rws").text;
-    let result = decide(text.split_once("invariant").unwrap().0, "deadlock");
+    let text = text.split_once("invariant").unwrap().0;
+    assert!(
+        decide(text, "deadlock").remarks[0].starts_with("the inferred invariants exclude every deadlock")
+    );
+
+    let result = decide_without("clauses/orders,clauses/inference,z3", text, "deadlock");
     let found = counterexample(&result);
     assert_eq!(found["summary"], "the invariants allow a deadlock, with 2 Cell and 1 Thread");
     assert_eq!(facts(found, "disabled")[0], "spin -> inside needs `!pred.locked`");
@@ -554,9 +563,7 @@ fn z3_finds_the_obligations_that_fail_as_written() {
         action win(c: Node) when elected(c) & !c.leads { c.leads := true; }
         invariant backed = forall c in Node: c.leads => elected(c);
         invariant unique = forall a, b in Node: a.leads & b.leads => a == b;";
-    let model = load(&source(text));
-    let about = About { properties: &named(&*model, "deadlock"), ..About::default() };
-    assert!(model.emit("smt", &about, &Budget::unlimited()).is_err(), "an open `deadlock` is declined");
+    assert_eq!(open_for_z3(text, "deadlock"), ["the invariants exclude deadlock"]);
 
     let modest = format!("{text} invariant modest = forall n in Node: n.vote != n;");
     assert_eq!(open_for_z3(&modest, "modest"), ["cast preserves modest"]);

@@ -113,8 +113,8 @@ impl Table {
         let is_size = level > 0 && build::is(&binder.guard, true);
         for condition in conditions {
             let mut products = Vec::from_iter((!is_size || !condition.is_empty()).then(|| condition.clone()));
-            for number in tests.end..factors.len() {
-                let is_read = !factors[number]
+            for (number, factor) in factors.iter().enumerate().skip(tests.end) {
+                let is_read = !factor
                     .ideal
                     .contains(&|part| matches!(part.kind, ExprKind::Sum(..) | ExprKind::Size(_)));
                 if condition.is_empty() || self.has_laws && is_read {
