@@ -36,7 +36,6 @@
 pub mod emit;
 pub mod encoding;
 pub mod engine;
-#[cfg(any(test, feature = "thorough"))]
 pub mod evaluate;
 pub mod flow;
 pub mod formula;
