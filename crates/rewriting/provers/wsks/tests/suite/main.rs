@@ -7,6 +7,7 @@
 mod engines;
 #[cfg(feature = "thorough")]
 mod evaluate;
+#[cfg_attr(not(feature = "thorough"), allow(dead_code, reason = "the tests with MONA use the rest"))]
 mod flow;
 mod formulas;
 #[cfg(all(feature = "mona", feature = "thorough"))]
