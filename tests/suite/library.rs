@@ -66,9 +66,12 @@ fn a_deep_model_needs_no_large_stack() {
 
 #[test]
 fn mona_does_not_start_a_client_without_the_hook() {
-    let text = rejection(&ring().engine("mona")).to_string();
-    let expected = if cfg!(feature = "mona") { "paramcheck::mona_worker" } else { "Options::host" };
-    assert!(text.contains(expected), "{text}");
+    // A build without MONA uses an installed one, if there is one.
+    let expected = if cfg!(feature = "mona") { "paramcheck::mona_worker" } else { "`mona` was not found" };
+    match ring().engine("mona").run() {
+        Ok(report) => assert!(!cfg!(feature = "mona") && report.to_string().contains("by MONA"), "{report}"),
+        Err(error) => assert!(error.to_string().contains(expected), "{error}"),
+    }
 }
 
 #[test]
