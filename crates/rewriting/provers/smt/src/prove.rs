@@ -34,11 +34,20 @@ pub struct Gap {
     pub counterexample: Option<Counterexample>,
 }
 
+/// The invariants that a query assumes before the step.
+#[derive(Clone, Copy)]
+enum Assumed {
+    /// Only that of its obligation.
+    Own,
+    /// All but that one. They suffice if they imply it, and its sums would only multiply the sum axioms.
+    Others,
+    All,
+}
+
 /// One run of the solver on all open obligations.
 #[derive(Clone, Copy)]
 struct Attempt {
-    /// Whether all invariants are assumed. Otherwise only that of the obligation is.
-    assumes_all: bool,
+    assumed: Assumed,
     sum_axioms: SumAxioms,
     /// The limit on the solver's work for each query, in its own deterministic unit.
     limit: u64,
@@ -46,13 +55,14 @@ struct Attempt {
 
 /// The attempts, from the cheapest.
 #[rustfmt::skip]
-const ATTEMPTS: [Attempt; 6] = [
-    Attempt { assumes_all: false, sum_axioms: NARROW, limit: 50_000 },
-    Attempt { assumes_all: true,  sum_axioms: NARROW, limit: 500_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, has_named_elements: false, ..WIDE }, limit: 500_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { sums: 2, ..WIDE }, limit: 500_000 },
-    Attempt { assumes_all: true,  sum_axioms: SumAxioms { has_named_elements: false, ..WIDE }, limit: 1_000_000 },
-    Attempt { assumes_all: true,  sum_axioms: WIDE, limit: 3_000_000 },
+const ATTEMPTS: [Attempt; 7] = [
+    Attempt { assumed: Assumed::Own,    sum_axioms: NARROW, limit: 50_000 },
+    Attempt { assumed: Assumed::All,    sum_axioms: NARROW, limit: 500_000 },
+    Attempt { assumed: Assumed::Others, sum_axioms: NARROW, limit: 200_000 },
+    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { sums: 2, has_named_elements: false, ..WIDE }, limit: 500_000 },
+    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { sums: 2, ..WIDE }, limit: 500_000 },
+    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { has_named_elements: false, ..WIDE }, limit: 1_000_000 },
+    Attempt { assumed: Assumed::All,    sum_axioms: WIDE, limit: 3_000_000 },
 ];
 
 /// The sum axioms that most proofs need, and all of them.
@@ -60,7 +70,7 @@ const NARROW: SumAxioms = SumAxioms { sums: 2, has_named_elements: true, mixes_s
 pub(crate) const WIDE: SumAxioms = SumAxioms { sums: 3, has_named_elements: true, mixes_sequences: true };
 
 /// The number of attempts after which counterexamples are sought, so that the others are not wasted.
-const CHEAP_ATTEMPTS: usize = 2;
+const CHEAP_ATTEMPTS: usize = 3;
 
 const HEADER: &str = "\
 ; The proof obligations of the invariants as they are written. No proof was found by clauses.
@@ -186,12 +196,17 @@ impl Export<'_> {
         candidates: &BTreeSet<usize>,
         solver: &dyn Solver,
     ) -> Result<Vec<usize>, SolverFailure> {
-        let Attempt { assumes_all, sum_axioms, limit } = ATTEMPTS[number];
+        let Attempt { assumed, sum_axioms, limit } = ATTEMPTS[number];
         let mut queries = Vec::new();
         for &id in open {
             self.budget.check()?;
-            let itself = BTreeSet::from([self.obligations[id].property]);
-            let formulas = self.query(id, if assumes_all { candidates } else { &itself }, sum_axioms);
+            let own = BTreeSet::from([self.obligations[id].property]);
+            let premises = match assumed {
+                Assumed::Own => own,
+                Assumed::Others => candidates - &own,
+                Assumed::All => candidates.clone(),
+            };
+            let formulas = self.query(id, &premises, sum_axioms);
             let query = self.commands(&formulas, &[]);
             if !charge_for(solver, &query) {
                 return Ok(open.to_vec());
