@@ -227,7 +227,7 @@ impl<V> Finding<Finding<V>> {
 pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
     match reason {
         Incomplete::States => Unknown::state_limit(max_states),
-        Incomplete::Steps | Incomplete::NoRoom | Incomplete::Formula => {
+        Incomplete::Steps | Incomplete::Goal | Incomplete::NoRoom | Incomplete::Formula => {
             Unknown::new(Reason::Unsupported, reason.to_string())
         }
         Incomplete::Stopped(stop) => stop.into(),

@@ -94,6 +94,8 @@ pub enum Incomplete {
     States,
     /// A state has too many steps, or its steps are not known.
     Steps,
+    /// A goal cannot be evaluated in some state. That ends the search for all goals.
+    Goal,
     /// A value does not fit into its field.
     NoRoom,
     /// The automaton of the formula is too large.
@@ -114,6 +116,7 @@ impl fmt::Display for Incomplete {
             Incomplete::States => f.write_str("there are too many states"),
             Incomplete::Steps => f.write_str("a state has too many steps"),
             Incomplete::NoRoom => f.write_str("a value does not fit into its field"),
+            Incomplete::Goal => f.write_str("a property cannot be evaluated in some state"),
             Incomplete::Formula => f.write_str("the automaton of the formula is too large"),
             Incomplete::Stopped(stop) => stop.fmt(f),
         }

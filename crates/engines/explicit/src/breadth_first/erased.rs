@@ -257,7 +257,10 @@ fn search_as<S: State + 'static>(
         _ if room.count > 0 => Some(Incomplete::NoRoom),
         _ if steps.count > 0 => Some(Incomplete::Steps),
         End::StateLimit | End::TooLarge => Some(Incomplete::States),
-        End::Exhausted | End::Undecided => None,
+        End::Exhausted if results.iter().all(|goal| goal.undecided == 0) => None,
+        End::Exhausted | End::Undecided => {
+            Some(budget.check().map_or_else(Into::into, |()| Incomplete::Goal))
+        }
     };
 
     let states = found.states();

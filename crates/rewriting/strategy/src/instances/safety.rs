@@ -133,6 +133,19 @@ pub fn no_system(reason: NoSystem, max_states: usize) -> Option<Unknown> {
     }
 }
 
+/// Like [`incomplete`], with the further causes that an interned `instance` has.
+pub(super) fn incomplete_in(instance: &Instance<'_>, reason: Incomplete, max_states: usize) -> Unknown {
+    match reason {
+        Incomplete::Steps if instance.is_interned() => {
+            Unknown::new(Reason::StateLimit, format!("{reason}, or a number exceeds 64 bits"))
+        }
+        Incomplete::Goal => {
+            Unknown::new(Reason::Unsupported, format!("{reason}: it has too many cases, or exceeds 64 bits"))
+        }
+        _ => incomplete(reason, max_states),
+    }
+}
+
 /// Converts the reason why a search is incomplete to a result.
 pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
     match reason {
@@ -218,18 +231,7 @@ pub(super) fn concluded(
     reached: &Reached,
     limits: &Limits<'_>,
 ) -> Searched {
-    let mut limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
-    if instance.is_interned() && reached.incomplete == Some(Incomplete::Steps) {
-        limit =
-            Some(Unknown::new(Reason::StateLimit, "a state has too many steps, or a number exceeds 64 bits"));
-    }
-    // A state in which one condition has no value ends the search for all of them.
-    if limit.is_none() && reached.goals.iter().any(|goal| goal.undecided > 0) {
-        let text = "a property cannot be evaluated in some state: it has too many cases, or exceeds 64 bits";
-        limit = Some(
-            limits.budget.check().map_or_else(Unknown::from, |()| Unknown::new(Reason::Unsupported, text)),
-        );
-    }
+    let limit = reached.incomplete.map(|reason| incomplete_in(instance, reason, limits.max_states));
     let budget = limits.budget.for_evidence();
     let mut found = Vec::new();
     for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {

@@ -19,7 +19,7 @@ use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
 use rustc_hash::FxHashSet;
 
-use super::safety::{Counterexample, Found, incomplete, lift, not_built};
+use super::safety::{Counterexample, Found, incomplete_in, lift, not_built};
 use super::system::{Question, Searchable};
 use crate::Status;
 
@@ -168,7 +168,9 @@ fn search_obligation(
             Ok(Status::Unknown(Unknown::new(Reason::RuntimeError, "the model has a runtime error")))
         }
         SearchResult::Holds | SearchResult::Fault(_) => Ok(Status::Proved(())),
-        SearchResult::Unknown(reason) => Ok(Status::Unknown(incomplete(reason, limits.max_states))),
+        SearchResult::Unknown(reason) => {
+            Ok(Status::Unknown(incomplete_in(instance, reason, limits.max_states)))
+        }
         SearchResult::Violated(run) => {
             let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
             recheck(&interpreter, system, &run, obligation, assumption)
