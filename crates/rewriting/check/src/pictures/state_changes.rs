@@ -60,11 +60,11 @@ impl Finder<'_> {
 
         for (from, &state) in self.states.values.iter().enumerate() {
             let source = Source { place, state };
-            if known.iter().any(|known| source.truth(known.condition) == Some(!known.holds)) {
+            if source.contradicts(known) {
                 continue;
             }
             for (to, &target) in self.states.values.iter().enumerate() {
-                if from != to && value.is_none_or(|value| source.may_equal(value, target)) {
+                if from != to && value.is_none_or(|value| source.may_equal(value, target, known)) {
                     self.changes.push(Change { from, to });
                 }
             }
@@ -122,12 +122,19 @@ impl Source<'_> {
         }
     }
 
-    fn may_equal(&self, expression: &Expr, target: i64) -> bool {
-        let ExprKind::If(parts) = &expression.kind else {
-            return self.value(expression).map_or(expression.ty.contains(target), |value| value == target);
-        };
-        let truth = self.truth(&parts[0]);
-        truth != Some(false) && self.may_equal(&parts[1], target)
-            || truth != Some(true) && self.may_equal(&parts[2], target)
-    }
+    fn contradicts(&self, known: &[Known<'_>]) -> bool {
+known.iter().any(|known| self.truth(known.condition) == Some(!known.holds))
+}
+
+fn may_equal(&self, expression: &Expr, target: i64, known: &[Known<'_>]) -> bool {
+match &expression.kind {
+_ if let Some(value) = self.value(expression) => value == target,
+ExprKind::If(parts) => {
+let truth = self.truth(&parts[0]);
+truth != Some(false) && self.may_equal(&parts[1], target, known) || truth != Some(true) && self.may_equal(&parts[2], target, known)
+}
+ExprKind::Read(place) if (Source { place, state: target }).contradicts(known) => false,
+_ => expression.ty.contains(target),
+}
+}
 }
