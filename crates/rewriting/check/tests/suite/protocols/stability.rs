@@ -201,13 +201,28 @@ fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
 #[test]
 #[ignore = "it checks the corpus ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
+assert_stable(every(1, 20, editable_entries()).collect());
+}
+
+#[test]
+#[ignore = "it checks all examples ten times"]
+fn slow_a_harmless_edit_loses_no_verdict_of_the_examples() {
+let mut entries = editable_entries();
+entries.retain(|entry| entry.source.name.starts_with("examples/"));
+assert_stable(entries);
+}
+
+fn editable_entries() -> Vec<corpus::Entry> {
     let folders = corpus::all_folders();
     let mut entries = folders.iter().flat_map(|folder| corpus::entries(folder)).collect_vec();
     entries.retain(|entry| {
         let is_editable = entry.source.name.ends_with(".rws") || entry.source.name.ends_with(".cub");
         is_editable && entry.case.position == 0 && !entry.is_rejected()
     });
-    let entries = every(1, 20, entries).collect_vec();
+    entries
+}
+
+fn assert_stable(entries: Vec<corpus::Entry>) {
     assert!(!entries.is_empty());
 
     let mut lost = Vec::new();
@@ -215,7 +230,7 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
         let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
         let names = decided.map(|result| result.property.as_str()).collect_vec();
         if !names.is_empty() {
-            lost.extend(lost_verdicts(&entry.source.name, &names));
+            lost.extend(lost_verdicts(&entry.source.name, &names)); 
         }
     }
     assert!(lost.is_empty(), "{}", lost.join("\n"));
