@@ -5,7 +5,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_interface::{End, Halt, Inclusion, Mismatch, Property, PropertyId, Simulator, Trace, Truth};
 use paramcheck_text::counts::plural;
@@ -119,7 +119,10 @@ impl<'a> CommandInterpreter<'a> {
 
     /// Describes the current position, the violated properties and the enabled steps.
     pub fn describe(&mut self) -> String {
-        self.position() + &self.continuations().unwrap_or_else(|halt| format!("{halt}\n"))
+        self.position() + &self.continuations().unwrap_or_else(|halt| match halt {
+Halt::Stopped(Stop::Work) => format!("{halt} while listing the steps; try a smaller instance\n"),
+_ => format!("{halt}\n"),
+})
     }
 
     /// Executes one line of input.

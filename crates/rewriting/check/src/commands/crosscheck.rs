@@ -102,7 +102,7 @@ pub(crate) fn crosscheck(
 
     // Each search gets only the states that are left, but the user has limited their total.
     let incomplete = stop.or(table.incomplete).map(|limit| match limit.reason {
-        Reason::StateLimit => Unknown::state_limit(max_states),
+        Reason::StateLimit if limit.text.contains("--max-states") => Unknown::state_limit(max_states),
         _ => limit,
     });
     let unfired = table.unfired.filter(|_| table.states_left < max_states);
@@ -144,10 +144,12 @@ impl Table<'_> {
             self.incomplete = self.incomplete.take().or(limit);
         }
 
-        self.visit_instances(&selected, budget).inspect_err(|limit| {
-            self.rows.iter_mut().for_each(|row| row.give_up(limit));
-            self.unfired = None;
-        })
+        let Err(limit) = self.visit_instances(&selected, budget) else { return Ok(()) };
+        self.rows.iter_mut().for_each(|row| row.give_up(&limit));
+        self.unfired = None;
+
+        // An instance that cannot be grounded has no emulation, but larger ones can still be explored.
+        if limit.reason.stop().is_some() { Err(limit) } else { Ok(()) }
     }
 
     /// Emulates each instance, and records what fires in it.

@@ -15,7 +15,6 @@ use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::{Approximations, NoTheory};
 use paramcheck_text::counts::plural;
 use paramcheck_text::reading::excerpt;
-use paramcheck_text::source::Span;
 
 use super::induction;
 use crate::model::{RewritingModel, sizes, words};
@@ -82,8 +81,15 @@ pub(crate) fn approximations(model: &RewritingModel, found: &Approximations) -> 
         return None;
     }
 
-    let quote = |span: &Span| format!("`{}`", excerpt(Rewriting, &model.core.source.text, *span));
-    let mut quoted = found.spans.iter().map(quote).unique().collect_vec();
+    // A mere operand is listed where it is converted to an integer. The computation that needs it says more.
+    let texts = found.spans.iter().map(|span| excerpt(Rewriting, &model.core.source.text, *span)).unique();
+    let is_operand = |text: &String| text.chars().all(|it| it.is_alphanumeric() || "_.".contains(it));
+    let (operands, computations): (Vec<_>, Vec<_>) = texts.partition(is_operand);
+    let mut quoted = computations.iter().map(|text| format!("`{text}`")).collect_vec();
+    if quoted.is_empty() {
+        quoted.extend(operands.iter().map(|text| format!("the arithmetic on `{text}`")));
+    }
+
     if quoted.len() > MAX_QUOTED {
         let others = plural(quoted.split_off(MAX_QUOTED).len(), "other expression");
         quoted.push(others);

@@ -49,6 +49,9 @@ const MAX_SUCCESSORS_PER_STATE: usize = 100;
 /// The number of initial states from which runs are sampled.
 const INITIAL_STATES: usize = 3;
 
+/// The average number of elements of one variable that a variation redraws, at most. A large set stays sparse, as it is in runs.
+const MAX_VARIED: usize = 8;
+
 /// The bounds of the instances, from the smallest size on.
 const BOUNDS: [usize; 4] = [3, 2, 1, 0];
 
@@ -361,6 +364,7 @@ impl<'a> Pair<'a> {
     /// There is none if a type has no value.
     fn vary(&self, model: Option<&State>, random: &mut Random) -> Option<State> {
         let instance = self.lowered.instance;
+        let elements = instance.slots.iter().counts_by(|slot| slot.variable);
         let mut state = State::new();
         for slot in instance.slots.indices() {
             let ty = instance.slot_type(slot);
@@ -371,8 +375,9 @@ impl<'a> Pair<'a> {
             }
 
             let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
+            let odds = (elements[&variable] / MAX_VARIED).max(3);
             state.push(match model {
-                Some(model) if random.below(3) > 0 => model[slot],
+                Some(model) if random.below(odds as u64) > 0 => model[slot],
                 _ => *random.choose(&instance.values(ty).take(MAX_CHOICES).chain(unbounded).collect_vec())?,
             });
         }
