@@ -81,9 +81,21 @@ pub struct Variable {
     /// The control states that pictures distinguish by color, in the order of the palette.
     #[serde(skip)]
     pub colors: Arc<[String]>,
-    /// Whether the value is a queue or a set whose elements a sequence chart follows as messages.
+    /// The role of the value in a sequence chart.
     #[serde(skip)]
-    pub is_channel: bool,
+    pub contents: Contents,
+}
+
+/// The kinds of values that a sequence chart distinguishes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Contents {
+    /// A set or a queue. The chart follows its elements from step to step.
+    Messages,
+    /// A sequence from which no step takes the first element.
+    Log,
+    /// A value that is no collection.
+    #[default]
+    Other,
 }
 
 /// Compares only the fields that a trace file stores.

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_interface::{End, Event, Form, Kind, Property, Trace, Value};
+use paramcheck_interface::{Contents, End, Event, Form, Kind, Property, Trace, Value};
 use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
 
@@ -85,7 +85,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     if let count @ 1.. = idle.count() {
         notes.push(format!("{} not shown", plural(count, "idle agent")));
     }
-    Ok(Chart { trace, style, lifelines, order, rows, notes }.render())
+    Ok(Chart { trace, style, lifelines, index: reader.index, order, rows, notes }.render())
 }
 
 /// Returns the agents that witness a violation. A witness may also name a quantified variable, as in
@@ -145,6 +145,8 @@ struct Chart<'a> {
     style: &'a ChartStyle,
     /// One lifeline for each agent, including those that are not drawn.
     lifelines: Vec<Lifeline>,
+    /// The position of each agent among them.
+    index: FxHashMap<&'a str, usize>,
     /// The agents that are drawn, from left to right.
     order: Vec<usize>,
     rows: Vec<Row<'a>>,
@@ -267,7 +269,7 @@ impl<'a> Reader<'a> {
         let line = |group: &[usize]| self.describe(agent, |variable| group.binary_search(&variable).is_ok());
         let mut lines = Vec::new();
         for group in first.chunks(1).chain([rest]) {
-            if self.trace.variables[group[0]].is_channel {
+            if self.trace.variables[group[0]].contents != Contents::Other {
                 lines.extend(wrapped(&line(group)));
             } else {
                 lines.push(line(group));

@@ -12,12 +12,14 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
-    Bug, Change, CheckResult, Decided, Detail, Enabled, End, Event, Form, Halt, Participant, Property,
-    PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
+    Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, Form, Halt, Participant,
+    Property, PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
-use paramcheck_rewriting_protocol::model::{Domain, Expr, VariableId};
+use paramcheck_rewriting_protocol::model::{
+    Domain, Expr, ExprKind, Protocol, Statement, VariableId, is_same,
+};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Selection, Step, UNSET};
@@ -387,12 +389,35 @@ fn halted(halt: semantics::Halt) -> Halt {
     }
 }
 
+/// Returns the lengths of the sequences in which some step moves elements to other positions, as `tail` does.
+fn queues(protocol: &Protocol) -> Vec<VariableId> {
+    let mut queues = Vec::new();
+    for body in protocol.bodies() {
+        Statement::visit(&body.block, &mut |statement| {
+            let Statement::Assign { place, value: Some(value) } = statement else { return };
+            let Some((length, position)) = protocol.length_of(place.variable).zip(place.indices.last())
+            else {
+                return;
+            };
+            let is_moved = |part: &Expr| match &part.kind {
+                ExprKind::Read(read) if read.variable == place.variable => {
+                    read.indices.last().is_some_and(|source| !is_same(source, position, &[]))
+                }
+                _ => false,
+            };
+            queues.extend(value.contains(&is_moved).then_some(length));
+        });
+    }
+    queues
+}
+
 impl Semantics for Reference<'_> {
     type State = Concrete;
     type Step = Step;
 
     fn header(&self) -> Trace {
         let instance = self.instance;
+        let queues = queues(instance.protocol);
         let core = &self.model.core;
         let colors = core.system.types.indices().map(|id| pictures::colors(&core.system, id)).collect_vec();
         let variables = self.entries.iter().map(|&entry| {
@@ -405,7 +430,13 @@ impl Semantics for Reference<'_> {
                     .entry_leaves(entry)
                     .iter()
                     .all(|leaf| instance.constant(leaf.first).is_some()),
-                is_channel: entry.is_sequence || entry.is_set,
+                contents: if entry.is_set || queues.contains(&slot.variable) {
+                    Contents::Messages
+                } else if entry.is_sequence {
+                    Contents::Log
+                } else {
+                    Contents::Other
+                },
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
                     .owner

@@ -1,7 +1,7 @@
 //! Formats traces and states.
 
 use itertools::Itertools;
-use paramcheck_interface::{End, Step, Trace, Value, Variable};
+use paramcheck_interface::{Contents, End, Step, Trace, Value, Variable};
 use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
@@ -151,7 +151,9 @@ pub(crate) fn changes(
     for row in &mut rows {
         for binding in std::mem::take(&mut row.bindings).into_iter().filter(|binding| binding.is_changed) {
             let is_its_set = |it: &Variable| {
-                it.is_channel && it.agent == row.agent && it.name.as_ref() == Some(&binding.name)
+                it.contents != Contents::Other
+                    && it.agent == row.agent
+                    && it.name.as_ref() == Some(&binding.name)
             };
             let change =
                 step.changes.iter().find(|change| variables.get(change.variable).is_some_and(is_its_set));

@@ -1,8 +1,9 @@
 //! Follows the elements of queues and sets through a trace, from the step that puts one in to the steps that take it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use paramcheck_interface::{Trace, Value};
+use itertools::Itertools;
+use paramcheck_interface::{Contents, Step, Trace, Value};
 use paramcheck_text::list::list_items;
 
 /// The passage of an element through a channel.
@@ -13,9 +14,19 @@ pub(super) struct Message<'a> {
     pub(super) sent: usize,
     /// The position of a step that removes it or, for a record in a set, has it as an argument.
     pub(super) taken: usize,
+    /// The position of the channel among the variables.
+    channel: usize,
+}
+
+/// A message with the names of its agents. The owner of the shared variables has an empty name.
+pub(super) struct Delivery<'a> {
+    pub(super) message: Message<'a>,
+    pub(super) sender: &'a str,
+    pub(super) receiver: &'a str,
 }
 
 /// An element of a channel.
+#[derive(Clone, Copy)]
 struct Element<'a> {
     text: &'a str,
     /// The step that has inserted it; `None` if it was there from the start, or its origin is unclear.
@@ -23,16 +34,73 @@ struct Element<'a> {
 }
 
 impl<'a> Element<'a> {
-    fn taken_by(&self, step: usize) -> Option<Message<'a>> {
-        Some(Message { text: self.text, sent: self.sent?, taken: step })
+    fn taken_by(&self, step: usize, channel: usize) -> Option<Message<'a>> {
+        Some(Message { text: self.text, sent: self.sent?, taken: step, channel })
     }
 }
 
+/// Returns the messages with their agents. A model does not declare these, so they are inferred from what the steps change.
+pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
+    // The agent that has received a message in a step also sends the reply.
+    let mut actors = BTreeMap::new();
+    let mut deliveries = Vec::new();
+    for message in messages(trace).into_iter().sorted_by_key(|message| (message.taken, message.sent)) {
+        let Message { text, sent, taken, channel } = message;
+        let owner = trace.variables[channel].agent.as_str();
+        let likeliest = agents(trace, sent).min_by_key(|agent| !is_changed(trace, agent, sent));
+        let mut sender = *actors.entry(sent).or_insert(likeliest.unwrap_or(owner));
+
+        let likeliest =
+            agents(trace, taken).min_by_key(|&agent| (!is_changed(trace, agent, taken), agent == sender));
+        let is_mailbox = !owner.is_empty() && owner != sender;
+        let likeliest = likeliest.filter(|_| !is_mailbox && !is_dropped(trace, &message));
+        let mut receiver = *actors.entry(taken).or_insert(likeliest.unwrap_or(owner));
+
+        // If only one end is a component, both steps may name it, but just one changes it.
+        if sender == receiver && text.matches(sender).count() < 2 {
+            match [sent, taken].map(|step| is_changed(trace, sender, step)) {
+                [false, true] => sender = owner,
+                [true, false] => receiver = owner,
+                _ => {}
+            }
+        }
+        deliveries.push(Delivery { message, sender, receiver });
+    }
+    deliveries
+}
+
+/// Whether a step changes a variable of `agent` other than its channels.
+fn is_changed(trace: &Trace, agent: &str, step: usize) -> bool {
+    let mut changed = trace.steps[step].changes.iter().map(|change| &trace.variables[change.variable]);
+    changed.any(|variable| variable.agent == agent && variable.contents != Contents::Messages)
+}
+
+/// Whether the step that takes a message shrinks its channel, and changes no other channel and no component.
+fn is_dropped(trace: &Trace, message: &Message<'_>) -> bool {
+    let changes = trace.steps[message.taken].changes.iter().filter(|change| {
+        let variable = &trace.variables[change.variable];
+        !variable.agent.is_empty() || variable.contents == Contents::Messages
+    });
+    let Ok(after) = changes.exactly_one() else { return false };
+
+    let mut earlier = trace.steps[..message.taken].iter().flat_map(|step| &step.changes);
+    let before = earlier.rfind(|change| change.variable == message.channel).expect("the message was sent");
+    after.variable == message.channel && elements(&after.value).len() < elements(&before.value).len()
+}
+
+/// Returns the participants of a step, and then the components that it changes.
+fn agents(trace: &Trace, step: usize) -> impl Iterator<Item = &str> {
+    let Step { event, changes } = &trace.steps[step];
+    let participants = event.participants.iter().map(|participant| participant.agent.as_str());
+    let owners = changes.iter().map(|change| trace.variables[change.variable].agent.as_str());
+    participants.chain(owners).filter(|agent| !agent.is_empty())
+}
+
 /// Returns the messages of all channels.
-pub(super) fn messages(trace: &Trace) -> Vec<Message<'_>> {
+fn messages(trace: &Trace) -> Vec<Message<'_>> {
     let mut messages = Vec::new();
     for (number, (variable, initial)) in trace.variables.iter().zip(&trace.initial).enumerate() {
-        if !variable.is_channel {
+        if variable.contents != Contents::Messages {
             continue;
         }
         let is_queue = matches!(initial, Value::Text(text) if text.starts_with('['));
@@ -45,13 +113,24 @@ pub(super) fn messages(trace: &Trace) -> Vec<Message<'_>> {
                 None => held.iter().map(|element| element.text).collect(),
             };
             if is_queue {
-                messages.extend(advance_queue(&mut held, &after, position));
+                let head = advance_queue(&mut held, &after, position);
+                messages.extend(head.and_then(|head| head.taken_by(position, number)));
             } else {
                 let taken = advance_set(&mut held, &after, position, &step.event.label);
-                messages.extend(taken.into_iter().filter(|member| !is_reminder(trace, member)));
+                let taken = taken.iter().filter_map(|member| member.taken_by(position, number));
+                messages.extend(taken.filter(|member| !is_reminder(trace, member)));
             }
         }
     }
+
+    // A record that is an argument may also be in other sets, such as that of the handled messages.
+    let is_kept = |message: &Message<'_>| {
+        trace.steps[message.taken].changes.iter().all(|change| change.variable != message.channel)
+    };
+    let (kept, mut messages): (Vec<_>, Vec<_>) = messages.into_iter().partition(is_kept);
+    let mut known: BTreeSet<_> = messages.iter().map(|message| (message.text, message.taken)).collect();
+    let oldest_first = kept.into_iter().sorted_by_key(|message| message.sent);
+    messages.extend(oldest_first.filter(|message| known.insert((message.text, message.taken))));
     messages
 }
 
@@ -67,7 +146,7 @@ fn advance_queue<'a>(
     held: &mut VecDeque<Element<'a>>,
     after: &[&'a str],
     step: usize,
-) -> Option<Message<'a>> {
+) -> Option<Element<'a>> {
     let before: Vec<_> = held.iter().map(|element| element.text).collect();
     let mut taken = None;
     let mut sent = Some(step);
@@ -82,7 +161,7 @@ fn advance_queue<'a>(
     }
 
     held.extend(after[held.len()..].iter().map(|text| Element { text, sent }));
-    taken?.taken_by(step)
+    taken
 }
 
 /// Updates a set to its members `after` a step with this `label`. Returns the members that the step has taken.
@@ -91,11 +170,11 @@ fn advance_set<'a>(
     after: &[&'a str],
     step: usize,
     label: &str,
-) -> Vec<Message<'a>> {
+) -> Vec<Element<'a>> {
     let mut taken = Vec::new();
     for member in &*held {
         if !after.contains(&member.text) || member.text.starts_with('{') && label.contains(member.text) {
-            taken.extend(member.taken_by(step));
+            taken.push(*member);
         }
     }
 
@@ -119,7 +198,7 @@ fn elements(value: &Value) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_interface::{Change, Event, Settings, Step, Variable};
+    use paramcheck_interface::{Change, Event, Settings, Variable};
 
     use super::*;
 
@@ -128,7 +207,7 @@ mod tests {
         let mut trace = Trace::new(
             "",
             Settings::default(),
-            vec![Variable { agent: "P#1".to_owned(), is_channel: true, ..Variable::default() }],
+            vec![Variable { agent: "P#1".to_owned(), contents: Contents::Messages, ..Variable::default() }],
         );
         trace.initial.push(Value::Text(values[0].to_owned()));
         for &value in &values[1..] {

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
 use paramcheck_text::counts::plural;
 
-use super::messages::{Message, messages};
+use super::messages::{Delivery, deliveries};
 use super::{Chart, Lifeline, LocalState, MAX_LINE, Move, Row, violation};
 use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
@@ -37,8 +37,8 @@ impl Chart<'_> {
                 self.draw_lifeline(&mut canvas, agent, head);
             }
         }
-        for message in messages(self.trace) {
-            self.draw_message(&mut canvas, &heads, &message);
+        for delivery in deliveries(self.trace) {
+            self.draw_message(&mut canvas, &heads, &delivery);
         }
         for (number, row) in self.rows.iter().enumerate() {
             match row.event {
@@ -160,24 +160,25 @@ impl Chart<'_> {
         canvas.end();
     }
 
-    /// Returns the point at which the first agent of a step acts, unless the step is omitted.
-    fn point_of(&self, heads: &Heads, step: usize) -> Option<Point> {
+    /// Returns the point of a step on the lifeline of an agent, unless either is omitted.
+    fn point_of(&self, heads: &Heads, step: usize, agent: &str) -> Option<Point> {
         let row = self.rows.iter().position(|row| row.event.is_some() && row.steps.start == step)?;
-        let &(x, _) = positioned(heads, &self.rows[row]).first()?;
-        Some(point(x, self.row_y(row)))
+        Some(point(heads[self.index[agent]]?.center.x, self.row_y(row)))
     }
 
     /// Draws an arrow from the step that sends a message to the step that takes it.
-    fn draw_message(&self, canvas: &mut Canvas, heads: &Heads, message: &Message<'_>) {
-        let [Some(from), Some(to)] = [message.sent, message.taken].map(|step| self.point_of(heads, step))
-        else {
+    fn draw_message(&self, canvas: &mut Canvas, heads: &Heads, delivery: &Delivery<'_>) {
+        let Delivery { message, sender, receiver } = delivery;
+        let ends = [(message.sent, sender), (message.taken, receiver)];
+        let [Some(from), Some(to)] = ends.map(|(step, agent)| self.point_of(heads, step, agent)) else {
             return;
         };
 
         // An arrow along one lifeline bends to the left, where there is no text.
         let bend = if (from.x - to.x).abs() < LIFELINE { 5.0 * LIFELINE } else { 0.0 };
         let [from, to] = [from, to].map(|center| Area::new(center, point(2.0 * LIFELINE, 2.0 * LIFELINE)));
-        canvas.begin("message", message.text);
+        let [sender, receiver] = [*sender, *receiver].map(|agent| &self.lifelines[self.index[agent]].name);
+        canvas.begin("message", &format!("{}, from {sender} to {receiver}", message.text));
         canvas.arrow(Curve::between(from, to, bend), 1.2, REFERENCE);
         canvas.end();
     }
