@@ -147,6 +147,7 @@ impl Table<'_> {
         let Err(limit) = self.visit_instances(&selected, budget) else { return Ok(()) };
         self.rows.iter_mut().for_each(|row| row.give_up(&limit));
         self.unfired = None;
+        self.incomplete.get_or_insert(limit.clone());
 
         // An instance that cannot be grounded has no emulation, but larger ones can still be explored.
         if limit.reason.stop().is_some() { Err(limit) } else { Ok(()) }

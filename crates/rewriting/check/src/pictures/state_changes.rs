@@ -123,18 +123,19 @@ impl Source<'_> {
     }
 
     fn contradicts(&self, known: &[Known<'_>]) -> bool {
-known.iter().any(|known| self.truth(known.condition) == Some(!known.holds))
-}
+        known.iter().any(|known| self.truth(known.condition) == Some(!known.holds))
+    }
 
-fn may_equal(&self, expression: &Expr, target: i64, known: &[Known<'_>]) -> bool {
-match &expression.kind {
-_ if let Some(value) = self.value(expression) => value == target,
-ExprKind::If(parts) => {
-let truth = self.truth(&parts[0]);
-truth != Some(false) && self.may_equal(&parts[1], target, known) || truth != Some(true) && self.may_equal(&parts[2], target, known)
-}
-ExprKind::Read(place) if (Source { place, state: target }).contradicts(known) => false,
-_ => expression.ty.contains(target),
-}
-}
+    fn may_equal(&self, expression: &Expr, target: i64, known: &[Known<'_>]) -> bool {
+        match &expression.kind {
+            _ if let Some(value) = self.value(expression) => value == target,
+            ExprKind::If(parts) => {
+                let truth = self.truth(&parts[0]);
+                truth != Some(false) && self.may_equal(&parts[1], target, known)
+                    || truth != Some(true) && self.may_equal(&parts[2], target, known)
+            }
+            ExprKind::Read(place) if (Source { place, state: target }).contradicts(known) => false,
+            _ => expression.ty.contains(target),
+        }
+    }
 }

@@ -139,7 +139,7 @@ impl<'a> Valuation<'a> {
                 Domain::Bool => instance.protocol.is_written_as_test(instance.slots[slot].variable).into(),
                 Domain::Range { high, .. } => high,
                 Domain::Sort(_) => UNIT,
-                _ => instance.values(ty).fold(NONE, i64::max),
+                _ => instance.values(ty).next_back().unwrap_or(NONE),
             };
         }
         instance.entry_value(entry, &state)

@@ -481,7 +481,7 @@ impl<'a> Instance<'a> {
 
     /// Returns the values of a type in ascending order, beginning with `none` if the type is optional. For a sort,
     /// it returns no other value.
-    pub fn values<'t>(&'t self, ty: &'t Type) -> impl Iterator<Item = i64> + Clone + 't {
+    pub fn values<'t>(&'t self, ty: &'t Type) -> impl DoubleEndedIterator<Item = i64> + Clone + 't {
         let (range, listed) = match &ty.domain {
             Domain::Bool => (0..2, &[][..]),
             Domain::Range { low, high } => (*low..*high + 1, &[][..]),

@@ -126,7 +126,7 @@ pub fn no_system(reason: NoSystem, max_states: usize) -> Option<Unknown> {
     match reason {
         NoSystem::NotBuilt(reason) => Some(not_built(reason)),
         NoSystem::StateLimit => Some(Unknown {
-            text: "the instance has too many initial states".to_owned(),
+            text: "the instance has too many initial states (--max-states)".to_owned(),
             ..Unknown::state_limit(max_states)
         }),
         NoSystem::InitialFault => None,

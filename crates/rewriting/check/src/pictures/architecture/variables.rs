@@ -69,6 +69,11 @@ impl Rows {
                 }
                 Domain::Range { low, high } => vec![low.to_string(), high.to_string()],
                 Domain::Sort(sort) => vec![format!("{}#0.00", instance.protocol.sorts[sort].name)],
+                // There can be billions. The longest are `none`, the least and the greatest.
+                _ if instance.protocol.is_value_sort(ty) => {
+                    let ends = instance.values(ty).take(2).chain(instance.values(ty).next_back());
+                    ends.map(|value| instance.value_name(ty, value)).collect()
+                }
                 _ => instance.values(ty).map(|value| instance.value_name(ty, value)).collect(),
             }
         };

@@ -14,7 +14,7 @@ use crate::instance::State;
 use crate::model::{Action, Local, Type};
 
 /// The number of values above which a parameter waits for the others, which may confine it.
-const MANY: u64 = 64;
+pub(super) const MANY: u64 = 64;
 
 /// The number of values that a random choice tries before it gives up.
 const DRAWS: u64 = 16;

@@ -9,6 +9,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
 use smallvec::SmallVec;
 
+use super::arguments::MANY;
 use super::evaluate::{Evaluator, Write, compare};
 use super::intervals::Intervals;
 use super::{Halt, MAX_STEPS, UNSET};
@@ -78,9 +79,11 @@ impl Evaluator<'_> {
         result
     }
 
-    /// Returns the value of an expression, unless it needs an unbound name or has a runtime error.
+    /// Returns the value of an expression, unless it needs an unbound name, has a runtime error or is too large.
     fn closed(&mut self, expression: &Expr) -> Result<Option<i64>, Stop> {
         match self.value(expression) {
+            // A sum over the set of an unbound owner seems to range over the whole type.
+            Err(Halt::Stopped(Stop::Work)) => self.interpreter.budget.check().map(|()| None),
             Err(Halt::Stopped(stop)) => Err(stop),
             result => Ok(result.ok()),
         }
@@ -118,7 +121,7 @@ impl Evaluator<'_> {
             | (ExprKind::Quantified(Quantifier::Exists, inner, body) | ExprKind::Sum(inner, body), 0)
                 if inner.id != name.id =>
             {
-                self.unbinding(inner, |this| this.relevant(name, body, neutral))
+                self.unbinding(inner, |this| this.below(inner, name, body, neutral))
             }
             _ if let Some(value) = self.closed(expression)? => {
                 Ok(if value == neutral { Intervals::default() } else { Intervals::all() })
@@ -136,6 +139,24 @@ impl Evaluator<'_> {
             }
             _ => Ok(Intervals::all()),
         }
+    }
+
+    /// Handles the body of a binder of `inner`. If that is a component, it may own the set that confines `name`.
+    fn below(&mut self, inner: &Local, name: &Local, body: &Expr, neutral: i64) -> Relevant {
+        let instance = self.interpreter.instance;
+        let for_any = self.relevant(name, body, neutral)?;
+        if for_any.intersection(&instance.intervals(&name.ty)).size() <= MANY
+            || !instance.protocol.is_actor(&inner.ty)
+        {
+            return Ok(for_any);
+        }
+
+        let mut relevant = Intervals::default();
+        for component in instance.values(&inner.ty) {
+            self.bind(inner, component);
+            relevant = relevant.union(self.relevant(name, body, neutral)?);
+        }
+        Ok(relevant)
     }
 
     /// Handles a junction that ends at its first neutral operand. That decides nothing if an earlier one may fail.

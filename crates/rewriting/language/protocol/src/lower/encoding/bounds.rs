@@ -65,7 +65,7 @@ fn note_reach(protocol: &Protocol, numbers: &mut BoundedType, greatest: usize) {
             for number in
                 place.indices.iter().chain(value).filter(|number| number.ty.component() == Some(numbers.ty))
             {
-                stored = stored.max(least_offset(number));
+                stored = stored.max(least_offset(protocol, number));
             }
         });
     }
@@ -78,13 +78,15 @@ fn note_reach(protocol: &Protocol, numbers: &mut BoundedType, greatest: usize) {
 }
 
 /// Returns the constant that an ideal number has as a summand in all its cases.
-fn least_offset(number: &Expr) -> usize {
+fn least_offset(protocol: &Protocol, number: &Expr) -> usize {
+    let of = |operand| least_offset(protocol, operand);
     match &number.kind {
         ExprKind::Constant(value) => absolute(*value),
-        ExprKind::Arithmetic(Arithmetic::Add, both) => {
-            least_offset(&both[0]).saturating_add(least_offset(&both[1]))
+        ExprKind::Arithmetic(Arithmetic::Add, both) => of(&both[0]).saturating_add(of(&both[1])),
+        ExprKind::Arithmetic(Arithmetic::Subtract, both) if protocol.is_signed(&number.ty) => {
+            of(&both[0]).abs_diff(of(&both[1]))
         }
-        ExprKind::If(parts) => least_offset(&parts[1]).min(least_offset(&parts[2])),
+        ExprKind::If(parts) => of(&parts[1]).min(of(&parts[2])),
         _ => 0,
     }
 }
