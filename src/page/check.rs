@@ -228,7 +228,8 @@ pub fn check(
             emit(event);
         };
         let run = |model: &dyn Model| {
-            CheckJob { subject, model, with_evidence, time, budget, emit }.run(&properties)
+            CheckJob { subject, model, with_evidence, order: Order::FastestFirst, time, budget, emit }
+                .run(&properties, budget)
         };
         match request.selection()? {
             Some(selection) => subject.with_system(&selection, budget, run)?,
@@ -245,6 +246,7 @@ pub(super) struct CheckJob<'a> {
     /// The subject's model, or some of its instances.
     pub model: &'a dyn Model,
     pub with_evidence: bool,
+    pub order: Order,
     /// The time limit per property, and for each piece of evidence.
     pub time: Duration,
     pub budget: &'a Budget,
@@ -252,7 +254,8 @@ pub(super) struct CheckJob<'a> {
 }
 
 impl CheckJob<'_> {
-    pub(super) fn run(&self, properties: &[PropertyId]) -> Result<(), Failure> {
+    /// Decides the properties within `for_verdicts`, which is a part of the budget, and prepares their evidence.
+    pub(super) fn run(&self, properties: &[PropertyId], for_verdicts: &Budget) -> Result<(), Failure> {
         let (decided, waiting) = mpsc::channel();
         let (started, current) = mpsc::channel();
         let waiting = &Mutex::new(waiting);
@@ -264,10 +267,11 @@ impl CheckJob<'_> {
                 .flat_map(|_| builder().spawn_scoped(scope, || self.prepare_evidence(waiting)))
                 .collect();
             let mut prepared = Ok(());
-            let checked = self.check(properties, started, &mut |result| match workers.is_empty() {
-                true => prepared = prepared.clone().and(self.emit_evidence(result)),
-                false => _ = decided.send(result),
-            });
+            let checked =
+                self.check(properties, for_verdicts, started, &mut |result| match workers.is_empty() {
+                    true => prepared = prepared.clone().and(self.emit_evidence(result)),
+                    false => _ = decided.send(result),
+                });
             drop(decided);
             let checked = checked.and(prepared);
             workers.into_iter().fold(checked, |others, worker| {
@@ -280,15 +284,16 @@ impl CheckJob<'_> {
     fn check(
         &self,
         properties: &[PropertyId],
+        budget: &Budget,
         started: mpsc::Sender<Option<PropertyId>>,
         decided: &mut dyn FnMut(CheckResult),
     ) -> Result<(), Failure> {
         let Subject { source, settings, .. } = self.subject;
         let model = self.model;
         let outcome = |result| Outcome::new(result, &source.name, settings);
-        let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
+        let plan = Plan { order: self.order, with_advice: self.with_evidence, ..Plan::default() };
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
-        let budget = self.budget.within(self.time.saturating_mul(count));
+        let budget = budget.within(self.time.saturating_mul(count));
         let mut reported = BTreeSet::new();
         let mut bug = None;
         let mut report = |result: &CheckResult| {

@@ -104,8 +104,18 @@ impl Reported {
             observe(&event);
             _ = sender.send(event);
         };
-        let job = CheckJob { model: &*subject.model, subject, with_evidence: true, time, budget, emit };
-        match job.run(&paramcheck_driver::defaults(&*subject.model)) {
+        let job = CheckJob {
+            model: &*subject.model,
+            subject,
+            with_evidence: true,
+            order: paramcheck_driver::Order::Declared,
+            time,
+            budget,
+            emit,
+        };
+
+        // A hard property must leave time for the evidence of the others.
+        match job.run(&paramcheck_driver::defaults(&*subject.model), &paramcheck_driver::share(budget, 2)) {
             Err(Failure::Input(error)) => {
                 reported.about.diagnostics.push(DiagnosticReport::new(
                     &error,

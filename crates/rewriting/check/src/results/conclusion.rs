@@ -287,7 +287,8 @@ impl Checker for Concluder<'_> {
 
         // If the engine works on `fault` anyway, early proofs wait for it.
         let mut waiting = Vec::new();
-        let results = self.engine.decide(properties, Purpose::Report, budget, &mut |early| {
+        let engine_budget = &default_bounds::engine_budget(self, budget);
+        let results = self.engine.decide(properties, Purpose::Report, engine_budget, &mut |early| {
             if early.timing == Timing::Interim {
                 assert!(early.provisional.result.stop().is_some(), "an interim result has no verdict");
                 return report(early.id, early.provisional.result);

@@ -1,6 +1,6 @@
 //! Searches with bounds that the user has not chosen. They prove something only if the bounds make no difference.
 
-use paramcheck_base::limits::{Budget, Progress};
+use paramcheck_base::limits::{Budget, Instant, Progress};
 use paramcheck_interface::{
     Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId,
     Reason, Selection, Status, Unknown, Verdict,
@@ -18,6 +18,9 @@ const OPEN: &str = "a step beyond the bounds";
 
 /// The default state limit of [`or_searched`].
 const MAX_STATES: usize = 100_000;
+
+/// The part of a time limit after which [`or_searched`] begins.
+const ENGINE_SHARE: f64 = 0.9;
 
 /// Whether `selection` leaves the bound of some type of `system` to its default.
 pub(crate) fn is_used(system: &System, selection: &Selection) -> bool {
@@ -65,6 +68,22 @@ pub(crate) fn qualify_bounded_runs(model: &RewritingModel, result: &mut CheckRes
     }
 }
 
+/// Returns the largest size of the model, if [`or_searched`] applies to it.
+fn searchable_size(Concluder { model, options, .. }: &Concluder<'_>) -> Option<usize> {
+    let applies = model.selected.is_none() && options.skip.is_none() && model.protocol.has_value_sorts();
+    applies.then(|| largest_size(&model.core.system.without_bounds())).flatten()
+}
+
+/// Returns the budget of the engine. If that goes on until the time is up, it must leave some for [`or_searched`].
+pub(crate) fn engine_budget(checker: &Concluder<'_>, budget: &Budget) -> Budget {
+    match budget.deadline {
+        Some(end) if checker.options.uses_all_time && searchable_size(checker).is_some() => {
+            budget.within(end.saturating_duration_since(Instant::now()).mul_f64(ENGINE_SHARE))
+        }
+        _ => budget.clone(),
+    }
+}
+
 /// Replaces an unknown `result` for all sizes by a verdict from the default bounds, if the sizes are finitely many.
 pub(crate) fn or_searched(
     checker: &Concluder<'_>,
@@ -75,15 +94,7 @@ pub(crate) fn or_searched(
     let Concluder { model, options, .. } = checker;
     let is_open = result.verdict() == Verdict::Unknown && budget.check().is_ok();
     let is_ltl = matches!(model.get(id)?.1, Goal::Temporal(Temporal::Ltl(_)));
-    if !is_open
-        || is_ltl
-        || model.selected.is_some()
-        || options.skip.is_some()
-        || !model.protocol.has_value_sorts()
-    {
-        return Ok(result);
-    }
-    let Some(largest) = largest_size(&model.core.system.without_bounds()) else { return Ok(result) };
+    let Some(largest) = searchable_size(checker).filter(|_| is_open && !is_ltl) else { return Ok(result) };
 
     let options = Options {
         max_states: options.max_states.or(Some(MAX_STATES)),
