@@ -131,7 +131,7 @@ export function Certificate({ text, source: { name, certify } }: { text: string;
           <p class={accepted ? "notice success" : "notice failure"} role="status">
             <b>The certificate is {accepted ? "accepted" : "rejected"}.</b>
             {"\n"}
-            <Prose text={capitalized(text)} />
+            <Prose text={accepted ? text : capitalized(text)} />
           </p>
         )}
       </Loaded>
