@@ -258,7 +258,7 @@ pub(crate) fn check_elements(name: &Ident, indices: &[Type]) -> Lowering<()> {
     {
         let message = format!("the variable `{}` is too large", name.text);
         let help = format!(
-            "an array or a set can have at most {MAX_DIMENSIONS} dimensions and {MAX_ELEMENTS} elements"
+            "an array or a set can have at most {MAX_DIMENSIONS} dimensions and {MAX_ELEMENTS} elements; only finite types count, so try `nat` for a wide range"
         );
         return Err(Diagnostic::new(&errors::TOO_LARGE, message, name.span, "").help(help));
     }
