@@ -119,10 +119,13 @@ impl<'a> CommandInterpreter<'a> {
 
     /// Describes the current position, the violated properties and the enabled steps.
     pub fn describe(&mut self) -> String {
-        self.position() + &self.continuations().unwrap_or_else(|halt| match halt {
-Halt::Stopped(Stop::Work) => format!("{halt} while listing the steps; try a smaller instance\n"),
-_ => format!("{halt}\n"),
-})
+        self.position()
+            + &self.continuations().unwrap_or_else(|halt| match halt {
+                Halt::Stopped(Stop::Work) => {
+                    format!("{halt} while listing the steps; try a smaller instance\n")
+                }
+                _ => format!("{halt}\n"),
+            })
     }
 
     /// Executes one line of input.

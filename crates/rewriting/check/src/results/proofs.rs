@@ -227,13 +227,15 @@ fn by_invariant(proved: &Proved) -> Proof {
     Proof { method: format!("{}, by MONA", proof.method), checked_by: CheckedBy::None, ..proof }
 }
 
-/// Describes the method of a liveness proof, omitting the reasoning that all of them share.
+/// Describes a proof by recurrent sets, with the kinds of invariants that it uses.
 fn by_recurrent_sets(certificate: &LivenessCertificate) -> Proof {
     let proofs = safety_proofs(certificate).flat_map(Certificate::proofs);
     let mut names: BTreeSet<_> = proofs.flat_map(|proof| &proof.sets).map(|set| &set.kind).collect();
     names.extend(certificate.sets.iter().map(|set| &set.kind));
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    with_invariants(kind_names(&kinds, false), "recurrent sets")
+    let invariants = kind_names(&kinds, false);
+    let method = ["recurrent sets".to_owned()].into_iter().chain(invariants_phrase(&invariants)).join(", ");
+    Proof { method, invariants, checked_by: CheckedBy::Certificate }
 }
 
 /// Returns the proofs of the safety properties that a certificate relies on.

@@ -201,15 +201,15 @@ fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
 #[test]
 #[ignore = "it checks the corpus ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
-assert_stable(every(1, 20, editable_entries()).collect());
+    assert_stable(every(1, 20, editable_entries()).collect());
 }
 
 #[test]
 #[ignore = "it checks all examples ten times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_examples() {
-let mut entries = editable_entries();
-entries.retain(|entry| entry.source.name.starts_with("examples/"));
-assert_stable(entries);
+    let mut entries = editable_entries();
+    entries.retain(|entry| entry.source.name.starts_with("examples/"));
+    assert_stable(entries);
 }
 
 fn editable_entries() -> Vec<corpus::Entry> {
@@ -230,7 +230,7 @@ fn assert_stable(entries: Vec<corpus::Entry>) {
         let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
         let names = decided.map(|result| result.property.as_str()).collect_vec();
         if !names.is_empty() {
-            lost.extend(lost_verdicts(&entry.source.name, &names)); 
+            lost.extend(lost_verdicts(&entry.source.name, &names));
         }
     }
     assert!(lost.is_empty(), "{}", lost.join("\n"));
