@@ -57,13 +57,8 @@ struct Rated {
 /// # Errors
 /// The budget is exhausted.
 pub fn propose(protocol: &Protocol, budget: &Budget) -> Result<Vec<Order>, Stop> {
-    // Such a model cannot use `longer`.
-    if protocol.has_value_sorts() {
-        return Ok(Vec::new());
-    }
-
-    let types =
-        protocol.architecture.types.indices().filter(|ty| !relations(protocol, *ty).is_empty()).collect_vec();
+    let actors = protocol.architecture.types.indices().filter(|ty| protocol.value_sort(*ty).is_none());
+    let types = actors.filter(|ty| !relations(protocol, *ty).is_empty()).collect_vec();
     let monitors =
         (!types.is_empty()).then(|| Monitor::all(protocol, LiveGoal::States(&Liveness::Terminates)));
     let Some(Ok(monitors)) = monitors else { return Ok(Vec::new()) };
@@ -90,7 +85,7 @@ fn references(protocol: &Protocol, owner: &Expr) -> Vec<Expr> {
     for (id, variable) in protocol.variables.enumerate() {
         if variable.owner == owner.ty.component()
             && variable.indices.is_empty()
-            && variable.ty.component().is_some()
+            && protocol.is_actor(&variable.ty)
         {
             found.push(read(protocol, id, vec![owner.clone()]));
         }
@@ -135,7 +130,9 @@ fn relations(protocol: &Protocol, ty: TypeId) -> Vec<Template> {
 
 /// Returns the tests of one variable of a component, and their negations. Simple ones come first.
 fn phases(protocol: &Protocol, ty: TypeId) -> Vec<Template> {
-    let elements = elements_of(protocol, ty, 1).collect_vec();
+    let elements = elements_of(protocol, ty, 1)
+        .filter(|element| !protocol.is_value_sort(&element.body.ty))
+        .collect_vec();
     let tests = elements.iter().flat_map(value_tests);
 
     let mut phases = Vec::new();

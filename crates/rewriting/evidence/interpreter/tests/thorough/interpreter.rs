@@ -197,6 +197,21 @@ fn longer_keeps_its_meaning() {
     ));
 }
 
+/// The encoding of numbers replaces the name of each `let`, so the update of `longer` must not reuse one.
+#[test]
+fn longer_keeps_its_meaning_beside_unbounded_numbers() {
+    let blocks = ["let q = p; let r = q; r.on := true;", "let k = n + 1; n := k; p.on := true;"];
+    let operands = ["a.on, b.on", "exists j in P: j.on, forall j in P: j.on"];
+    for (block, operands) in itertools::iproduct!(blocks, operands) {
+        let text = format!(
+            "var n: nat = 0; component P {{ var on: bool = false; }} system many P;
+             action up(p: P) when n < 2 {{ {block} }}
+             def older(a, b: P) = longer({operands}); error e = exists a, b in P: older(a, b);"
+        );
+        assert!(validate(block, &text));
+    }
+}
+
 /// The random models have no ports, no `param` and no arrays with several numeric indices.
 #[test]
 fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {

@@ -46,9 +46,13 @@ impl Protocol {
         for history in std::mem::take(&mut protocol.histories) {
             protocol.variables[history.variable].initial = Initial::OneOf(vec![0]);
         }
-        protocol.initial.retain(|condition| !condition.mentions(|variable| self.is_history(variable)));
-        for id in self.actions.indices() {
-            protocol.actions[id].body.block.retain(|statement| !self.updates_history(statement));
+
+        for initial in [&mut protocol.initial, &mut protocol.value_sorts.ideal_initial] {
+            initial.retain(|condition| !condition.mentions(|variable| self.is_history(variable)));
+        }
+        let ideal = protocol.value_sorts.ideal.iter_mut().flat_map(std::sync::Arc::make_mut);
+        for body in protocol.actions.iter_mut().map(|action| &mut action.body).chain(ideal) {
+            body.block.retain(|statement| !self.updates_history(statement));
         }
         protocol
     }

@@ -3,7 +3,10 @@
 //! The variable `H` starts as `A & !B`, and each step assigns `A' & (!B' | H)`, where the primes are weakest
 //! preconditions. The update has no fault of its own and no other statement reads `H`, so the runs stay the same.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::ast::data::{Definition, Expression, Kind};
 use paramcheck_rewriting_syntax::parse;
@@ -19,7 +22,9 @@ use crate::model::build::{all, any, equal, exists, forall, not, place, read, tru
 use crate::model::hints::History;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
-use crate::model::{Condition, Expr, Initial, Local, Protocol, Statement, Type, Variable, VariableId};
+use crate::model::{
+    ActionId, Condition, Expr, ExprKind, Initial, Local, Protocol, Statement, Type, Variable, VariableId,
+};
 
 /// The name of the operator, unless the model has a definition or a link of that name.
 pub const LONGER: &str = "longer";
@@ -106,16 +111,18 @@ pub(crate) struct Pending {
 pub(crate) fn declare(protocol: &mut Protocol, definition: &Definition) -> Lowering<Option<Pending>> {
     let Some(operands) = operands(protocol, definition) else { return Ok(None) };
     let span = definition.body.span;
-    if protocol.has_value_sorts() {
-        let help = "compare the stored numbers or positions instead";
-        return Err(invalid("a model with unbounded types cannot use `longer`", span, help));
-    }
 
     let mut scope = Scope::new(protocol);
     let parameters = scope.bind_components(definition)?;
+    if parameters.iter().any(|parameter| protocol.is_value_sort(&parameter.ty)) {
+        return Err(unbounded(span));
+    }
     let [first, second] = operands.each_ref().map(|operand| {
-        Condition::new(protocol, &parameters, &scope.condition(operand)?)
-            .map_err(|Inexpressible| too_large(span))
+        let condition = scope.condition(operand)?;
+        if is_unbounded(protocol, &condition) {
+            return Err(unbounded(operand.span));
+        }
+        Condition::new(protocol, &parameters, &condition).map_err(|Inexpressible| too_large(span))
     });
 
     let variable = protocol.variables.push(Variable {
@@ -131,6 +138,41 @@ pub(crate) fn declare(protocol: &mut Protocol, definition: &Definition) -> Lower
     Ok(Some(pending))
 }
 
+/// Whether an expression involves a value sort. Any other has the same form before and after numbers are encoded.
+fn is_unbounded(protocol: &Protocol, expression: &Expr) -> bool {
+    expression.contains(&|part| match &part.kind {
+        ExprKind::Size(ty) => protocol.value_sort(*ty).is_some(),
+        kind => {
+            protocol.is_value_sort(&part.ty)
+                || kind.bound_name().is_some_and(|name| protocol.is_value_sort(&name.ty))
+        }
+    })
+}
+
+/// Returns the parameters of an action, and the name of each `let` in its encoded or its ideal block.
+fn names_in_use(protocol: &Protocol, id: ActionId) -> Vec<Local> {
+    let action = &protocol.actions[id];
+    let ideal = protocol.value_sorts.ideal.as_ref().map(|bodies| &bodies[id.index()]);
+
+    let mut names = action.parameters.clone();
+    for body in [&action.body].into_iter().chain(ideal) {
+        Statement::visit(&body.block, &mut |statement| {
+            if let Statement::Let(name, _) = statement {
+                names.push(name.clone());
+            }
+        });
+    }
+    names
+}
+
+fn unbounded(span: Span) -> Diagnostic {
+    invalid(
+        "`longer` cannot depend on a value of an unbounded type",
+        span,
+        "compare the stored numbers or positions instead",
+    )
+}
+
 fn too_large(span: Span) -> Diagnostic {
     invalid("the effect of a step on these conditions cannot be expressed", span, "use simpler conditions")
 }
@@ -139,7 +181,31 @@ impl Pending {
     /// Adds the initial condition and the updates, once the steps have been lowered.
     pub(crate) fn record(&self, protocol: &mut Protocol) -> Lowering<()> {
         self.check_assignments(protocol)?;
-        self.add_values(protocol).map_err(|Inexpressible| too_large(self.span))
+        let inexpressible = |Inexpressible| too_large(self.span);
+
+        // A definition that is added after the encoding must also be in the ideal protocol.
+        let initial = self.initial(protocol).map_err(inexpressible)?;
+        if protocol.value_sorts.ideal.is_some() {
+            protocol.value_sorts.ideal_initial.push(initial.clone());
+        }
+        protocol.initial.push(initial);
+
+        for id in protocol.actions.indices().collect_vec() {
+            let Some((names, new)) = self.update(protocol, id).map_err(inexpressible)? else { continue };
+            if is_unbounded(protocol, &new) {
+                return Err(unbounded(self.span)
+                    .label(protocol.actions[id].span, "the effect of this step depends on one"));
+            }
+
+            let update =
+                Statement::Assign { place: place(protocol, self.variable, values(&names)), value: Some(new) };
+            let update = names.into_iter().rfold(update, |body, name| Statement::For(name, vec![body]));
+            if let Some(bodies) = &mut protocol.value_sorts.ideal {
+                Arc::make_mut(bodies)[id.index()].block.push(update.clone());
+            }
+            protocol.actions[id].body.block.push(update);
+        }
+        Ok(())
     }
 
     /// Checks that no operand reads a variable that has no weakest precondition.
@@ -173,33 +239,28 @@ impl Pending {
         Err(invalid(message, self.span, help).label(place.span, "assigned here"))
     }
 
-    fn add_values(&self, protocol: &mut Protocol) -> Result<(), Inexpressible> {
+    fn initial(&self, protocol: &Protocol) -> Result<Expr, Inexpressible> {
         let mut rewriter = Rewriter::new(protocol);
         let names = rewriter.names(&self.first.names);
         let start = self.value(&mut rewriter, &names, truth(false), Time::Now)?;
         let initial = forall(&names, equal(read(protocol, self.variable, values(&names)), start));
-        protocol.initial.push(Expr { span: self.span, ..initial });
+        Ok(Expr { span: self.span, ..initial })
+    }
 
-        for id in protocol.actions.indices().collect_vec() {
-            // In a reachable state, an update has no effect unless an operand changes.
-            let step = StepKind::of_action(protocol, id)?;
-            if !step.affects(&self.first) && !step.affects(&self.second) {
-                continue;
-            }
-
-            // The update comes last, so it may reuse all names but the parameters.
-            let mut rewriter = Rewriter::new(protocol);
-            let arguments = values(&rewriter.names(&protocol.actions[id].parameters));
-            let names = rewriter.names(&self.first.names);
-            let old = read(protocol, self.variable, values(&names));
-            let new = self.value(&mut rewriter, &names, old, Time::After(&step, &arguments))?;
-
-            let update =
-                Statement::Assign { place: place(protocol, self.variable, values(&names)), value: Some(new) };
-            let update = names.into_iter().rfold(update, |body, name| Statement::For(name, vec![body]));
-            protocol.actions[id].body.block.push(update);
+    /// Returns names for the indices of the variable, and its value after an action, unless that cannot change it.
+    fn update(&self, protocol: &Protocol, id: ActionId) -> Result<Option<(Vec<Local>, Expr)>, Inexpressible> {
+        // In a reachable state, an update has no effect unless an operand changes.
+        let step = StepKind::of_action(protocol, id)?;
+        if !step.affects(&self.first) && !step.affects(&self.second) {
+            return Ok(None);
         }
-        Ok(())
+
+        let mut rewriter = Rewriter::avoiding(protocol, &names_in_use(protocol, id));
+        let arguments = values(&protocol.actions[id].parameters);
+        let names = rewriter.names(&self.first.names);
+        let old = read(protocol, self.variable, values(&names));
+        let new = self.value(&mut rewriter, &names, old, Time::After(&step, &arguments))?;
+        Ok(Some((names, new)))
     }
 
     /// Returns `A & (!B | old)`, with the operands at `time`.
