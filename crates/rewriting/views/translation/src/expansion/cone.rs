@@ -28,11 +28,12 @@ impl Cone {
         budget: &Budget,
     ) -> Result<Cone, Stop> {
         // A reference that cannot be `none` has no value in an instance without its type, which disables `any`.
+        // A value sort is never empty.
         let is_needed = |id: &VariableId| {
             let ty = &protocol.variables[*id].ty;
             variables == Variables::All
                 || protocol.is_state(*id)
-                || (ty.component().is_some() && !ty.is_optional)
+                || (protocol.is_actor(ty) && !ty.is_optional)
         };
         let mut kept: BTreeSet<_> = protocol.variables.indices().filter(is_needed).collect();
         kept.retain(|id| !omitted.contains(id));
