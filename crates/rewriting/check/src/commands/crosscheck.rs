@@ -34,7 +34,7 @@ use crate::semantics::validation::{validate, validate_lowering};
 
 /// The default limit on the total number of states of all instances.
 const CROSSCHECK_STATES: usize = 1_000_000;
-/// The bound on each infinite type.
+/// The bound on each infinite type, unless an initial value needs more.
 const CROSSCHECK_BOUND: usize = 2;
 
 /// The summary of a [`Row`].
@@ -123,8 +123,8 @@ pub(crate) fn crosscheck(
 impl Table<'_> {
     /// Explores and emulates the instances of one size. The error is the limit that ends the table.
     fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Unknown> {
-        let selected = Selected::of_size(&self.model.core.system, size, CROSSCHECK_BOUND);
         let model = self.model;
+        let selected = Selected::of_size(&model.core.system, size, explored_bounds(&model.core.system, size));
         let sweep = Sweep { subject: model.subject(), options: self.options, is_selected: false };
         let mut queries = self.rows.iter().map(|row| row.query.clone()).collect_vec();
         let instances = selected
@@ -336,9 +336,9 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     let mut comparison =
         Comparison::new(result, row.by_size, row.emulations, describe(system, result, row.seen));
 
-    let mut bounds = result.scope.bounds.iter().zip(system.bounds_from(CROSSCHECK_BOUND));
+    let mut bounds = result.scope.bounds.iter().zip(explored_bounds(system, 1));
     if comparison.agrees == Some(false) && bounds.any(|(needed, explored)| needed.max > Some(explored)) {
-        // The counterexample is beyond the explored bounds.
+        // The counterexample may be beyond the explored bounds.
         comparison.agrees = None;
     }
     if comparison.agrees == Some(false) {
@@ -376,9 +376,18 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     comparison.unless(row.bug)
 }
 
+/// Returns the bounds with which the instances of one size are explored. They grow with the size, if at all.
+fn explored_bounds(system: &System, size: usize) -> Vec<usize> {
+    let mut bounds = system.bounds_from(CROSSCHECK_BOUND);
+    for (bound, bounded) in bounds.iter_mut().zip_eq(&system.bounded) {
+        *bound = bounded.start_bound(size).max(*bound);
+    }
+    bounds
+}
+
 /// Words a number of components with `phrase`, and adds the bounds of the exploration.
 fn explored(system: &System, phrase: fn(&System, usize) -> String, size: usize) -> String {
-    let bounds = sizes::bounds(system, Some(&system.bounds_from(CROSSCHECK_BOUND)));
+    let bounds = sizes::bounds(system, Some(&explored_bounds(system, size)));
     with_bounds(&phrase(&system.without_bounds(), size), &bounds)
 }
 

@@ -442,12 +442,14 @@ impl<'a> SyntaxInterpreter<'a> {
         Ok(targets)
     }
 
-    /// Returns all initial states. Equivalent ones may be repeated.
+    /// Returns all initial states that fit the bounds. Equivalent ones may be repeated.
     pub(crate) fn initial_states(&self) -> Outcome<Vec<State<'a>>> {
         let mut states = Vec::new();
         for state in self.apply(&self.initial, &vec![Value::None; self.elements.len()], &[], None)? {
             let state = self.with_history(state, true)?;
-            if self.is_initial(&state)? {
+            let mut values = self.elements.iter().zip_eq(&state);
+            let fits = values.all(|(element, value)| self.architecture.fits(&element.ty, value));
+            if fits && self.is_initial(&state)? {
                 states.push(state);
             }
         }

@@ -23,14 +23,13 @@ pub(crate) struct Bounded {
 }
 
 impl Selected {
-    /// The instances with `size` components, of which there may be none, and with all bounds near `bound`.
-    pub(crate) fn of_size(system: &System, size: usize, bound: usize) -> Selected {
+    /// The instances with `size` components, of which there may be none, and with these bounds.
+    pub(crate) fn of_size(system: &System, size: usize, bounds: Vec<usize>) -> Selected {
         if system.bounded.is_empty() {
             return Selected::Sizes(size..=size);
         }
         let written = system.without_bounds().into_owned();
         let size = size - usize::from(written.types.is_empty());
-        let bounds = system.bounds_from(bound);
         Selected::Bounded(Box::new(Bounded {
             system: written,
             instances: Selected::Sizes(size..=size),
