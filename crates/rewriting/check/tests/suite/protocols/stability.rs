@@ -83,6 +83,21 @@ fn a_harmless_edit_loses_no_verdict() {
 }
 
 #[test]
+fn an_unrelated_number_does_not_prevent_an_expansion() {
+    let text = Edit::Supply.apply(&read("examples/variables/majority.rws")).unwrap();
+    assert_eq!(verdicts(&text, &["deadlock"])["deadlock"], Verdict::Proved);
+}
+
+#[test]
+#[ignore = "the proofs take half a minute"]
+fn slow_an_unrelated_number_loses_no_proof_of_a_queue_lock() {
+    for (name, property) in [("mcs", "deadlock"), ("clh", "deadlock"), ("clh", "mutex")] {
+        let text = Edit::Supply.apply(&read(&format!("examples/variables/{name}.rws"))).unwrap();
+        assert_eq!(verdicts(&text, &[property])[property], Verdict::Proved, "{name}");
+    }
+}
+
+#[test]
 fn a_proof_does_not_depend_on_how_a_quorum_is_chosen() {
     for name in ["inference/rounds", "relational/paxos"] {
         let text = read(&format!("tests/cases/rewriting/{name}.rws"));
@@ -199,13 +214,13 @@ fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
 }
 
 #[test]
-#[ignore = "it checks the corpus ten times"]
+#[ignore = "it checks the corpus once for each edit"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     assert_stable(every(1, 20, editable_entries()).collect());
 }
 
 #[test]
-#[ignore = "it checks all examples ten times"]
+#[ignore = "it checks all examples once for each edit"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_examples() {
     let mut entries = editable_entries();
     entries.retain(|entry| entry.source.name.starts_with("examples/"));

@@ -10,9 +10,11 @@ use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::{Meaning, SortId, Theory};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Relation};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_unfolding::enumerate::trees_within;
 use rustc_hash::FxBuildHasher;
 
+use crate::cube::is_value_sort;
 use crate::search::Search;
 use crate::tuning::profiles::{
     MANY_ROUNDS, MAX_CHOSEN, MAX_DIVISIONS, MAX_SIZE, MAX_TREES, MAX_TYPES, MIN_NUMBERS, PROFILES,
@@ -72,10 +74,21 @@ fn is_paired(theory: &Theory, sort: SortId) -> bool {
     })
 }
 
-/// Returns the wanted sizes of each instance.
+/// Whether `sort` is a value sort that no step, initial condition or property has an expression of.
+fn is_unused(search: &Search<'_>, sort: SortId) -> bool {
+    let Translation { protocol, theory, .. } = search.samples.translation;
+    let mut is_used = !is_value_sort(theory, sort);
+    let mut note = |expression: &Expr| is_used |= expression.ty.component() == theory.component_type(sort);
+    protocol.visit(&mut note);
+    protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    !is_used
+}
+
+/// Returns the wanted sizes of each instance. An unused type gets one value, and has no effect on the other sizes.
 fn profiles(search: &Search<'_>) -> Vec<Sizes> {
     let theory = &search.samples.translation.theory;
-    let sorts = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
+    let types = theory.sorts.indices().filter(|sort| theory.is_component(*sort));
+    let (unused, sorts): (Vec<_>, Vec<_>) = types.partition(|sort| is_unused(search, *sort));
     let counted = sorts.iter().copied().filter(|sort| is_counted(theory, *sort)).collect_vec();
     let has_counts = !counted.is_empty();
     let (voting, table) = if counted.is_empty() {
@@ -92,8 +105,11 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         }
         all.retain(|sizes| sizes.iter().sum::<usize>() <= MAX_SIZE || sizes.iter().any(|size| *size <= 2));
         for natural in theory.architecture.bounded.iter().filter(|bounded| bounded.is_natural()) {
+            let Some(position) = sorts.iter().position(|sort| sort.index() == natural.ty.index()) else {
+                continue;
+            };
             for sizes in &mut all {
-                sizes[natural.ty.index()] = sizes[natural.ty.index()].max(MIN_NUMBERS);
+                sizes[position] = sizes[position].max(MIN_NUMBERS);
             }
         }
     } else {
@@ -128,10 +144,16 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         }
     }
 
+    for sizes in &mut all {
+        for sort in &unused {
+            sizes.insert(sort.index(), 1);
+        }
+    }
+
     // A clause may hold by accident in the smallest instance that the axioms allow, so each type also gets one more.
     if let Some(least) = least_by_axioms(search) {
         all.extend(
-            unbalanced(sorts.len(), 0, 1)
+            unbalanced(least.len(), 0, 1)
                 .map(|added| least.iter().zip(added).map(|(size, added)| size + added).collect()),
         );
         all.push(least.iter().map(|size| size + 1).collect());
