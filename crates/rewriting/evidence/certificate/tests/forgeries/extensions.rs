@@ -193,12 +193,18 @@ fn a_definition_that_reads_an_eliminated_counter_disables_no_step() {
 }
 
 #[test]
-fn unbounded_types_allow_liveness_lemmas_but_no_history() {
+fn unbounded_types_allow_liveness_lemmas_and_unrelated_history() {
     let proof = by_lemma("either", "often").unwrap();
-    for variable in ["var n: nat = 0;", "var n: seq of bool = [];"] {
+    for (variable, test) in [("var n: nat = 0;", "n > 0"), ("var n: seq of bool = [];", "#n > 0")] {
         let text = format!("{MODEL} {variable}");
         let history = json!({ "definitions": ["def order = longer(up, done);"] });
-        assert_rejected(argue(&text, "often", &history, 0, &everything()).map(drop), "unbounded types");
+        let extended = |property| argue(&text, property, &history, 0, &everything()).unwrap();
+        check(&text, "often", &extended("often"), None).unwrap();
+        assert_rejected(check(&text, "never", &extended("never"), None), "lemma 0");
+
+        let related = json!({ "definitions": [format!("def order = longer(up, {test});")] });
+        assert_rejected(argue(&text, "often", &related, 0, &everything()).map(drop), "unbounded type");
+
         check(&text, "either", &proof, None).unwrap();
         assert_rejected(check(&text, "never", &by_lemma("never", "often").unwrap(), None), "lemma 0");
     }
