@@ -65,6 +65,8 @@ struct Row<'a> {
 struct Table<'a> {
     model: &'a RewritingModel,
     options: Options<'a>,
+    /// The bound on each infinite type, for all sizes.
+    bounds: Vec<usize>,
     rows: Vec<Row<'a>>,
     sizes: Vec<SizeCount>,
     /// `None` if a limit has left it open what fires.
@@ -92,6 +94,7 @@ pub(crate) fn crosscheck(
     let mut table = Table {
         model,
         options: Options { reduction: Some("none"), ..*options },
+        bounds: explored_bounds(&model.core.system, max_size),
         rows: queries.into_iter().map(|query| Row::new(query, engines)).collect(),
         sizes: Vec::new(),
         unfired: Some(Unfired::new(&model.protocol)),
@@ -111,7 +114,7 @@ pub(crate) fn crosscheck(
         comparisons: results
             .iter()
             .zip(table.rows)
-            .map(|(result, row)| compare(model, result, row))
+            .map(|(result, row)| compare(model, result, row, &table.bounds))
             .collect(),
         never_fired: unfired.map_or_else(Vec::new, |unfired| unfired.names(&model.protocol)),
         lowering,
@@ -124,7 +127,7 @@ impl Table<'_> {
     /// Explores and emulates the instances of one size. The error is the limit that ends the table.
     fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Unknown> {
         let model = self.model;
-        let selected = Selected::of_size(&model.core.system, size, explored_bounds(&model.core.system, size));
+        let selected = Selected::of_size(&model.core.system, size, self.bounds.clone());
         let sweep = Sweep { subject: model.subject(), options: self.options, is_selected: false };
         let mut queries = self.rows.iter().map(|row| row.query.clone()).collect_vec();
         let instances = selected
@@ -327,18 +330,18 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
     })
 }
 
-fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Comparison {
+fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>, bounds: &[usize]) -> Comparison {
     let system = &model.core.system;
     // The sizes without instances have not tested anything.
     if row.by_size[..row.seen.holds_up_to].iter().all(Option::is_none) {
         row.seen.holds_up_to = 0;
     }
     let mut comparison =
-        Comparison::new(result, row.by_size, row.emulations, describe(system, result, row.seen));
+        Comparison::new(result, row.by_size, row.emulations, describe(system, bounds, result, row.seen));
 
-    let mut bounds = result.scope.bounds.iter().zip(explored_bounds(system, 1));
-    if comparison.agrees == Some(false) && bounds.any(|(needed, explored)| needed.max > Some(explored)) {
-        // The counterexample may be beyond the explored bounds.
+    let mut pairs = result.scope.bounds.iter().zip(bounds);
+    if comparison.agrees == Some(false) && pairs.any(|(needed, explored)| needed.max > Some(*explored)) {
+        // The counterexample is beyond the explored bounds.
         comparison.agrees = None;
     }
     if comparison.agrees == Some(false) {
@@ -359,8 +362,10 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
         }
     }
     if let Some(&size) = row.faulty.first().filter(|_| row.seen.smallest.is_none()) {
-        comparison.text +=
-            &format!("; runs end at a runtime error with {}", explored(system, sizes::of_total, size));
+        comparison.text += &format!(
+            "; runs end at a runtime error with {}",
+            explored(system, bounds, sizes::of_total, size)
+        );
         if result.verdict() == Verdict::Proved {
             comparison.agrees = Some(false);
         }
@@ -376,23 +381,23 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     comparison.unless(row.bug)
 }
 
-/// Returns the bounds with which the instances of one size are explored. They grow with the size, if at all.
-fn explored_bounds(system: &System, size: usize) -> Vec<usize> {
+/// Returns the bounds with which all sizes up to `max_size` are explored.
+fn explored_bounds(system: &System, max_size: usize) -> Vec<usize> {
     let mut bounds = system.bounds_from(CROSSCHECK_BOUND);
     for (bound, bounded) in bounds.iter_mut().zip_eq(&system.bounded) {
-        *bound = bounded.start_bound(size).max(*bound);
+        *bound = bounded.start_bound(max_size).max(*bound);
     }
     bounds
 }
 
 /// Words a number of components with `phrase`, and adds the bounds of the exploration.
-fn explored(system: &System, phrase: fn(&System, usize) -> String, size: usize) -> String {
-    let bounds = sizes::bounds(system, Some(&explored_bounds(system, size)));
+fn explored(system: &System, bounds: &[usize], phrase: fn(&System, usize) -> String, size: usize) -> String {
+    let bounds = sizes::bounds(system, Some(bounds));
     with_bounds(&phrase(&system.without_bounds(), size), &bounds)
 }
 
 /// Describes a result that is consistent with exploration.
-fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
+fn describe(system: &System, bounds: &[usize], result: &CheckResult, seen: Seen) -> String {
     let (verdict, violation) = match (&result.scope.extent, result.trace()) {
         (Extent::Instance { size, components, .. }, Some(trace)) => (
             format!("violated with {}", with_bounds(components, &result.scope.bounds)),
@@ -408,18 +413,18 @@ fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
         (Some((size, _)), Some((smallest, _))) if smallest < size => {
             format!(
                 "{verdict}, and exploration finds a counterexample with {}",
-                explored(system, sizes::of_total, smallest)
+                explored(system, bounds, sizes::of_total, smallest)
             )
         }
         (None, Some((size, length))) => format!(
             "{verdict}, but exploration finds a counterexample with {} in {}",
-            explored(system, sizes::of_total, size),
+            explored(system, bounds, sizes::of_total, size),
             steps(length)
         ),
         _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was decided by exploration"),
         _ => format!(
             "{verdict}, and exploration finds no counterexample with {}",
-            explored(system, sizes::up_to, seen.holds_up_to)
+            explored(system, bounds, sizes::up_to, seen.holds_up_to)
         ),
     }
 }
