@@ -58,7 +58,7 @@ scenario("a verdict becomes stale on the first keystroke, before any response", 
 
 scenario("stopping or closing the page ends the search", async (page) => {
   // Use a separate server, so that all its child processes belong to this page.
-  const patient = await serve("examples/ring.rs");
+  const patient = await serve(["examples/ring.rs"]);
   try {
     await page.goto(`${patient.address}#gallery`);
     await upload(page, "Open a file", "endless.labs", ENDLESS);
@@ -140,7 +140,7 @@ scenario("a model of 1 MB can be checked, edited and reloaded", async (page) => 
 });
 
 scenario("a served file opens at once; losing the server is reported", async (page) => {
-  const single = await serve("examples/ring.rs");
+  const single = await serve(["examples/ring.rs"]);
   try {
     await page.goto(single.address);
     await property(page, "two_tokens", "proved").waitFor();
@@ -155,7 +155,7 @@ scenario("a served file opens at once; losing the server is reported", async (pa
 scenario("a served file is saved, unless another program has changed it", async (page) => {
   const path = join(SCRATCH, "saved.rws");
   writeFileSync(path, read("examples/ring.rs"));
-  const single = await serve(path);
+  const single = await serve([path]);
   try {
     await page.goto(single.address);
     for (const remark of ["// one", ", two"]) {

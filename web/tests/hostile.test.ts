@@ -27,7 +27,7 @@ scenario("a hostile name and source are escaped on the page and in a report", as
     await property(page, "two_tokens", "proved").waitFor();
     await isHarmless();
   }
-  const hostile = await serve(folder);
+  const hostile = await serve([folder]);
   try {
     await enter(`${hostile.address}#gallery`);
     await settled(page);

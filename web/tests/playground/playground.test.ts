@@ -12,10 +12,14 @@ import type { Gallery, StreamEvent } from "../../src/api";
 import type { Reply } from "../../src/worker";
 import { append, button, editor, open, press, property, see, shoot, until, upload } from "../support/actions";
 import { ENDLESS, MODELS } from "../support/models";
-import { ROOT } from "../support/program";
-import { scenario, server } from "../support/session";
+import { ROOT, SCRATCH, serve } from "../support/program";
+import { scenario } from "../support/session";
 
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
+
+// The playground cannot start Z3, so the native program must not find it either.
+const server = await serve([], { ...process.env, PATH: SCRATCH });
+after(() => server.stop());
 
 const requests: string[] = [];
 const host = createServer((request, response) => {

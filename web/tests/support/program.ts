@@ -26,9 +26,10 @@ export function run(...words: string[]): string {
   return stdout;
 }
 
-export async function serve(...words: string[]) {
+export async function serve(words: string[] = [], env = process.env) {
   const child = spawn(PROGRAM, ["serve", "--port", "0", ...LONG_TIME_LIMIT, ...words], {
     cwd: ROOT,
+    env,
     stdio: ["ignore", "pipe", "pipe"],
   });
   process.on("exit", () => child.kill());
