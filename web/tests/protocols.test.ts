@@ -227,7 +227,7 @@ scenario("a model without components has only bounds", async (page) => {
     page,
     "Open a file",
     "far.rws",
-    "var x: nat = 0; action go() { x += 1; } invariant low = x < 50000;",
+    "var x: nat = 0; action go() { x += 1; } invariant low = x < 1000000000;",
   );
   await open(page, "low", "unknown");
   await page.getByLabel("nat up to").selectOption("5");
