@@ -270,21 +270,27 @@ impl Labeled for Runs<'_> {
 
     fn steps(&self, from: &Packed, (): &mut (), each: OnStep<'_, Packed, Self::Unit>) -> Expanded {
         self.expand(from, &mut |action, step, target| {
-let label = step.label(self.instance);
-let mut letter = vec![0; words(self.atoms.len())];
-for (id, atom) in (0..).map(AtomId).zip(self.atoms) {
-if matches!(atom, Atom::Step(AtomKind::Step | AtomKind::Last, selector) if self.instance.selects(*selector, &label)) { set(&mut letter, id); }
-}
+            let label = step.label(self.instance);
+            let mut letter = vec![0; words(self.atoms.len())];
+            for (id, atom) in (0..).map(AtomId).zip(self.atoms) {
+                if let Atom::Step(AtomKind::Step | AtomKind::Last, selector) = atom
+                    && self.instance.selects(*selector, &label)
+                {
+                    set(&mut letter, id);
+                }
+            }
 
-// No fairness is owed to a step with a runtime error.
-let mut units = Vec::new();
-for (unit, strength) in self.assumption.units(self.instance, &label) {
-if target.is_some() && matches!(strength, Strength::Weak | Strength::Strong) { units.push((unit, strength == Strength::Strong)); }
-}
+            // No fairness is owed to a step with a runtime error.
+            let mut units = Vec::new();
+            for (unit, strength) in self.assumption.units(self.instance, &label) {
+                if target.is_some() && matches!(strength, Strength::Weak | Strength::Strong) {
+                    units.push((unit, strength == Strength::Strong));
+                }
+            }
 
-each(labeled::Step { action, target: target.as_ref(), atoms: &letter, units: &units });
-ControlFlow::Continue(())
-})
+            each(labeled::Step { action, target: target.as_ref(), atoms: &letter, units: &units });
+            ControlFlow::Continue(())
+        })
     }
 
     fn keeps_last(&self) -> bool {
