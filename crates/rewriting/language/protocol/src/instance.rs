@@ -506,6 +506,7 @@ impl<'a> Instance<'a> {
     }
 
     /// Returns the slot of a variable or an array element, or `None` if an index is outside its type.
+    #[inline]
     pub fn slot(&self, variable: VariableId, owner: Option<ComponentId>, indices: &[i64]) -> Option<SlotId> {
         let mut offset = 0;
         for (ty, index) in self.protocol.variables[variable].indices.iter().zip(indices) {

@@ -412,6 +412,7 @@ impl Protocol {
     }
 
     /// Whether the types allow a fault in `expression` even if its operands have none.
+    #[inline]
     pub fn has_own_fault(&self, expression: &Expr) -> bool {
         match expression.kind.own_fault() {
             OwnFault::Never => false,

@@ -114,6 +114,7 @@ pub enum Evaluation<'a> {
 
 impl ExprKind {
     /// Returns the fault that the form adds to those of its operands.
+    #[inline]
     pub fn own_fault(&self) -> OwnFault<'_> {
         match self {
             ExprKind::Read(place) => OwnFault::Access(place),

@@ -110,6 +110,7 @@ impl Type {
     }
 
     /// Whether every value of `other` is a value of this type.
+    #[inline]
     pub fn includes(&self, other: &Type) -> bool {
         (self.is_optional || !other.is_optional)
             && match (&self.domain, &other.domain) {
@@ -124,6 +125,7 @@ impl Type {
     }
 
     /// Whether `value`, which has a compatible type, is a value of this type.
+    #[inline]
     pub fn contains(&self, value: i64) -> bool {
         match &self.domain {
             Domain::Bool => matches!(value, 0 | 1),

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
@@ -19,7 +19,7 @@ use crate::instance::{SlotId, State, Storage, component};
 use crate::model::value_sorts::NO_ELEMENT;
 use crate::model::{
     ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Initial, Local, NONE, Place, Quantifier, Relation,
-    Statement,
+    Statement, Type,
 };
 
 /// The runtime error of a natural number below 0, which is encoded as `none`.
@@ -60,6 +60,7 @@ impl<'a> Evaluator<'a> {
         self.locals[local.id.index()] = value;
     }
 
+    #[inline(always)]
     pub(super) fn holds(&mut self, condition: &Expr) -> Result<bool, Halt> {
         Ok(self.value(condition)? != 0)
     }
@@ -103,6 +104,9 @@ impl<'a> Evaluator<'a> {
         if let Some(count) = self.distance_to_end(local, body)? {
             return Ok(count);
         }
+        if let Some(size) = self.set_size(local, body)? {
+            return Ok(size);
+        }
 
         let mut sum: i64 = 0;
         for value in self.range(local, body, 0)? {
@@ -110,6 +114,46 @@ impl<'a> Evaluator<'a> {
             sum = sum.checked_add(self.value(body)?).ok_or(OVERFLOW)?;
         }
         Ok(sum)
+    }
+
+    /// Returns the number of rows in a table, if the sum of `body` over `local` counts all members of that set.
+    fn set_size(&mut self, local: &Local, mut body: &Expr) -> Result<Option<i64>, Halt> {
+        let instance = self.interpreter.instance;
+        let mut names = SmallVec::<[&Local; 8]>::from_elem(local, 1);
+        while let ExprKind::Sum(name, inner) = &body.kind
+            && names.iter().all(|outer| outer.id != name.id)
+        {
+            names.push(name);
+            body = inner;
+        }
+
+        let ExprKind::Read(place) = &body.kind else { return Ok(None) };
+        let Storage::Tables { dimensions, absent: 0 } = instance.storage[place.variable] else {
+            return Ok(None);
+        };
+        let (leading, fields) = place.indices.split_at(dimensions);
+        let types = &instance.protocol.variables[place.variable].indices[dimensions..];
+        let is_member =
+            |(name, field, ty): (&&Local, &Expr, &Type)| field.is_local(name.id) && name.ty == *ty;
+        if body.ty != Type::BOOL
+            || names.len() != fields.len()
+            || !izip!(&names, fields, types).all(is_member)
+        {
+            return Ok(None);
+        }
+
+        // The names must not select the set. If that fails, the general evaluation reports it.
+        let mut operands = Key::new();
+        for operand in place.owner.as_deref().into_iter().chain(leading) {
+            if names.iter().any(|name| operand.uses(&[name.id])) {
+                return Ok(None);
+            }
+            let Some(value) = self.closed(operand)? else { return Ok(None) };
+            operands.push(value);
+        }
+        let (owner, leading) = operands.split_at(operands.len() - dimensions);
+        let slot = instance.slot(place.variable, owner.first().copied().and_then(component), leading);
+        Ok(slot.map(|slot| instance.table(self.state, slot).rows().len() as i64))
     }
 
     /// Returns the count of the numbers `local` that satisfy `order`, if these are all below or all above some number.
@@ -187,26 +231,44 @@ impl<'a> Evaluator<'a> {
         }
     }
 
+    /// Evaluates an expression. Most are leaves, which are not worth a call.
+    #[inline(always)]
     pub(super) fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
+        self.interpreter.tick()?;
+        match &expression.kind {
+            ExprKind::Constant(value) => Ok(*value),
+            ExprKind::Local(local) => match self.locals[local.index()] {
+                UNSET => Err(Halt::Unbound),
+                value => Ok(value),
+            },
+            ExprKind::Read(place) => self.read(place),
+            _ => self.operation(expression),
+        }
+    }
+
+    fn read(&mut self, place: &Place) -> Result<i64, Halt> {
+        let instance = self.interpreter.instance;
+        if let Storage::Computed = instance.storage[place.variable] {
+            return self.computed(place);
+        }
+
+        let value = if place.indices.is_empty() {
+            let slot = instance.slot(place.variable, self.owner(place)?, &[]);
+            self.state[slot.expect("the owner has the variable")]
+        } else {
+            let (slot, key) = self.address(place)?;
+            instance.element(self.state, slot, &key)
+        };
+        if value == UNSET { Err(Halt::Unset) } else { Ok(value) }
+    }
+
+    /// Evaluates the forms that [`Evaluator::value`] does not handle itself.
+    fn operation(&mut self, expression: &Expr) -> Result<i64, Halt> {
         let interpreter = self.interpreter;
         let instance = self.interpreter.instance;
-        interpreter.tick()?;
-
         Ok(match &expression.kind {
-            ExprKind::Constant(value) => *value,
-            ExprKind::Local(local) => match self.locals[local.index()] {
-                UNSET => return Err(Halt::Unbound),
-                value => value,
-            },
-            ExprKind::Read(place) if matches!(instance.storage[place.variable], Storage::Computed) => {
-                self.computed(place)?
-            }
-            ExprKind::Read(place) => {
-                let (slot, key) = self.address(place)?;
-                match instance.element(self.state, slot, &key) {
-                    UNSET => return Err(Halt::Unset),
-                    value => value,
-                }
+            ExprKind::Constant(_) | ExprKind::Local(_) | ExprKind::Read(_) => {
+                unreachable!("the caller handles these forms")
             }
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
             ExprKind::Present(flag) => self.require(flag, expression.span).map(|()| 1)?,
@@ -322,21 +384,20 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Returns the component that has a place, or `None` if the place is shared.
+    #[inline(always)]
     fn owner(&mut self, place: &Place) -> Result<Option<ComponentId>, Halt> {
-        let instance = self.interpreter.instance;
         let Some(reference) = &place.owner else { return Ok(None) };
-        if let Some(owner) = component(self.value(reference)?) {
-            return Ok(Some(owner));
+        match component(self.value(reference)?) {
+            Some(owner) => Ok(Some(owner)),
+            None => Err(fault(place, format!("{} is none", self.reference_name(reference)?))),
         }
+    }
 
-        let name = match &reference.kind {
-            ExprKind::Read(inner) => {
-                let (slot, key) = self.address(inner)?;
-                instance.place_name(slot, &key)
-            }
-            _ => "the reference".to_owned(),
-        };
-        Err(fault(place, format!("{name} is none")))
+    #[cold]
+    fn reference_name(&mut self, reference: &Expr) -> Result<String, Halt> {
+        let ExprKind::Read(place) = &reference.kind else { return Ok("the reference".to_owned()) };
+        let (slot, key) = self.address(place)?;
+        Ok(self.interpreter.instance.place_name(slot, &key))
     }
 
     /// Returns the slot of a place, and its indices within the table of that slot.
@@ -472,9 +533,7 @@ impl<'a> Evaluator<'a> {
             }
 
             ExprKind::Compare(..) | ExprKind::Arithmetic(..) => {
-                for operand in
-                    condition.operands().into_iter().filter(|operand| operand.ty != crate::model::Type::BOOL)
-                {
+                for operand in condition.operands().into_iter().filter(|operand| operand.ty != Type::BOOL) {
                     self.witnesses(operand, truth, found)?;
                 }
             }

@@ -80,7 +80,8 @@ impl Evaluator<'_> {
     }
 
     /// Returns the value of an expression, unless it needs an unbound name, has a runtime error or is too large.
-    fn closed(&mut self, expression: &Expr) -> Result<Option<i64>, Stop> {
+    #[inline(always)]
+    pub(super) fn closed(&mut self, expression: &Expr) -> Result<Option<i64>, Stop> {
         match self.value(expression) {
             // A sum over the set of an unbound owner seems to range over the whole type.
             Err(Halt::Stopped(Stop::Work)) => self.interpreter.budget.check().map(|()| None),
