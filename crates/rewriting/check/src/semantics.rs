@@ -336,6 +336,27 @@ impl<'a> Reference<'a> {
         })
     }
 
+    /// Returns the first initial state with the `given` values, which has an item for each variable of a trace.
+    pub(crate) fn first_initial(&self, given: &[Option<&Value>]) -> Result<Concrete, Halt> {
+        let mut partial = self.interpreter.partial();
+        for (&entry, value) in self.entries.iter().zip_eq(given) {
+            if let Some(value) = value {
+                self.fill(&mut partial, entry, &self.slot_values(entry, value)?);
+            }
+        }
+        let state = self.first_completion(&partial)?.ok_or_else(no_initial_state)?;
+        Ok(self.concrete(state))
+    }
+
+    /// Returns the values of an entry's slots that stand for `value`.
+    fn slot_values(&self, entry: Entry, value: &Value) -> Result<Vec<i64>, Halt> {
+        self.instance.entry_named(entry, &value.to_string()).ok_or_else(|| {
+            let owner = self.instance.slots[entry.first].owner.map(|owner| self.name(owner) + ".");
+            let variable = owner.unwrap_or_default() + &self.instance.entry_name(entry);
+            Halt::Rejected(format!("`{value}` is not a value of `{variable}`"))
+        })
+    }
+
     /// Returns the first values of an entry's slots with which `partial` can be completed to an initial state.
     fn initial_offers(&self, entry: Entry, partial: &State) -> Result<Vec<Vec<i64>>, Halt> {
         let mut offers = Vec::new();
@@ -345,7 +366,7 @@ impl<'a> Reference<'a> {
         {
             let mut state = partial.clone();
             self.fill(&mut state, entry, &prefix);
-            if !prefix.is_empty() && !self.has_completion(&state)? {
+            if !prefix.is_empty() && self.first_completion(&state)?.is_none() {
                 continue;
             }
             match self.instance.entry_slots(entry).nth(prefix.len()) {
@@ -369,16 +390,20 @@ impl<'a> Reference<'a> {
         self.instance.entry_slots(entry).zip(values).for_each(|(slot, value)| state[slot] = *value);
     }
 
-    /// Whether some initial state completes `partial`.
-    fn has_completion(&self, partial: &State) -> Result<bool, Halt> {
-        let mut is_found = false;
-        let stop_at_first = &mut |_| {
-            is_found = true;
+    /// Returns the first initial state that completes `partial`.
+    fn first_completion(&self, partial: &State) -> Result<Option<State>, Halt> {
+        let mut first = None;
+        let stop_at_first = &mut |state| {
+            first = Some(state);
             false
         };
         self.interpreter.initial_states(partial, stop_at_first).map_err(halted)?;
-        Ok(is_found)
+        Ok(first)
     }
+}
+
+fn no_initial_state() -> Halt {
+    Halt::Rejected("no initial state has these values".to_owned())
 }
 
 fn halted(halt: semantics::Halt) -> Halt {
@@ -511,14 +536,7 @@ impl Semantics for Reference<'_> {
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Concrete>, Halt> {
         if let Some(marking) = self.model.selected_marking() {
             let partial = self.instance.with_marking(self.interpreter.partial(), marking);
-            let mut start = partial.clone();
-            let take_first = &mut |state| {
-                start = state;
-                false
-            };
-            self.interpreter.initial_states(&partial, take_first).map_err(halted)?;
-
-            let start = self.concrete(start);
+            let start = self.concrete(self.first_completion(&partial)?.unwrap_or(partial));
             let mut values = self.values(&start).into_iter().zip(chosen);
             if values.all(|(value, chosen)| chosen.as_ref().is_none_or(|chosen| *chosen == value)) {
                 return Ok(Start::State(start));
@@ -527,18 +545,9 @@ impl Semantics for Reference<'_> {
         let mut state = self.interpreter.partial();
         for (&entry, chosen) in self.entries.iter().zip(chosen) {
             if let Some(chosen) = chosen.as_ref().filter(|_| self.is_unset(entry, &state)) {
-                let values = self.instance.entry_named(entry, &chosen.to_string()).ok_or_else(|| {
-                    let owner = self.instance.slots[entry.first].owner.map(|owner| self.name(owner) + ".");
-                    Halt::Rejected(format!(
-                        "`{chosen}` is not a value of `{}{}`",
-                        owner.unwrap_or_default(),
-                        self.instance.entry_name(entry)
-                    ))
-                })?;
-                self.fill(&mut state, entry, &values);
+                self.fill(&mut state, entry, &self.slot_values(entry, chosen)?);
             }
         }
-        let no_state = || Halt::Rejected("no initial state has these values".to_owned());
         for (variable, &entry) in self.entries.iter().enumerate() {
             if !self.is_unset(entry, &state) {
                 continue;
@@ -549,7 +558,7 @@ impl Semantics for Reference<'_> {
                 values.push(self.value(entry, &state));
             }
             match values.len() {
-                0 => return Err(no_state()),
+                0 => return Err(no_initial_state()),
                 1 => {}
                 _ => return Ok(Start::Open { variable, values }),
             }
@@ -558,7 +567,7 @@ impl Semantics for Reference<'_> {
             .is_initial(&state)
             .map_err(halted)?
             .then(|| Start::State(self.concrete(state)))
-            .ok_or_else(no_state)
+            .ok_or_else(no_initial_state)
     }
 
     fn enabled(&mut self, state: &Concrete, range: Range<u64>) -> Result<Enabled<Step>, Halt> {

@@ -11,9 +11,9 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
-    About, Certified, CheckResult, Checker, Crosscheck, Decided, Defined, Explanation, Failure, Family,
-    Instances, Kind, Model, Options, Property, PropertyId, Selection, StateSpace, Summary, Validation,
-    WithSimulator,
+    About, Bug, Certified, CheckResult, Checker, Crosscheck, Decided, Defined, Explanation, Failure, Family,
+    Instances, Kind, Model, Options, Property, PropertyId, Reason, Selection, StateSpace, Summary, Unknown,
+    Validation, Verdict, WithSimulator,
 };
 use paramcheck_rewriting_certificate::claimed_property;
 use paramcheck_rewriting_protocol::lower::slice::{Omitted, Slice};
@@ -64,6 +64,11 @@ impl Sliced {
     /// Whether the slice has all properties.
     fn is_complete(&self) -> bool {
         self.ids.iter().all(Option::is_some)
+    }
+
+    /// Whether the slice has the steps of the whole model as they are written, so that only its states lack variables.
+    fn has_same_steps(&self) -> bool {
+        self.whole.protocol.has_only_plain_transitions()
     }
 
     /// Returns the model that decides the property with this name.
@@ -156,7 +161,7 @@ impl Family for Sliced {
             (Ok(whole), Ok(slice)) => {
                 Box::new(Sliced { whole, slice, omitted: self.omitted.clone(), ids: self.ids.clone() })
             }
-            (Err(_), Ok(slice)) if self.is_complete() => Box::new(slice),
+            (Err(_), Ok(slice)) if self.is_complete() && self.has_same_steps() => Box::new(slice),
             (whole, _) => Box::new(whole?),
         })
     }
@@ -202,6 +207,16 @@ impl Family for Sliced {
     ) -> Crosscheck {
         let (kept, omitted): (Vec<_>, Vec<_>) =
             results.iter().cloned().partition(|result| self.slice.find(&result.property.name).is_some());
+        if !self.has_same_steps() {
+            // Exploring the whole model also tests that the omitted assignments have no effect.
+            let whole = self.whole.crosscheck(results, max_size, engines, options, budget);
+            let slice = self.slice.crosscheck(&kept, 0, engines, options, budget);
+            return Crosscheck {
+                lowering: worse(whole.lowering, slice.lowering),
+                validation: worse(slice.validation, whole.validation),
+                ..whole
+            };
+        }
         if omitted.is_empty() {
             return self.slice.crosscheck(&kept, max_size, engines, options, budget);
         }
@@ -264,15 +279,49 @@ impl Checker for Checkers<'_> {
         let results = self.slice.decide_and_report(&ids, budget, &mut |_, result| {
             // A failure recurs when the same result is extended below.
             if let Some(id) = model.whole.find(&result.property.name)
-                && let Ok(result) = traces::extend(model, id, result)
+                && let Ok(result) = traces::extend(model, id, &result)
             {
                 report(id, result);
             }
         })?;
-        Ok(properties
-            .iter()
-            .zip_eq(results)
-            .map(|(id, result)| traces::extend(model, *id, result?))
-            .collect())
+
+        let mut decided = Vec::new();
+        for (id, result) in properties.iter().zip_eq(results) {
+            decided.push(match result.map_err(Failure::Bug).and_then(|it| self.completed(*id, it, budget)) {
+                Err(Failure::Bug(bug)) => Err(bug),
+                completed => Ok(completed?),
+            });
+        }
+        Ok(decided)
+    }
+}
+
+impl Checkers<'_> {
+    /// Turns a result of the slice into one of the whole model. That is searched if it lacks the same counterexample, as
+    /// when a cycle is fair only because two steps differ in nothing but a statistic.
+    fn completed(
+        &mut self,
+        id: PropertyId,
+        result: CheckResult,
+        budget: &Budget,
+    ) -> Result<CheckResult, Failure> {
+        let failure = match traces::extend(self.model, id, &result) {
+            decided @ (Ok(_) | Err(Failure::Bug(_))) => return decided,
+            Err(failure) => failure,
+        };
+
+        for searched in self.whole.decide(&[id], budget)? {
+            let searched = searched?;
+            match searched.verdict() {
+                Verdict::Violated => return Ok(searched),
+                // A proof within bounds says nothing about the runs in which a statistic exceeds them.
+                Verdict::Proved if searched.scope.bounds.iter().all(|bound| bound.max.is_none()) => {
+                    return Err(Bug::new(format!("only the slice has this counterexample: {failure}")).into());
+                }
+                Verdict::Proved | Verdict::Unknown => {}
+            }
+        }
+        let text = format!("a counterexample cannot be replayed with all variables: {failure}");
+        Ok(CheckResult { status: Unknown::new(Reason::Unsupported, text).into(), ..result })
     }
 }

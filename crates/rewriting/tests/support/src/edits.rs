@@ -35,11 +35,13 @@ pub enum Edit {
     Product,
     /// A number that nothing reads starts at a multiple of a size.
     Supply,
+    /// A step increments an unbounded number that nothing else reads.
+    Statistic,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 11] = [
+    pub const ALL: [Edit; 12] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -51,22 +53,30 @@ impl Edit {
         Edit::Assume,
         Edit::Product,
         Edit::Supply,
+        Edit::Statistic,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
     pub fn apply(self, text: &str) -> Option<String> {
         let model = parse(text).model;
         match self {
-            Edit::Guard => guarded(text, &model, FLAG, "!zz", "zz := false;"),
-            Edit::Toggle => guarded(text, &model, FLAG, "(zz | !zz)", "zz := !zz;"),
+            Edit::Guard => guarded(text, &model, FLAG, Some("!zz"), "zz := false;"),
+            Edit::Toggle => guarded(text, &model, FLAG, Some("(zz | !zz)"), "zz := !zz;"),
             Edit::Repeat => repeated(model),
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
             Edit::Assume => with_size(text, &model, |size| format!("assume {size} >= 3;")),
             Edit::Supply => with_size(text, &model, |size| format!("var zz: nat = 20 * {size};")),
-            Edit::Product => {
-                guarded(text, &model, "var zx, zy: 0..50 = 1; var zz: 0..2500 = 1;", "true", "zz := zx * zy;")
-            }
+            Edit::Product => guarded(
+                text,
+                &model,
+                "var zx, zy: 0..50 = 1; var zz: 0..2500 = 1;",
+                Some("true"),
+                "zz := zx * zy;",
+            ),
+            // An unbounded type rules out some properties, such as `wsks` formulas.
+            Edit::Statistic => guarded(text, &model, "var zz: nat = 0;", None, "zz += 1;")
+                .filter(|edited| lower::load(edited).protocol.is_some()),
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
@@ -88,7 +98,13 @@ fn with_size(text: &str, model: &Model, declaration: impl Fn(&str) -> String) ->
 }
 
 /// Adds `variables` to the first step: those of the component for a transition, and shared ones for an action.
-fn guarded(text: &str, model: &Model, variables: &str, guard: &str, assignment: &str) -> Option<String> {
+fn guarded(
+    text: &str,
+    model: &Model,
+    variables: &str,
+    guard: Option<&str>,
+    assignment: &str,
+) -> Option<String> {
     let (Behavior { guard: known, block, .. }, span) = model.items.iter().find_map(|item| match item {
         Item::Action(action) => Some((&action.behavior, action.span)),
         Item::Component(component) => component.items.iter().find_map(|item| match item {
@@ -104,9 +120,10 @@ fn guarded(text: &str, model: &Model, variables: &str, guard: &str, assignment: 
         Some(block) => (&text[span.start..block.span.start], &text[block.span.start + 1..block.span.end - 1]),
         None => (step, ""),
     };
-    let head = match known {
-        Some(_) => head.replacen("when", &format!("when {guard} & ("), 1) + ")",
-        None => format!("{head} when {guard}"),
+    let head = match (guard, known) {
+        (Some(guard), Some(_)) => head.replacen("when", &format!("when {guard} & ("), 1) + ")",
+        (Some(guard), None) => format!("{head} when {guard}"),
+        (None, _) => head.to_owned(),
     };
     Some(format!("{}{variables} {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
 }

@@ -1,78 +1,118 @@
 //! Extends a counterexample of a slice to the whole model, and rechecks it there.
 
+use std::ops::Range;
+
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
-    Bug, CheckResult, Decided, End, Failure, PropertyId, Reason, Run, Selection, Semantics, Status, Trace,
-    Truth, Unknown,
+    Bug, Change, CheckResult, End, Failure, Halt, PropertyId, Run, Scope, Selection, Semantics, Status,
+    Trace, Truth,
 };
-use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::instance::{Instance, InteractionId};
+use paramcheck_rewriting_protocol::model::Type;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::safety::Counterexample;
-use paramcheck_rewriting_unfolding::marking::Marking;
-use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
+use paramcheck_rewriting_unfolding::term::{WITH, parse_term, print_term};
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
 
 use super::Sliced;
 use crate::model::RewritingModel;
 use crate::semantics::{Concrete, Reference};
 
-/// A run in terms that a model and its slice share.
-struct Choices {
-    initial: Marking,
-    /// The position of each step among the enabled ones.
-    steps: Vec<usize>,
-    end: End,
+/// The maximum number of times that a cycle is repeated until the omitted variables recur too.
+const MAX_REPETITIONS: usize = 1_000;
+
+/// A step in terms that a model and its slice share.
+#[derive(PartialEq, Eq)]
+enum Choice {
+    /// The position of an action in the text, and its arguments.
+    Action(Span, Vec<String>),
+    /// An interaction, and the positions of its transitions.
+    Interaction(InteractionId, Vec<Span>),
+}
+
+impl Choice {
+    fn of(instance: &Instance<'_>, step: &Step) -> Choice {
+        let protocol = instance.protocol;
+        match step.origin {
+            Origin::Action(id) => {
+                let action = &protocol.actions[id];
+                let pairs = action.parameters.iter().zip(&step.arguments);
+                let arguments = pairs.map(|(parameter, value)| instance.value_name(&parameter.ty, *value));
+                Choice::Action(action.span, arguments.collect())
+            }
+            Origin::Interaction(id) => {
+                let spans = step.moves.iter().map(|(_, taken)| protocol.port_transitions[*taken].span);
+                Choice::Interaction(id, spans.collect())
+            }
+        }
+    }
+}
+
+/// The outcome of following a trace in one instance of the whole model.
+enum Followed {
+    Violated(Status),
+    /// A step is missing, perhaps because a bound has cut it.
+    Cut,
+    /// The run is no counterexample, for this reason.
+    Rejected(String),
 }
 
 /// Turns the slice's result for the property `id` into one for the whole model.
-pub(super) fn extend(model: &Sliced, id: PropertyId, result: CheckResult) -> Decided {
-    let Some(trace) = result.trace() else { return Ok(result) };
-    let status = match extended(model, id, trace) {
-        Ok(status) => status,
-        Err(Failure::Bug(bug)) => return Err(bug),
-        Err(failure) => {
-            let text = format!("a counterexample cannot be replayed with all variables: {failure}");
-            Unknown::new(Reason::Unsupported, text).into()
-        }
-    };
-    Ok(CheckResult { status, ..result })
-}
+///
+/// # Errors
+/// The whole model does not have its counterexample, or only with bounds that are too large.
+pub(super) fn extend(model: &Sliced, id: PropertyId, result: &CheckResult) -> Result<CheckResult, Failure> {
+    let Some(trace) = result.trace() else { return Ok(result.clone()) };
 
-fn extended(Sliced { whole, slice, .. }: &Sliced, id: PropertyId, trace: &Trace) -> Result<Status, Failure> {
     // A counterexample must not be lost once it is found.
     let budget = &Budget::unlimited();
-    let tree = trace.instance.clone().ok_or_else(|| Bug::new("a trace names no instance"))?;
-    let whole_tree = corresponding_term(&slice.protocol.architecture, &tree, &whole.protocol.architecture)?;
-
-    let slice = slice.restricted(&Selection::Tree(tree), None, budget)?;
+    let term = trace.instance.clone().ok_or_else(|| Bug::new("a trace names no instance"))?;
+    let sliced = &model.slice.protocol.architecture;
+    let tree = parse_term(sliced, &term).map_err(|_| Bug::new("a trace names no instance of the slice"))?;
+    let slice = model.slice.restricted(&Selection::Tree(term), None, budget)?;
     let choices = slice.with_instance(budget, |instance| choices(&slice, instance, trace, budget))?;
 
-    let whole = whole.restricted(&Selection::Tree(whole_tree), None, budget)?;
-    whole.with_instance(budget, |instance| {
-        let interpreter = Interpreter::new(instance, budget);
-        let initial = initial_state(&interpreter, &choices.initial)?;
-        let mut reference = Reference::new(&whole, interpreter);
-        let run = follow(&mut reference, initial, &choices)?;
-        if let Truth::NotViolated(reason) = reference.judge(id, &run, budget)? {
-            return Err(Bug::new(format!("only the slice has this counterexample: {reason}")).into());
+    let system = &model.whole.protocol.architecture;
+    let components = corresponding_term(sliced, &tree, system);
+    let mut bounds = first_bounds(sliced, &tree, system);
+    loop {
+        let mut term = components.clone();
+        if !bounds.is_empty() {
+            term = term + WITH + &system.bounds_text(&bounds);
         }
-
-        let found = Counterexample { initial: run.initial.values, steps: run.steps };
-        Ok(match whole.get(id)? {
-            (property, Goal::Safety(violation)) => reference.violated(property, violation, found)?.status,
-            (property, Goal::Temporal(_)) => {
-                let recorded = reference.record(property, found, run.end)?;
-                Trace { witnesses: trace.witnesses.clone(), ..recorded }.into()
+        let whole = model.whole.restricted(&Selection::Tree(term), None, budget)?;
+        let attempt = |instance: &Instance<'_>| follow(&whole, instance, id, trace, &choices, budget);
+        match whole.with_instance(budget, attempt)? {
+            Followed::Violated(status) => {
+                let mut extended = CheckResult { status, ..result.clone() };
+                if !model.has_same_steps() {
+                    let Scope { extent, bounds, .. } = whole.scope();
+                    extended.scope = Scope { extent, bounds, ..extended.scope };
+                }
+                return Ok(extended);
             }
-        })
-    })
+            Followed::Rejected(reason) => return Err(no_counterexample(reason)),
+            Followed::Cut => {
+                bounds =
+                    raised(model, &bounds).ok_or_else(|| no_counterexample("its numbers are too large"))?;
+            }
+        }
+    }
 }
 
-/// Translates a `term` of the slice to one of the whole model, whose generated predicates may have other names.
-fn corresponding_term(slice: &System, term: &str, whole: &System) -> Result<String, Bug> {
-    let mut tree = parse_term(slice, term).map_err(|_| Bug::new("a trace names no instance of the slice"))?;
+fn no_counterexample(reason: impl Into<String>) -> Failure {
+    Failure::unsupported(reason.into(), "remove the variables that nothing reads")
+}
+
+/// Translates a `tree` of the slice to a term of the whole model, without bounds. Generated predicates may have other names.
+fn corresponding_term(slice: &System, tree: &RewritingTree, whole: &System) -> String {
+    let mut tree = slice.strip_bounds(tree).into_owned();
+    let slice = &*slice.without_bounds();
 
     // With unbounded types, a recursive root gets an outer rule, which creates their values.
     let whole = &*whole.without_bounds();
@@ -94,7 +134,39 @@ fn corresponding_term(slice: &System, term: &str, whole: &System) -> Result<Stri
     }
 
     let term = print_term(whole, &tree);
-    Ok(if inner.is_some() { format!("{}({term})", outer.name) } else { term })
+    if inner.is_some() { format!("{}({term})", outer.name) } else { term }
+}
+
+/// Returns the bounds of `tree`, or the default for a type that the slice lacks. They include all initial values.
+fn first_bounds(slice: &System, tree: &RewritingTree, whole: &System) -> Vec<usize> {
+    let size = slice.strip_bounds(tree).size();
+    let names = slice.bounded.iter().map(|bounded| &slice.types[bounded.ty].name);
+    let given: FxHashMap<_, _> = names.zip_eq(slice.bounds(tree)).collect();
+
+    let mut bounds = whole.default_bounds(size);
+    for (bound, &bounded) in bounds.iter_mut().zip_eq(&whole.bounded) {
+        if let Some(&given) = given.get(&whole.types[bounded.ty].name) {
+            let (least, greatest) = whole.possible_bounds(bounded).into_inner();
+            *bound = given.max(bounded.start_bound(size)).clamp(least, greatest);
+        }
+    }
+    bounds
+}
+
+/// Doubles the bounds of the types that the omitted variables use. Returns `None` if none of them can grow.
+fn raised(model: &Sliced, bounds: &[usize]) -> Option<Vec<usize>> {
+    let protocol = &model.whole.protocol;
+    let omitted = protocol.variables.iter().filter(|variable| model.omitted.occur_in(&variable.name));
+    let types = omitted.flat_map(|variable| variable.indices.iter().chain([&variable.ty]));
+    let used = types.filter_map(Type::component).collect_vec();
+
+    let mut raised = bounds.to_vec();
+    for (bound, bounded) in raised.iter_mut().zip_eq(&protocol.architecture.bounded) {
+        if used.contains(&bounded.ty) {
+            *bound = (2 * *bound + 1).min(bounded.max_bound);
+        }
+    }
+    (raised != bounds).then_some(raised)
 }
 
 fn choices(
@@ -102,69 +174,131 @@ fn choices(
     instance: &Instance<'_>,
     trace: &Trace,
     budget: &Budget,
-) -> Result<Choices, Failure> {
+) -> Result<Vec<Choice>, Failure> {
     let mut reference = Reference::new(slice, Interpreter::new(instance, budget));
     let run = paramcheck_driver::replay(&mut reference, trace, budget)
         .map_err(|_| Bug::new("a counterexample is not a run of the slice"))?;
-
-    let mut steps = Vec::new();
-    let mut state = run.initial.clone();
-    for step in &run.steps {
-        let position = reference.steps(&state.values)?.iter().position(|enabled| enabled == step);
-        steps.push(position.ok_or_else(|| Bug::new("a replayed step is not enabled"))?);
-        state = reference.apply(&state, step)?;
-    }
-    Ok(Choices { initial: instance.marking(&run.initial.values), steps, end: run.end })
+    Ok(run.steps.iter().map(|step| Choice::of(instance, step)).collect())
 }
 
-/// Returns the first initial state in which the components have these `states`.
-fn initial_state(interpreter: &Interpreter<'_>, states: &Marking) -> Result<State, Bug> {
-    let instance = interpreter.instance;
-    let mut marking = instance.net.initial();
-    let components = marking.indices().filter(|component| !instance.is_value_sort(*component)).collect_vec();
-    for (component, state) in components.into_iter().zip_eq(states) {
-        marking[component] = *state;
-    }
-
-    let mut found = None;
-    let searched =
-        interpreter.initial_states(&instance.with_marking(interpreter.partial(), &marking), &mut |state| {
-            found = Some(state);
-            false
-        });
-    searched.ok().and(found).ok_or_else(|| Bug::new("only the slice has this initial state"))
-}
-
-/// Takes the chosen steps. A cycle is repeated until the history variables recur too. Their updates are monotone.
+/// Follows a trace of the slice in an instance of the `whole` model, and records that run.
 fn follow(
-    reference: &mut Reference<'_>,
-    initial: State,
-    choices: &Choices,
-) -> Result<Run<Concrete, Step>, Failure> {
-    let mut run = Run { initial: reference.concrete(initial), steps: Vec::new(), end: choices.end.clone() };
-    let mut take = |mut state: Concrete, positions: &[usize], taken: &mut Vec<Step>| {
-        for &position in positions {
-            let step = reference.steps(&state.values)?.into_iter().nth(position);
-            let step = step.ok_or_else(|| Bug::new("only the slice has this step"))?;
-            state = reference.apply(&state, &step)?;
+    whole: &RewritingModel,
+    instance: &Instance<'_>,
+    id: PropertyId,
+    trace: &Trace,
+    choices: &[Choice],
+    budget: &Budget,
+) -> Result<Followed, Failure> {
+    let mut reference = Reference::new(whole, Interpreter::new(instance, budget));
+    let run = match Follower::new(&mut reference, instance, trace, choices).run() {
+        Err(Halt::Rejected(_)) => return Ok(Followed::Cut),
+        run => run?,
+    };
+    match reference.judge(id, &run, budget)? {
+        Truth::Violated => {}
+        Truth::NotViolated(reason) => return Ok(Followed::Rejected(reason)),
+        Truth::Undecided(_) => return Ok(Followed::Cut),
+    }
+
+    let found = Counterexample { initial: run.initial.values, steps: run.steps };
+    Ok(Followed::Violated(match whole.get(id)? {
+        (property, Goal::Safety(violation)) => reference.violated(property, violation, found)?.status,
+        (property, Goal::Temporal(_)) => {
+            let recorded = reference.record(property, found, run.end)?;
+            Trace { witnesses: trace.witnesses.clone(), ..recorded }.into()
+        }
+    }))
+}
+
+/// Takes the steps of a trace of the slice in the whole model.
+struct Follower<'f, 'a> {
+    reference: &'f mut Reference<'a>,
+    instance: &'f Instance<'a>,
+    trace: &'f Trace,
+    choices: &'f [Choice],
+    /// For each variable of the whole model, its position in the trace.
+    in_trace: Vec<Option<usize>>,
+    /// For each variable of the trace, its position in the whole model.
+    in_whole: Vec<usize>,
+}
+
+impl<'f, 'a> Follower<'f, 'a> {
+    fn new(
+        reference: &'f mut Reference<'a>,
+        instance: &'f Instance<'a>,
+        trace: &'f Trace,
+        choices: &'f [Choice],
+    ) -> Self {
+        let positions: FxHashMap<_, _> = trace.variables.iter().map(ToString::to_string).zip(0..).collect();
+        let variables = reference.header().variables;
+        let in_trace =
+            variables.iter().map(|variable| positions.get(&variable.to_string()).copied()).collect_vec();
+        let shared = in_trace.iter().positions(Option::is_some);
+        let in_whole = shared.sorted_by_key(|variable| in_trace[*variable]).collect_vec();
+        assert_eq!(in_whole.len(), trace.variables.len(), "a slice only omits variables");
+        Follower { reference, instance, trace, choices, in_trace, in_whole }
+    }
+
+    /// Returns the run. Its cycle may consist of several rounds of the trace's, and is left open if they are too many.
+    fn run(&mut self) -> Result<Run<Concrete, Step>, Halt> {
+        let given =
+            self.in_trace.iter().map(|position| Some(&self.trace.initial[(*position)?])).collect_vec();
+        let initial = self.reference.first_initial(&given)?;
+        let mut run = Run { initial: initial.clone(), steps: Vec::new(), end: self.trace.end.clone() };
+
+        let length = self.choices.len();
+        let End::Loop { from } = run.end else {
+            self.take(initial, 0..length, &mut run.steps)?;
+            return Ok(run);
+        };
+
+        let mut start = self.take(initial, 0..from, &mut run.steps)?;
+        let mut rounds = FxHashMap::default();
+        for _ in 0..MAX_REPETITIONS {
+            rounds.insert(start.clone(), run.steps.len());
+            start = self.take(start, from..length, &mut run.steps)?;
+            if let Some(&from) = rounds.get(&start) {
+                return Ok(Run { end: End::Loop { from }, ..run });
+            }
+        }
+        Ok(run)
+    }
+
+    /// Takes the steps at these `positions` of the trace, appends them to `taken`, and returns the last state.
+    fn take(
+        &mut self,
+        mut state: Concrete,
+        positions: Range<usize>,
+        taken: &mut Vec<Step>,
+    ) -> Result<Concrete, Halt> {
+        for position in positions {
+            let step = self.step(&state, position)?;
+            state = self.reference.apply(&state, &step)?;
             taken.push(step);
         }
-        Ok::<_, Failure>(state)
-    };
-
-    let End::Loop { from } = choices.end else {
-        take(run.initial.clone(), &choices.steps, &mut run.steps)?;
-        return Ok(run);
-    };
-    let (prefix, cycle) = choices.steps.split_at(from);
-    let mut start = take(run.initial.clone(), prefix, &mut run.steps)?;
-    for _ in 0..=start.values.len() {
-        run.end = End::Loop { from: run.steps.len() };
-        let end = take(start.clone(), cycle, &mut run.steps)?;
-        if end == start {
-            return Ok(run);
-        }
-        start = end;
+        Ok(state)
     }
-    Err(Bug::new("only the slice has this cycle").into())
+
+    /// Returns the step from `state` that has the choice and the effect of the one at `position`.
+    fn step(&mut self, state: &Concrete, position: usize) -> Result<Step, Halt> {
+        let mut wanted = self.trace.steps[position].clone();
+        for Change { variable, .. } in &mut wanted.changes {
+            *variable = self.in_whole[*variable];
+        }
+        wanted.changes.sort_by_key(|change| change.variable);
+
+        for step in self.reference.matching(state, &wanted)? {
+            if step.target.is_err() || Choice::of(self.instance, &step) != self.choices[position] {
+                continue;
+            }
+            let target = self.reference.apply(state, &step)?;
+            let mut changes = self.reference.changes(state, &target);
+            changes.retain(|change| self.in_trace[change.variable].is_some());
+            if changes == wanted.changes {
+                return Ok(step);
+            }
+        }
+        Err(Halt::Rejected(format!("`{}` is not enabled", wanted.event.label)))
+    }
 }

@@ -102,7 +102,7 @@ fn default_bounds_prove_only_what_holds_without_them() {
 #[test]
 fn a_limit_is_not_mistaken_for_a_run_beyond_the_bounds() {
     let text = "var x, y: nat = 0; var b: bool = false; action up() when x < 4 { x += 1; y += 1; }
-        action flip() when b { b := !b; } invariant it = !b;";
+        action flip() when b & y > 0 { b := !b; } invariant it = !b;";
     let mut model = sized(&*load(&source(text)), 1..=1).unwrap();
     let id = select(&mut *model, "it");
 

@@ -57,7 +57,7 @@ fn a_net_has_the_states_of_its_instance() {
 #[test]
 fn a_model_outside_the_finite_fragment_has_no_net() {
     for items in [
-        "var n: nat = 0; action up() { n += 1; }",
+        "var n: nat = 0; action up() { n += 1; } action down() when n > 0 { n -= 1; }",
         "var q: seq of bool = []; action put(b: bool) { q += b; }",
         "type K ordered; var a: K = any; action f(k: K) when a < k { a := k; }",
         "type D; var a, b: D = any; action f() when a != b { a := b; }",

@@ -1,4 +1,5 @@
-//! Unused declarations and further properties change nothing about a model without guards or assignments.
+//! Unused declarations and further properties change nothing about a model without guards or assignments. A statistic
+//! changes no verdict of any model.
 
 use std::collections::BTreeMap;
 
@@ -6,10 +7,14 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_one, select};
 use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
+use paramcheck_rewriting_test_support::edits::Edit;
+use paramcheck_rewriting_test_support::random::protocol::Fragment;
+use paramcheck_rewriting_test_support::{Context, random};
 use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 
-use super::{check, load, sized, source};
+use super::{check, load, sized, source, try_load};
 use crate::suite::ALL;
 
 /// Every kind of declaration that can be unused. `TYPE` is a component type of the model, and `STATE` one of its states.
@@ -97,6 +102,10 @@ fn assert_unchanged(path: &str, property: &str, [ty, state]: [&str; 2], size: us
         DECLARATIONS.iter().chain(&PROPERTIES).map(|items| format!("{text}\n{items}")).collect_vec();
     variants.push(text.replacen("init ", "var spare: bool = any; init ", 1));
     variants.push(text.replacen("\ncomponent ", "\ncomponent U { states u; init u; u -> u; } component ", 1));
+    // The scope of a counterexample has the bound that its statistic needs.
+    if expected.contains_key("certificate") {
+        variants.push(Edit::Statistic.apply(&text).unwrap());
+    }
     for variant in variants {
         assert_ne!(variant, text);
         let variant = variant.replace("TYPE", ty).replace("STATE", state);
@@ -117,6 +126,37 @@ fn table_1_keeps_its_outputs() {
     assert_unchanged("tests/cases/rewriting/table1/star.rws", "error two = #busy > 1", ["Slave", "busy"], 3);
     assert_unchanged("tests/cases/rewriting/table1/tree-dfs.rws", "deadlock", ["Leaf", "on"], 4);
     assert_unchanged("tests/cases/rewriting/table1/alt-philo-sym.rws", "deadlock", ["Phil", "eat"], 6);
+}
+
+/// Returns the verdicts for the instances with up to two components, if the text is valid and has any.
+fn small_verdicts(text: &str) -> Option<Vec<CheckResult>> {
+    let mut model = sized(&*try_load(&source(text)).model?, 1..=2).ok()?;
+    check(&mut *model, Some(300)).ok()
+}
+
+#[test]
+fn a_counterexample_of_the_slice_replays_with_its_statistic() {
+    let generators: [fn(u64) -> String; 4] =
+        [random::unbounded::small_text, random::optional::small_text, random::idioms::text, |seed| {
+            random::protocol::text(seed, Fragment::Notation)
+        }];
+    let mut replayed = 0;
+    for (seed, generate) in seeds(15, 250).cartesian_product(generators) {
+        let text = generate(seed);
+        let Some((edited, expected)) = Edit::Statistic.apply(&text).zip(small_verdicts(&text)) else {
+            continue;
+        };
+        let _context = Context(seed, &edited);
+
+        for (found, expected) in small_verdicts(&edited).unwrap().iter().zip_eq(&expected) {
+            assert_eq!(found.verdict(), expected.verdict(), "{found:?}");
+            if let Some(trace) = found.trace() {
+                replay(ALL, &source(&edited), trace);
+                replayed += 1;
+            }
+        }
+    }
+    assert_enough!(replayed >= 20, "{replayed}");
 }
 
 #[test]

@@ -11,7 +11,7 @@
 //! `unobserved` encodes them again, without the variables that cannot affect a property.
 //! `bounds` collects the constants from which the bounds of instances are chosen.
 
-mod beyond;
+pub(super) mod beyond;
 mod bounds;
 pub(super) mod confinement;
 mod facts;

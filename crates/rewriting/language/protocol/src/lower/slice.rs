@@ -1,14 +1,19 @@
-//! Slices a model without guards or assignments: omits its data, the parts that no instance has, and all that
-//! mentions them.
+//! Slices a model: omits the data that no step depends on, and all that mentions it.
 //!
-//! An arrow reads no data, so the slice has the runs of the model, provided that the data rules out no instance. An item
-//! is kept only if it contains no omitted name, so none of its names can change its meaning.
+//! If the steps are plain arrows, apart from their `statistics`, the slice omits all data and the parts that no instance
+//! has. Otherwise it omits only the statistics. It has the runs of the model, provided that the data rules out no instance.
+//! An item is kept only if it contains no omitted name, so none of its names can change its meaning.
 
+mod statistics;
+
+use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_syntax::ast::data::TypeBody;
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::print::print;
+use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{items, lower};
@@ -16,11 +21,15 @@ use crate::lower::declarations::architecture::{atoms, states};
 use crate::lower::declarations::assumptions::{allow_all_sizes, always_occurs};
 use crate::lower::declarations::value_sorts::variables;
 use crate::lower::steps::history::LONGER;
+use crate::lower::steps::stale;
 use crate::model::Protocol;
 use crate::model::value_sorts::{INT, NAT};
 
 /// The words with which a text can introduce data without declaring it.
 const DATA_WORDS: [&str; 4] = [NAT, INT, "seq", LONGER];
+
+/// The maximum number of attempts to omit statistics. Each keeps the numbers that the last one has found to be read.
+const MAX_ROUNDS: usize = 16;
 
 /// The part of a model that its steps depend on, with the properties that need no more.
 #[derive(Clone, Debug)]
@@ -47,15 +56,7 @@ impl Omitted {
 impl Slice {
     /// Slices `model`, whose meaning is `whole`. Returns `None` if nothing can be omitted.
     pub fn new(model: &Model, whole: &Protocol, constants: &Constants) -> Option<Slice> {
-        let mut syntax = model.clone();
-        let mut names = remove_unreachable(&mut syntax);
-        if !has_only_plain_transitions(&syntax) || !has_harmless_data(whole, &names) {
-            return None;
-        }
-
-        names.extend(remove_data(&mut syntax, whole));
-        names.extend(unreachable_patterns(&whole.architecture));
-        let omitted = remove_dependents(&mut syntax, names);
+        let (syntax, omitted) = without_data(model, whole).or_else(|| without_statistics(model, whole))?;
         if syntax == *model {
             return None;
         }
@@ -63,8 +64,65 @@ impl Slice {
         // This fails if, say, a fairness declaration names an omitted type.
         let protocol = lower(&syntax, constants).protocol?;
         let has_steps = protocol.bodies().next().is_some();
-        has_steps.then_some(Slice { syntax, protocol, omitted })
+
+        // An omitted read may have been the reason why the other reads in its block get the assigned value.
+        let has_new_fault = !with_stale_tests(&protocol).is_subset(&with_stale_tests(whole));
+        (has_steps && !has_new_fault).then_some(Slice { syntax, protocol, omitted })
     }
+}
+
+/// Returns the positions of the steps that test for a stale read.
+fn with_stale_tests(protocol: &Protocol) -> FxHashSet<Span> {
+    let actions = protocol.actions.iter().map(|action| action.span);
+    let spans = actions.chain(protocol.port_transitions.iter().map(|transition| transition.span));
+    let bodies = match &protocol.value_sorts.ideal {
+        Some(ideal) => ideal.iter().collect_vec(),
+        None => protocol.bodies().collect(),
+    };
+    spans.zip_eq(bodies).filter(|(_, body)| stale::has_tests(&body.block)).map(|(span, _)| span).collect()
+}
+
+/// Omits all data, provided that no step depends on it.
+fn without_data(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
+    let mut syntax = statistics::without(model, &statistics::candidates(whole));
+    let mut names = remove_unreachable(&mut syntax);
+    if !has_only_plain_transitions(&syntax) || !has_harmless_data(whole, &names) {
+        return None;
+    }
+
+    names.extend(data_names(model, &syntax, whole));
+    names.extend(unreachable_patterns(&whole.architecture));
+    remove_data(&mut syntax);
+    let omitted = remove_dependents(&mut syntax, names);
+    Some((syntax, omitted))
+}
+
+/// Omits the statistics, and the types of numbers that nothing else uses. A number that a property reads remains, since that property
+/// may be a lemma for the others.
+fn without_statistics(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
+    let mut candidates = statistics::candidates(whole);
+    for _ in 0..MAX_ROUNDS {
+        let count = candidates.len();
+        if count == 0 {
+            break;
+        }
+
+        let mut syntax = statistics::without(model, &candidates);
+        let mentions = syntax.items.iter().flat_map(words_of).counts();
+        candidates.retain(|candidate| !mentions.contains_key(candidate.name));
+        if candidates.len() < count {
+            continue;
+        }
+
+        let mut names: FxHashSet<_> = candidates.iter().map(|candidate| candidate.name.to_owned()).collect();
+        let numbers =
+            items!(model, Type).filter(|ty| matches!(ty.body, TypeBody::Natural | TypeBody::Integer));
+        let unused = numbers.filter(|ty| mentions.get(&ty.name.text) == Some(&1)).collect_vec();
+        names.extend(unused.iter().map(|ty| ty.name.text.clone()));
+        syntax.items.retain(|item| !matches!(item, Item::Type(ty) if unused.contains(&ty)));
+        return Some((syntax, Omitted(names)));
+    }
+    None
 }
 
 /// Removes the component types, predicates and links that the system does not mention, even indirectly. Returns their names.
@@ -146,8 +204,8 @@ fn has_harmless_data(whole: &Protocol, unreachable: &[String]) -> bool {
     allow_all_sizes(whole)
 }
 
-/// Removes the variables, the types, the parameters and the assumptions. Returns all names of data.
-fn remove_data(model: &mut Model, whole: &Protocol) -> Vec<String> {
+/// Returns all names of data in `model`, except for the states of the components that are `kept`.
+fn data_names(model: &Model, kept: &Model, whole: &Protocol) -> Vec<String> {
     let mut declared = Vec::new();
     declared.extend(
         variables(model).into_iter().flat_map(|group| &group.declared).map(|variable| &variable.name),
@@ -155,11 +213,15 @@ fn remove_data(model: &mut Model, whole: &Protocol) -> Vec<String> {
     declared.extend(items!(model, Type).map(|definition| &definition.name));
     declared.extend(items!(model, Parameters).flat_map(|parameters| &parameters.names));
 
-    let kept: FxHashSet<_> = items!(model, Component).flat_map(states).map(|state| &state.text).collect();
+    let kept: FxHashSet<_> = items!(kept, Component).flat_map(states).map(|state| &state.text).collect();
     let mut names = Vec::from(DATA_WORDS.map(str::to_owned));
     names.extend(declared.into_iter().map(|name| name.text.clone()));
     names.extend(whole.symbols.iter().filter(|symbol| !kept.contains(symbol)).cloned());
+    names
+}
 
+/// Removes the variables, the types, the parameters and the assumptions.
+fn remove_data(model: &mut Model) {
     model.items.retain(|item| {
         !matches!(item, Item::Variables(_) | Item::Type(_) | Item::Parameters(_) | Item::Assumption(_))
     });
@@ -168,7 +230,6 @@ fn remove_data(model: &mut Model, whole: &Protocol) -> Vec<String> {
             component.items.retain(|part| !matches!(part, ComponentItem::Variables(_)));
         }
     }
-    names
 }
 
 /// Removes the definitions and properties that mention one of `names`, even indirectly, and adds their names.

@@ -73,7 +73,7 @@ pub(super) fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<
 }
 
 /// Whether an ideal expression may have a fault.
-pub(super) fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
+pub(crate) fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
     ideal.contains(&|part| match part.kind.own_fault() {
         OwnFault::Never => false,
         OwnFault::Absent(_) => true,

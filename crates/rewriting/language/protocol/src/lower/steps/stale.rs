@@ -121,6 +121,13 @@ pub(crate) fn with_tests(
     }
 }
 
+/// Whether a lowered block tests for a stale read.
+pub(crate) fn has_tests(block: &[Statement]) -> bool {
+    let mut is_found = false;
+    Statement::visit(block, &mut |statement| is_found |= matches!(statement, Statement::Fail(_, STALE_READ)));
+    is_found
+}
+
 impl<'b> Traversal<'_, '_, 'b> {
     fn tested(&mut self, block: &'b [Statement]) -> Lowering<Vec<Statement>> {
         let mut tested = Vec::new();
