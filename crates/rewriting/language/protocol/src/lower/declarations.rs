@@ -134,7 +134,7 @@ pub(crate) fn check_unreserved(name: &Ident) -> Lowering<()> {
 
 impl Declarer<'_> {
     fn global(&mut self, name: &Ident, meaning: Global) {
-        // No type has both the value `none` of an enumeration and the built-in one, so a use has only one reading.
+        // A model with the value `none` has no optional enumeration, so a use has only one reading.
         // No expression can name the property `fault`.
         if !(matches!(name.text.as_str(), "none" | FAULT) && matches!(meaning, Global::Symbol(_))) {
             self.report.extend(check_unreserved(name).err());

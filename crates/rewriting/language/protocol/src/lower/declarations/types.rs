@@ -132,6 +132,12 @@ fn optional(protocol: &Protocol, ty: DataType, span: Span) -> Lowering<DataType>
         {
             "remove the `?`, since the type already has a value `none`"
         }
+        // In `if c then none else a`, nothing would show which `none` is meant.
+        DataType::Scalar(Type { domain: Domain::Enumeration(_), .. })
+            if protocol.symbols.iter().any(|symbol| symbol == "none") =>
+        {
+            "a state or a value of another enumeration is called `none`; rename that"
+        }
         DataType::Scalar(_) | DataType::Record(_) | DataType::Optional(_) => {
             return Ok(DataType::Optional(Box::new(ty.content().clone())));
         }
