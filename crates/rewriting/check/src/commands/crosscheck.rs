@@ -339,8 +339,10 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>, bound
     let mut comparison =
         Comparison::new(result, row.by_size, row.emulations, describe(system, bounds, result, row.seen));
 
-    let mut pairs = result.scope.bounds.iter().zip(bounds);
-    if comparison.agrees == Some(false) && pairs.any(|(needed, explored)| needed.max > Some(*explored)) {
+    let given = sizes::bounds(system, Some(bounds));
+    let mut pairs = result.scope.bounds.iter().cartesian_product(&given);
+    let is_beyond = pairs.any(|(needed, explored)| needed.name == explored.name && needed.max > explored.max);
+    if comparison.agrees == Some(false) && is_beyond {
         // The counterexample is beyond the explored bounds.
         comparison.agrees = None;
     }

@@ -32,6 +32,8 @@ pub(crate) struct Sliced {
     omitted: Arc<Omitted>,
     /// The id of each property in the slice, if it is there.
     ids: Vec<Option<PropertyId>>,
+    /// The reason why the whole model lacks the selected instances, if only the slice has them. It is then unrestricted.
+    not_selected: Option<Failure>,
 }
 
 impl Sliced {
@@ -39,7 +41,8 @@ impl Sliced {
         let core = &whole.core;
         let slice =
             RewritingModel::new(core.source.clone(), &syntax, protocol, &core.settings, whole.dialect);
-        let mut sliced = Sliced { whole, slice, omitted: Arc::new(omitted), ids: Vec::new() };
+        let mut sliced =
+            Sliced { whole, slice, omitted: Arc::new(omitted), ids: Vec::new(), not_selected: None };
         sliced.match_properties();
         sliced
     }
@@ -71,6 +74,11 @@ impl Sliced {
         self.whole.protocol.has_only_plain_transitions()
     }
 
+    /// Returns the whole model, with the selected instances.
+    fn selected_whole(&self) -> Result<&RewritingModel, Failure> {
+        self.not_selected.clone().map_or(Ok(&self.whole), Err)
+    }
+
     /// Returns the model that decides the property with this name.
     fn owner(&self, name: &str) -> &RewritingModel {
         if self.slice.find(name).is_some() { &self.slice } else { &self.whole }
@@ -79,7 +87,10 @@ impl Sliced {
 
 impl Model for Sliced {
     fn summary(&self) -> Summary {
-        if self.is_complete() { self.slice.summary() } else { self.whole.summary() }
+        match self.selected_whole() {
+            Ok(whole) if !self.is_complete() => whole.summary(),
+            _ => self.slice.summary(),
+        }
     }
 
     fn properties(&self) -> &[Property] {
@@ -102,11 +113,14 @@ impl Model for Sliced {
     }
 
     fn engines(&self) -> Vec<&'static str> {
-        self.whole.engines()
+        self.selected_whole().unwrap_or(&self.slice).engines()
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        let whole = self.whole.checker(engine, options)?;
+        let whole = match self.selected_whole() {
+            Ok(whole) => Ok(whole.checker(engine, options)?),
+            Err(failure) => Err(failure),
+        };
         let slice = self.slice.checker(engine, options)?;
         Ok(Box::new(Checkers { model: self, whole, slice }))
     }
@@ -117,18 +131,18 @@ impl Model for Sliced {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        self.whole.explore(options, budget, each)
+        self.selected_whole()?.explore(options, budget, each)
     }
 
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
-        self.whole.simulate(budget, with)
+        self.selected_whole()?.simulate(budget, with)
     }
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         let serves_all = about.properties.is_empty() && exports::is_of_instance(format);
         match self.in_slice(about.properties).filter(|_| !serves_all || self.is_complete()) {
             Some(ids) => self.slice.emit(format, &About { properties: &ids, ..*about }, budget),
-            None => self.whole.emit(format, about, budget),
+            None => self.selected_whole()?.emit(format, about, budget),
         }
     }
 
@@ -137,12 +151,12 @@ impl Model for Sliced {
         let has_result = about.result.is_none_or(|result| self.slice.find(&result.property.name).is_some());
         match self.in_slice(about.properties).filter(|_| has_result && !shows_run) {
             Some(ids) => self.slice.draw(picture, &About { properties: &ids, ..*about }, budget),
-            None => self.whole.draw(picture, about, budget),
+            None => self.selected_whole()?.draw(picture, about, budget),
         }
     }
 
     fn family(&self) -> Option<&dyn Family> {
-        self.whole.selected.is_none().then_some(self)
+        self.slice.selected.is_none().then_some(self)
     }
 }
 
@@ -156,14 +170,20 @@ impl Family for Sliced {
         let whole = self.whole.restricted(selection, marking, budget);
         let slice = self.slice.restricted(selection, marking, budget);
 
-        // Bounds may apply only to the whole model, and a marking only to the slice.
-        Ok(match (whole, slice) {
-            (Ok(whole), Ok(slice)) => {
-                Box::new(Sliced { whole, slice, omitted: self.omitted.clone(), ids: self.ids.clone() })
-            }
-            (Err(_), Ok(slice)) if self.is_complete() && self.has_same_steps() => Box::new(slice),
-            (whole, _) => Box::new(whole?),
-        })
+        // Bounds may apply only to the whole model. A marking, or a tree that a hint has named, may apply only to the slice.
+        let Ok(slice) = slice else { return Ok(Box::new(whole?)) };
+        let (whole, not_selected) = match whole {
+            Ok(whole) => (whole, None),
+            Err(_) if self.is_complete() && self.has_same_steps() => return Ok(Box::new(slice)),
+            Err(failure) => (self.whole.clone(), Some(failure)),
+        };
+        Ok(Box::new(Sliced {
+            whole,
+            slice,
+            omitted: self.omitted.clone(),
+            ids: self.ids.clone(),
+            not_selected,
+        }))
     }
 
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
@@ -205,18 +225,34 @@ impl Family for Sliced {
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck {
+        let table = self.crosscheck_apart(results, max_size, engines, options, budget);
+        if self.has_same_steps()
+            || results.iter().all(|result| self.slice.find(&result.property.name).is_none())
+        {
+            return table;
+        }
+
+        // Exploring the whole model tests that the omitted assignments have no effect.
+        let whole = self.whole.crosscheck(results, table.sizes.len(), &[], options, budget);
+        if whole.comparisons.iter().any(|row| row.agrees == Some(false)) {
+            return whole;
+        }
+        Crosscheck { lowering: worse(table.lowering, whole.lowering), ..table }
+    }
+}
+
+impl Sliced {
+    /// Cross-checks each result in the model that has decided it.
+    fn crosscheck_apart(
+        &self,
+        results: &[CheckResult],
+        max_size: usize,
+        engines: &[&str],
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Crosscheck {
         let (kept, omitted): (Vec<_>, Vec<_>) =
             results.iter().cloned().partition(|result| self.slice.find(&result.property.name).is_some());
-        if !self.has_same_steps() {
-            // Exploring the whole model also tests that the omitted assignments have no effect.
-            let whole = self.whole.crosscheck(results, max_size, engines, options, budget);
-            let slice = self.slice.crosscheck(&kept, 0, engines, options, budget);
-            return Crosscheck {
-                lowering: worse(whole.lowering, slice.lowering),
-                validation: worse(slice.validation, whole.validation),
-                ..whole
-            };
-        }
         if omitted.is_empty() {
             return self.slice.crosscheck(&kept, max_size, engines, options, budget);
         }
@@ -255,7 +291,7 @@ fn worse(first: Option<Validation>, second: Option<Validation>) -> Option<Valida
 /// The checkers of a model and of its slice.
 struct Checkers<'a> {
     model: &'a Sliced,
-    whole: Box<dyn Checker + 'a>,
+    whole: Result<Box<dyn Checker + 'a>, Failure>,
     slice: Box<dyn Checker + 'a>,
 }
 
@@ -273,7 +309,11 @@ impl Checker for Checkers<'_> {
         let model = self.model;
         let Some(ids) = model.in_slice(properties) else {
             assert!(properties.iter().all(|id| model.ids[id.index()].is_none()), "they form one group");
-            return self.whole.decide_and_report(properties, budget, report);
+            return self
+                .whole
+                .as_mut()
+                .map_err(|failure| failure.clone())?
+                .decide_and_report(properties, budget, report);
         };
 
         let results = self.slice.decide_and_report(&ids, budget, &mut |_, result| {
@@ -310,18 +350,19 @@ impl Checkers<'_> {
             Err(failure) => failure,
         };
 
-        for searched in self.whole.decide(&[id], budget)? {
-            let searched = searched?;
+        let mut scope = result.scope;
+        if let Ok(whole) = &mut self.whole {
+            let searched = whole.decide(&[id], budget)?.remove(0)?;
             match searched.verdict() {
                 Verdict::Violated => return Ok(searched),
                 // A proof within bounds says nothing about the runs in which a statistic exceeds them.
                 Verdict::Proved if searched.scope.bounds.iter().all(|bound| bound.max.is_none()) => {
                     return Err(Bug::new(format!("only the slice has this counterexample: {failure}")).into());
                 }
-                Verdict::Proved | Verdict::Unknown => {}
+                Verdict::Proved | Verdict::Unknown => scope = searched.scope,
             }
         }
         let text = format!("a counterexample cannot be replayed with all variables: {failure}");
-        Ok(CheckResult { status: Unknown::new(Reason::Unsupported, text).into(), ..result })
+        Ok(CheckResult::new(result.property, scope, Unknown::new(Reason::Unsupported, text).into()))
     }
 }

@@ -319,7 +319,7 @@ impl Protocol {
 
     /// Whether `name` is a constant, a shared variable, a value or a definition, which no quantifier may hide.
     pub fn declares(&self, name: &str) -> bool {
-        self.names.globals.contains_key(name)
+        self.names.globals.contains_key(name) || self.names.omitted.contains(name)
     }
 
     /// Returns the topology along whose edges the shape of the model applies a link, if there is one.

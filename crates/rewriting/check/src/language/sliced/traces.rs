@@ -5,8 +5,7 @@ use std::ops::Range;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
-    Bug, Change, CheckResult, End, Failure, Halt, PropertyId, Run, Scope, Selection, Semantics, Status,
-    Trace, Truth,
+    Bug, Change, CheckResult, End, Failure, Halt, PropertyId, Run, Scope, Selection, Semantics, Trace, Truth,
 };
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId};
 use paramcheck_rewriting_protocol::model::Type;
@@ -55,7 +54,8 @@ impl Choice {
 
 /// The outcome of following a trace in one instance of the whole model.
 enum Followed {
-    Violated(Status),
+    /// The result for the whole model.
+    Violated(Box<CheckResult>),
     /// A step is missing, perhaps because a bound has cut it.
     Cut,
     /// The run is no counterexample, for this reason.
@@ -88,11 +88,12 @@ pub(super) fn extend(model: &Sliced, id: PropertyId, result: &CheckResult) -> Re
         let whole = model.whole.restricted(&Selection::Tree(term), None, budget)?;
         let attempt = |instance: &Instance<'_>| follow(&whole, instance, id, trace, &choices, budget);
         match whole.with_instance(budget, attempt)? {
-            Followed::Violated(status) => {
+            Followed::Violated(found) => {
+                let CheckResult { status, scope, .. } = *found;
                 let mut extended = CheckResult { status, ..result.clone() };
                 if !model.has_same_steps() {
-                    let Scope { extent, bounds, .. } = whole.scope();
-                    extended.scope = Scope { extent, bounds, ..extended.scope };
+                    let Scope { extent, bounds, symbolic, .. } = scope;
+                    extended.scope = Scope { extent, bounds, symbolic, ..extended.scope };
                 }
                 return Ok(extended);
             }
@@ -202,13 +203,15 @@ fn follow(
     }
 
     let found = Counterexample { initial: run.initial.values, steps: run.steps };
-    Ok(Followed::Violated(match whole.get(id)? {
-        (property, Goal::Safety(violation)) => reference.violated(property, violation, found)?.status,
+    Ok(Followed::Violated(Box::new(match whole.get(id)? {
+        (property, Goal::Safety(violation)) => reference.violated(property, violation, found)?,
         (property, Goal::Temporal(_)) => {
+            let scope = reference.scope(property, &found.initial);
             let recorded = reference.record(property, found, run.end)?;
-            Trace { witnesses: trace.witnesses.clone(), ..recorded }.into()
+            let trace = Trace { witnesses: trace.witnesses.clone(), ..recorded };
+            CheckResult::new(property.clone(), scope, trace.into())
         }
-    }))
+    })))
 }
 
 /// Takes the steps of a trace of the slice in the whole model.

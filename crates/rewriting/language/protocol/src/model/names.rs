@@ -6,7 +6,7 @@ use paramcheck_rewriting_syntax::ast;
 use paramcheck_rewriting_syntax::ast::data::Shape;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::notation::{DataType, Notation};
 use super::{Initial, Local, Protocol, Variable};
@@ -20,6 +20,8 @@ pub struct Names {
     pub(crate) constants: Constants,
     /// The names that expressions can use anywhere, each with its first declaration.
     pub(crate) globals: FxHashMap<String, (Global, Span)>,
+    /// The shared variables that a slice has omitted. A printed lemma must not hide them, so that it fits the whole model.
+    pub(crate) omitted: FxHashSet<String>,
     /// The variables of the component types, by name.
     pub(crate) fields: FxHashMap<String, Vec<VariableId>>,
     pub(crate) types: FxHashMap<String, DataType>,

@@ -26,8 +26,13 @@ pub(super) struct Candidate<'a> {
 pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
     let mut found = FxHashMap::default();
     for (&id, declared) in &protocol.names.declared {
-        if matches!(declared, DataType::Scalar(ty) if protocol.is_unbounded_number(ty) && !ty.is_optional) {
-            let variable = &protocol.variables[id];
+        let variable = &protocol.variables[id];
+
+        // Without such an index, an opaque type would have no bound, and a cycle could rename its values.
+        let is_opaque = |index| protocol.is_value_sort(index) && !protocol.is_unbounded_number(index);
+        if matches!(declared, DataType::Scalar(ty) if protocol.is_unbounded_number(ty) && !ty.is_optional)
+            && !variable.indices.iter().any(is_opaque)
+        {
             found.insert(id, Candidate { name: &variable.name, spans: vec![variable.span] });
         }
     }
