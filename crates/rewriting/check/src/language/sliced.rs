@@ -237,7 +237,14 @@ impl Family for Sliced {
         if whole.comparisons.iter().any(|row| row.agrees == Some(false)) {
             return whole;
         }
-        Crosscheck { lowering: worse(table.lowering, whole.lowering), ..table }
+
+        // Its bounds usually leave some rows open, so only a limit that ends its table counts.
+        let limit = whole.incomplete.filter(|_| whole.sizes.len() < table.sizes.len());
+        Crosscheck {
+            lowering: worse(table.lowering, whole.lowering),
+            incomplete: table.incomplete.or(limit),
+            ..table
+        }
     }
 }
 

@@ -63,8 +63,6 @@ impl Slice {
 
         // This fails if, say, a fairness declaration names an omitted type.
         let mut protocol = lower(&syntax, constants).protocol?;
-        let shared = items!(model, Variables).flat_map(|group| &group.declared).map(|it| &it.name.text);
-        protocol.names.omitted = shared.filter(|name| omitted.occur_in(name)).cloned().collect();
         let has_steps = protocol.bodies().next().is_some();
 
         // An omitted read may have been the reason why the other reads in its block get the assigned value.
@@ -72,6 +70,9 @@ impl Slice {
 
         // A value that is declared only in the index of a statistic may be `none`, which would get its other meaning.
         let keeps_values = whole.symbols.iter().all(|it| protocol.declares(it) || omitted.occur_in(it));
+
+        let globals = whole.names.globals.keys();
+        protocol.names.omitted = globals.filter(|name| omitted.occur_in(name)).cloned().collect();
         (has_steps && !has_new_fault && keeps_values).then_some(Slice { syntax, protocol, omitted })
     }
 }

@@ -20,7 +20,7 @@ pub struct Names {
     pub(crate) constants: Constants,
     /// The names that expressions can use anywhere, each with its first declaration.
     pub(crate) globals: FxHashMap<String, (Global, Span)>,
-    /// The shared variables that a slice has omitted. A printed lemma must not hide them, so that it fits the whole model.
+    /// The global names that a slice has omitted. A printed lemma must not hide them, so that it fits the whole model.
     pub(crate) omitted: FxHashSet<String>,
     /// The variables of the component types, by name.
     pub(crate) fields: FxHashMap<String, Vec<VariableId>>,
