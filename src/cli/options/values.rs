@@ -95,8 +95,8 @@ fn parse_per_type(text: &str, example: &str) -> Result<BTreeMap<String, usize>, 
         let parsed = entry
             .split_once('=')
             .and_then(|(name, size)| Some((name.trim(), parse_count(size.trim()).ok()?)));
-        let Some((name, size)) = parsed.filter(|(name, size)| !name.is_empty() && *size <= MAX_SIZE) else {
-            return Err(format!("give each type a whole number up to {MAX_SIZE}, as in {example}"));
+        let Some((name, size)) = parsed.filter(|(name, _)| !name.is_empty()) else {
+            return Err(format!("give each type a whole number, as in {example}"));
         };
         if sizes.insert(name.to_owned(), size).is_some() {
             return Err("give each type only once".to_owned());
@@ -115,7 +115,11 @@ pub(super) fn parse_bounds(text: &str) -> Result<Bounds, String> {
 
 pub(super) fn parse_sizes(text: &str) -> Result<Selection, String> {
     if text.contains('=') {
-        return parse_per_type(text, "Server=3,Client=2").map(Selection::PerType);
+        let sizes = parse_per_type(text, "Server=3,Client=2")?;
+        if sizes.values().any(|size| *size > MAX_SIZE) {
+            return Err(format!("give each type a whole number up to {MAX_SIZE}"));
+        }
+        return Ok(Selection::PerType(sizes));
     }
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     let sizes = parse_size(first)?..=parse_size(last)?;
