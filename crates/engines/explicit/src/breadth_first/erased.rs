@@ -199,6 +199,8 @@ pub(crate) fn search(
         StateGoal::of_halt(|halt| halt == Halt::TooManySteps).counted(),
         StateGoal::of_halt(|halt| halt == Halt::NoRoom).counted(),
         StateGoal::of_halt(|halt| matches!(halt, Halt::Stopped(_))).counted(),
+        // A system may have its own share of the memory, of which the budget knows nothing.
+        StateGoal::of_halt(|halt| halt == Halt::Stopped(Stop::Memory)).counted(),
     ]);
     let hints = source.hints();
     crate::with_width!(hints.words, S => search_as::<S>(&Narrow { source, hints, state: PhantomData }, &goals, limits))
@@ -214,7 +216,7 @@ fn search_as<S: State + 'static>(
     let narrow: Vec<StateGoal<'_, S>> = goals.iter().map(|goal| goal.through(widen)).collect();
     let found = explore(system, &narrow, limits);
 
-    let own_goals = goals.len() - 5;
+    let own_goals = goals.len() - 6;
     let mut is_trace_lost = false;
     let mut results: Vec<Found> = Vec::new();
     for (number, (goal, result)) in goals.iter().zip(&found.goals).enumerate() {
@@ -228,9 +230,10 @@ fn search_as<S: State + 'static>(
         results.push(Found { count: result.count, undecided: result.undecided, run });
     }
 
-    let Ok([in_state, in_step, steps, room, stopped]) = <[Found; 5]>::try_from(results.split_off(own_goals))
+    let Ok([in_state, in_step, steps, room, stopped, memory]) =
+        <[Found; 6]>::try_from(results.split_off(own_goals))
     else {
-        unreachable!("there are five goals for halts")
+        unreachable!("there are six goals for halts")
     };
     let faulty = in_state.count + in_step.count;
     // A step from the last level of a bounded search is not part of any run.
@@ -251,7 +254,8 @@ fn search_as<S: State + 'static>(
     let incomplete = match found.end {
         End::Stopped(stop) => Some(stop.into()),
         _ if is_trace_lost || stopped.count > 0 && found.end != End::Reached => {
-            Some(budget.check().err().unwrap_or(Stop::Work).into())
+            let own_limit = if memory.count > 0 { Stop::Memory } else { Stop::Work };
+            Some(budget.check().err().unwrap_or(own_limit).into())
         }
         End::Reached => None,
         _ if room.count > 0 => Some(Incomplete::NoRoom),
