@@ -75,10 +75,15 @@ fn first_jobs(problem: &Problem<'_>, task: &Task<'_>) -> VecDeque<Job> {
     jobs
 }
 
-/// Doubles the bounds of the types of numbers, as far as their limits allow.
+/// Doubles the bounds of the types of numbers, as far as their limits allow. A bound that is already beyond the large
+/// constants is squared instead, because its numbers are not components.
 fn doubled(system: &System, mut bounds: Vec<usize>) -> Vec<usize> {
     for (bound, bounded) in bounds.iter_mut().zip_eq(&system.bounded) {
-        *bound = bounded.max_searched.clamp(*bound, 2 * *bound);
+        *bound = if bounded.reach > 0 && *bound >= bounded.reach {
+            bound.saturating_mul(*bound).min(bounded.max_bound)
+        } else {
+            bounded.max_searched.clamp(*bound, 2 * *bound)
+        };
     }
     bounds
 }
