@@ -5,8 +5,10 @@
 //! levels `k` and above. The search blocks the bad states of the last frame, and their predecessors in the frames before
 //! it, until it reaches the initial state or two frames are equal.
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::rc::Rc;
 
 use batsat::{BasicSolver, Lit, SolverInterface, lbool};
 use itertools::Itertools;
@@ -21,6 +23,9 @@ const MAX_QUERIES: usize = 300;
 
 /// The number of propagations that count as one unit of work.
 const PROPAGATIONS_PER_UNIT: u64 = 3;
+
+/// The number of decisions after which a query first pauses to be charged. It doubles with each pause.
+const FIRST_DECISIONS: u64 = 1 << 14;
 
 /// A set of states: some latches, in ascending order, each with its value.
 pub type Cube = Vec<(usize, bool)>;
@@ -39,6 +44,8 @@ struct Solver {
     sat: BasicSolver,
     gates: Vec<Option<Lit>>,
     queries: usize,
+    /// The number of decisions until the solver pauses.
+    decisions_left: Rc<Cell<u64>>,
 }
 
 /// The cubes that are blocked at one level and at no higher one.
@@ -106,6 +113,11 @@ fn subsumes(general: &Cube, special: &Cube) -> bool {
 }
 
 impl Solver {
+    /// Returns the number of propagations and variables so far.
+    fn work(&self) -> u64 {
+        self.sat.num_propagations() + u64::from(self.sat.num_vars())
+    }
+
     /// Returns the solver's literal for one of the machine, and loads its cone.
     fn load(&mut self, machine: &Sequential, literal: Literal) -> Lit {
         let known = |gates: &[Option<Lit>], literal: Literal| {
@@ -180,10 +192,16 @@ impl Search<'_> {
     }
 
     fn solver(&self, level: usize) -> Solver {
+        let gates = vec![None; self.reads_state.len()];
         let mut solver =
-            Solver { sat: BasicSolver::default(), gates: vec![None; self.reads_state.len()], queries: 0 };
+            Solver { sat: BasicSolver::default(), gates, queries: 0, decisions_left: Rc::default() };
         let budget = self.meter.budget.with_work(u64::MAX);
-        solver.sat.cb_mut().set_stop(move || budget.check().is_err());
+        let left = Rc::clone(&solver.decisions_left);
+        solver
+            .sat
+            .cb_mut()
+            .set_stop(move || left.replace(left.get().saturating_sub(1)) == 0 || budget.check().is_err());
+
         // Frame 1 need not learn the model's initial states cube by cube.
         if level == 1 {
             let early = solver.load(self.machine, self.machine.early);
@@ -202,9 +220,7 @@ impl Search<'_> {
     /// Whether a state of a frame, outside the cube `except`, makes all `goals` true for some inputs.
     fn solve(&mut self, level: usize, goals: &[Literal], except: Option<&Cube>) -> Result<bool, Stop> {
         let solver = self.frames[level].solver.take().filter(|solver| solver.queries < MAX_QUERIES);
-        let before = solver
-            .as_ref()
-            .map_or(0, |solver| solver.sat.num_propagations() + u64::from(solver.sat.num_vars()));
+        let mut charged = solver.as_ref().map_or(0, Solver::work);
         let mut solver = solver.unwrap_or_else(|| self.solver(level));
         let switch = except.map(|cube| {
             let switch = solver.fresh();
@@ -214,14 +230,25 @@ impl Search<'_> {
         });
         let assumptions =
             switch.into_iter().chain(goals.iter().map(|goal| solver.load(self.machine, *goal))).collect_vec();
-        let result = solver.sat.solve_limited(&assumptions);
+
+        // A single query can take exponential time.
+        let mut decisions = FIRST_DECISIONS;
+        let result = loop {
+            solver.decisions_left.set(decisions);
+            let result = solver.sat.solve_limited(&assumptions);
+            if result != lbool::UNDEF {
+                break result;
+            }
+            self.meter.budget.check()?;
+            self.meter.spend((solver.work() - charged) / PROPAGATIONS_PER_UNIT)?;
+            charged = solver.work();
+            decisions *= 2;
+        };
+
         switch.into_iter().for_each(|switch| solver.add([!switch]));
         solver.queries += 1;
-        let work = solver.sat.num_propagations() + u64::from(solver.sat.num_vars()) - before;
+        let work = solver.work() - charged;
         self.frames[level].solver = Some(solver);
-        if result == lbool::UNDEF {
-            return Err(self.meter.budget.check().err().unwrap_or(Stop::Work));
-        }
         self.meter.spend(1 + work / PROPAGATIONS_PER_UNIT).map(|()| result == lbool::TRUE)
     }
 

@@ -118,6 +118,22 @@ fn a_limit_is_not_mistaken_for_a_run_beyond_the_bounds() {
     assert!(reasons.contains("it is unknown whether runs exceed them"), "{reasons}");
 }
 
+/// IC3's first query is the pigeonhole principle, on which resolution takes exponential time.
+#[test]
+fn the_work_limit_ends_a_hard_query() {
+    let text = "var hole[0..20]: 0..19 = 0; action put(pigeon: 0..20) { hole[pigeon] := any; }
+        invariant it = exists i, j in 0..20: i < j & hole[i] == hole[j];";
+    let mut model = sized(&*load(&source(text)), 1..=1).unwrap();
+    let id = select(&mut *model, "it");
+
+    let options = Options { max_work: Some(1_000_000), ..Options::default() };
+    let results = model.checker("ic3", &options).unwrap().decide(&[id], &Budget::unlimited());
+    let Status::Unknown { unknown } = results.unwrap().remove(0).unwrap().status else {
+        panic!("it is decided")
+    };
+    assert!(unknown.text.starts_with("the work limit"), "{unknown:?}");
+}
+
 #[test]
 fn default_bounds_keep_the_instance_small() {
     let text = "type M = {a, b, c: nat}; var net: set of M = {}; var x: nat = 0;
