@@ -48,7 +48,7 @@ pub struct BoundedType {
     pub is_length: bool,
     /// Whether the model combines these numbers with a size, a count of components or a counter.
     pub is_mixed_with_size: bool,
-    /// An estimate of the greatest initial value that is computed from the sizes.
+    /// An estimate of the greatest initial value that is computed from the sizes, or that an assumption forces on a parameter.
     pub computed_start: Growth,
 }
 

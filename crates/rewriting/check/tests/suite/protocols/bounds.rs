@@ -331,6 +331,27 @@ fn the_root_of_a_state_space_shows_that_initial_states_are_omitted() {
 }
 
 #[test]
+fn the_default_bounds_leave_each_parameter_a_value() {
+    let assumptions = [
+        "param W; assume W >= 50;",
+        "param W; assume W > 20 * #P;",
+        "param V, W; assume V >= 30 & V <= 31 & W >= V + 30;",
+        "param W; assume 3 * W >= 100;",
+    ];
+    for numbers in ["nat", "int"] {
+        for assumption in assumptions {
+            let text = format!(
+                "component P {{ }} system many P; {assumption}
+                var x: {numbers} = 0; action wait() when x < W {{ x += 1; }}"
+            );
+            let result =
+                decide(&mut *sized(&*load(&source(&text)), 3..=3).unwrap(), "invariant early = x < 9");
+            assert_eq!(result.verdict(), Violated, "{text}");
+        }
+    }
+}
+
+#[test]
 fn a_witness_is_a_whole_record() {
     let text = "type Stamp = {at: nat, up: bool}; type Note = {stamp: Stamp, id: 0..1}; var net: set of Note = {};
         action send() { net += {stamp: {at: 1, up: true}, id: 0}; } invariant early = forall m, k in net: m.stamp.at < 1;";

@@ -174,6 +174,26 @@ impl Protocol {
     }
 }
 
+/// Returns a lower bound on the number of components of type `ty` that the assumptions require, if each other type has
+/// `size` components.
+pub(crate) fn required_size(protocol: &Protocol, ty: TypeId, size: i64) -> usize {
+    let parameters = 0..protocol.parameters.variables.len();
+    let Some(rows) = project(protocol.parameters.assumptions.clone(), parameters) else { return 0 };
+
+    let builder = Rows { protocol };
+    let position = builder.size_position(ty);
+    let mut sizes = vec![size; builder.width()];
+    sizes[position] = 0;
+
+    let mut required = 0;
+    for row in rows.iter().filter(|row| row.coefficients[position] > 0) {
+        if let Some(rest) = row.value(&sizes) {
+            required = required.max(-rest.div_euclid(row.coefficients[position]));
+        }
+    }
+    usize::try_from(required).unwrap_or(usize::MAX)
+}
+
 /// Whether every instance has a component of type `ty`.
 pub(crate) fn always_occurs(system: &System, ty: TypeId) -> bool {
     let mut can_avoid: IndexVec<_, bool> = system.predicates.iter().map(|_| false).collect();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use paramcheck_rewriting_rules::bounds::{BoundedType, Growth, MAX_BOUND, MAX_NUMBER};
 use paramcheck_rewriting_rules::component::TypeId;
 
+use crate::lower::declarations::assumptions::required_size;
 use crate::model::value_sorts::NAT;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, Type};
 
@@ -24,7 +25,7 @@ pub(super) fn survey(protocol: &mut Protocol) {
         }
         numbers.is_length = is_length(protocol, numbers.ty);
         numbers.is_mixed_with_size = is_mixed_with_size(protocol, numbers.ty);
-        numbers.computed_start = computed_start(protocol, numbers.ty);
+        numbers.computed_start = computed_start(protocol, *numbers);
         note_constants(protocol, numbers);
     }
     Arc::make_mut(&mut protocol.architecture).bounded = bounded;
@@ -101,14 +102,25 @@ fn indexes_slots(protocol: &Protocol, numbers: TypeId) -> bool {
 }
 
 /// Computes [`BoundedType::computed_start`].
-fn computed_start(protocol: &Protocol, numbers: TypeId) -> Growth {
+fn computed_start(protocol: &Protocol, numbers: BoundedType) -> Growth {
+    // Each start has its value for one component of each type, and for two.
+    let mut starts = Vec::new();
+    for value in protocol.value_sorts.computed_starts.values() {
+        if value.ty.component() == Some(numbers.ty) {
+            starts.push([1, 2].map(|size| magnitude(protocol, value, size)));
+        }
+    }
+
+    // The bound limits some parameters, so an assumption such as `T >= 50` leaves smaller bounds without a state.
+    if !protocol.parameters.limits.is_empty() {
+        let least = [1, 2].map(|size| numbers.bound(required_size(protocol, numbers.ty, size).max(1)));
+        starts.extend((least[0] <= numbers.max_searched).then_some(least));
+    }
+
     let mut growth = Growth::default();
-    for value in
-        protocol.value_sorts.computed_starts.values().filter(|value| value.ty.component() == Some(numbers))
-    {
-        let [first, second] = [1, 2].map(|size| magnitude(protocol, value, size));
+    for [first, second] in starts {
         growth.first = growth.first.max(first);
-        growth.step = growth.step.max(second - first);
+        growth.step = growth.step.max(second.saturating_sub(first));
     }
     growth
 }
