@@ -139,9 +139,17 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     let system = &protocol.architecture;
     let is_small = smallest_size(system) < max_total(system) as u64 && system.types.len() < MAX_RULES;
     let Some(smallest) = is_small.then(|| smallest_tree(system)).flatten() else { return Vec::new() };
-    let mut least = counts_of(system, &smallest);
+    let fewest = counts_of(system, &smallest);
+    let mut least = fewest.clone();
     for (position, count) in least.iter_mut().enumerate() {
         *count = least_admitted(protocol, &only(system, position, 1)).max(*count);
+    }
+
+    // Deriving values one by one is slow, so those that the assumptions require are added afterward.
+    let mut added = vec![0; least.len()];
+    for bounded in &system.bounded {
+        let position = bounded.ty.index();
+        added[position] = bounded.kind.count(bounded.bound(least[position])) - fewest[position];
     }
 
     let base = least.iter().map(|count| usual.max(*count)).collect_vec();
@@ -154,14 +162,21 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     }
     wanted.push(largest.clone());
 
-    let existing = derivations(system, |counts| is_within(counts, &largest));
+    let limits = largest.iter().zip_eq(&added).map(|(count, added)| count - added).collect_vec();
+    let mut existing = BTreeMap::new();
+    for (counts, derivation) in derivations(system, |counts| is_within(counts, &limits)) {
+        let counts = counts.iter().zip_eq(&added).map(|(count, added)| count + added).collect_vec();
+        existing.insert(counts, derivation);
+    }
+
     let mut trees = Vec::new();
     for wanted in wanted {
         let mut near = existing.keys().k_smallest_by_key(MAX_NEAR, |counts| distance(counts, &wanted));
         if let Some(counts) = near.find(|counts| is_admitted(protocol, counts)) {
             let mut tree = RewritingTree::new(Vec::new());
             existing[counts].append_to(system, &mut tree);
-            trees.push(tree);
+            let bounds = system.bounded.iter().map(|bounded| bounded.bound(counts[bounded.ty.index()]));
+            trees.push(system.rebounded(&tree, &bounds.collect_vec()));
         }
     }
     trees.into_iter().unique().collect()
@@ -273,5 +288,16 @@ mod tests {
         assert_eq!(telling_sizes(late), [[8, 1], [8, 2], [9, 2], [8, 3], [9, 3]]);
         assert_eq!(balanced_counts(&protocol(late), 10), Some(vec![8, 2]));
         assert_eq!(telling_sizes("system many A, many B; assume #A == #B;"), [[1, 1], [2, 2], [3, 3]]);
+    }
+
+    #[test]
+    fn an_assumption_may_require_many_numbers() {
+        for (numbers, count) in [("nat", 900), ("int", 901)] {
+            let items = format!(
+                "system A, B; param T; assume T >= 900;
+                var x: {numbers} = 0; action wait() when x < T {{ x += 1; }}"
+            );
+            assert_eq!(telling_sizes(&items)[0], [1, 1, count]);
+        }
     }
 }
