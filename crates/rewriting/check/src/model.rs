@@ -274,7 +274,8 @@ impl RewritingModel {
                 ..Scope::new(Extent::AllSizes, &self.core.settings)
             },
         };
-        Scope { symbolic: self.all_parameters(), ..self.scope.get_or_init(describe).clone() }
+        let limits = if self.selected.is_some() { &self.protocol.parameters.limits[..] } else { &[] };
+        Scope { symbolic: self.all_parameters(limits), ..self.scope.get_or_init(describe).clone() }
     }
 }
 

@@ -38,18 +38,15 @@ impl RewritingModel {
         named.filter(|(_, name)| !self.core.settings.parameters.contains_key(name))
     }
 
-    /// Describes all values that the assumptions allow, if the model has assumptions.
-    pub(crate) fn all_parameters(&self) -> Option<Symbolic> {
+    /// Describes all values that the assumptions and the `limits` allow, if there are any such conditions.
+    pub(crate) fn all_parameters(&self, limits: &[String]) -> Option<Symbolic> {
         if let Some(restriction) = &self.abstraction.restriction {
             assert!(self.protocol.parameters.texts.is_empty(), "an imported model has no `assume`");
             return Some(Symbolic::All { names: Vec::new(), assumptions: vec![restriction.clone()] });
         }
 
         let names = self.free_parameters().map(|(_, name)| name).collect_vec();
-        let mut assumptions = self.protocol.parameters.texts.clone();
-        if self.selected.is_some() {
-            assumptions.extend_from_slice(&self.protocol.parameters.limits);
-        }
+        let assumptions = [&self.protocol.parameters.texts, limits].concat();
         let is_determined =
             names.is_empty() && matches!(self.selected, Some(Selected::One(_) | Selected::Alike(_)));
         (!assumptions.is_empty() && !is_determined).then_some(Symbolic::All { names, assumptions })

@@ -359,6 +359,9 @@ impl Call<'_> {
         };
         let Some(excess) = excess else {
             result.scope.bounds.iter_mut().for_each(|bound| bound.max = None);
+            if !model.protocol.parameters.limits.is_empty() {
+                result.scope.symbolic = model.all_parameters(&[]);
+            }
             return Ok(result);
         };
 

@@ -5,7 +5,7 @@ use paramcheck_base::random::Random;
 use paramcheck_driver::{Request, check_with_defaults, replay_on};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
-    About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Verdict,
+    About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Symbolic, Verdict,
 };
 use paramcheck_test_support::traces::{examine, replay};
 
@@ -349,6 +349,18 @@ fn the_default_bounds_leave_each_parameter_a_value() {
             assert_eq!(result.verdict(), Violated, "{text}");
         }
     }
+}
+
+#[test]
+fn a_proof_without_bounds_does_not_limit_a_parameter() {
+    let text = "component P { } system many P; param W; assume W >= 1;
+        var x: int = 0; action wait() when x < W { x += 1; }";
+    let result = decide(&mut *sized(&*load(&source(text)), 2..=2).unwrap(), "fault");
+    assert_eq!(result.verdict(), Proved);
+    assert_eq!(result.scope.bounds[0].max, None);
+
+    let allowed = Symbolic::All { names: vec!["W".to_owned()], assumptions: vec!["W >= 1".to_owned()] };
+    assert_eq!(result.scope.symbolic, Some(allowed));
 }
 
 #[test]
