@@ -14,7 +14,7 @@ use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_rewriting_unfolding::enumerate::trees_within;
 use rustc_hash::FxBuildHasher;
 
-use crate::cube::is_value_sort;
+use crate::cube::{is_link, is_value_sort};
 use crate::search::Search;
 use crate::tuning::profiles::{
     MANY_ROUNDS, MAX_CHOSEN, MAX_DIVISIONS, MAX_SIZE, MAX_TREES, MAX_TYPES, MIN_NUMBERS, PROFILES,
@@ -91,6 +91,7 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
     let (unused, sorts): (Vec<_>, Vec<_>) = types.partition(|sort| is_unused(search, *sort));
     let counted = sorts.iter().copied().filter(|sort| is_counted(theory, *sort)).collect_vec();
     let has_counts = !counted.is_empty();
+    let has_links = search.relations.iter().any(|field| is_link(theory, *field));
     let (voting, table) = if counted.is_empty() {
         (quorum_sorts(theory), &QUORUM_PROFILES[..])
     } else {
@@ -109,7 +110,9 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
                 continue;
             };
             for sizes in &mut all {
-                sizes[position] = sizes[position].max(MIN_NUMBERS);
+                // A number may change with each link of a path. With too few numbers, its end never takes a step.
+                let longest = if has_links { sizes.iter().copied().fold(0, usize::max) } else { 0 };
+                sizes[position] = sizes[position].max(longest).max(MIN_NUMBERS);
             }
         }
     } else {
