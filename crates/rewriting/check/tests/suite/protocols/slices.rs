@@ -1,5 +1,5 @@
 //! Unused declarations and further properties change nothing about a model without guards or assignments. A statistic
-//! that the slice omits changes no verdict of any model.
+//! changes no verdict of any model.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,6 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_one, select};
 use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
-use paramcheck_rewriting_protocol::lower;
-use paramcheck_rewriting_protocol::model::Statement;
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::{Context, random};
@@ -136,23 +134,6 @@ fn small_verdicts(text: &str) -> Option<Vec<CheckResult>> {
     check(&mut *model, Some(300)).ok()
 }
 
-/// Whether the step that assigns `zz` tests for a stale read. The slice keeps such a statistic.
-fn keeps_statistic(text: &str) -> bool {
-    let protocol = lower::load(text).protocol.unwrap();
-    protocol.bodies().any(|body| {
-        let mut has_statistic = false;
-        let mut has_test = false;
-        Statement::visit(&body.block, &mut |statement| match statement {
-            Statement::Assign { place, .. } => {
-                has_statistic |= protocol.variables[place.variable].name == "zz"
-            }
-            Statement::Fail(_, message) => has_test |= message.contains("read after it is assigned"),
-            _ => {}
-        });
-        has_statistic && has_test
-    })
-}
-
 #[test]
 fn a_counterexample_of_the_slice_replays_with_its_statistic() {
     let generators: [fn(u64) -> String; 4] =
@@ -168,9 +149,6 @@ fn a_counterexample_of_the_slice_replays_with_its_statistic() {
         let _context = Context(seed, &edited);
 
         for (found, expected) in small_verdicts(&edited).unwrap().iter().zip_eq(&expected) {
-            if found.verdict() == Verdict::Unknown && keeps_statistic(&edited) {
-                continue;
-            }
             assert_eq!(found.verdict(), expected.verdict(), "{found:?}");
             if let Some(trace) = found.trace() {
                 replay(ALL, &source(&edited), trace);

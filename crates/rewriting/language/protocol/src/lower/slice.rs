@@ -13,7 +13,6 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_syntax::ast::data::TypeBody;
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::print::print;
-use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{items, lower};
@@ -56,7 +55,8 @@ impl Omitted {
 impl Slice {
     /// Slices `model`, whose meaning is `whole`. Returns `None` if nothing can be omitted.
     pub fn new(model: &Model, whole: &Protocol, constants: &Constants) -> Option<Slice> {
-        let (syntax, omitted) = without_data(model, whole).or_else(|| without_statistics(model, whole))?;
+        let (syntax, omitted) =
+            without_data(model, whole).or_else(|| without_statistics(model, whole, constants))?;
         if syntax == *model {
             return None;
         }
@@ -65,34 +65,23 @@ impl Slice {
         let mut protocol = lower(&syntax, constants).protocol?;
         let has_steps = protocol.bodies().next().is_some();
 
-        // An omitted read may have been the reason why the other reads in its block get the assigned value.
-        let has_new_fault = !with_stale_tests(&protocol).is_subset(&with_stale_tests(whole));
-
         // A value that is declared only in the index of a statistic may be `none`, which would get its other meaning.
         let keeps_values = whole.symbols.iter().all(|it| protocol.declares(it) || omitted.occur_in(it));
 
         let globals = whole.names.globals.keys();
         protocol.names.omitted = globals.filter(|name| omitted.occur_in(name)).cloned().collect();
-        (has_steps && !has_new_fault && keeps_values).then_some(Slice { syntax, protocol, omitted })
+        (has_steps && keeps_values).then_some(Slice { syntax, protocol, omitted })
     }
-}
-
-/// Returns the positions of the steps that test for a stale read.
-fn with_stale_tests(protocol: &Protocol) -> FxHashSet<Span> {
-    let actions = protocol.actions.iter().map(|action| action.span);
-    let spans = actions.chain(protocol.port_transitions.iter().map(|transition| transition.span));
-    let bodies = match &protocol.value_sorts.ideal {
-        Some(ideal) => ideal.iter().collect_vec(),
-        None => protocol.bodies().collect(),
-    };
-    spans.zip_eq(bodies).filter(|(_, body)| stale::has_tests(&body.block)).map(|(span, _)| span).collect()
 }
 
 /// Omits all data, provided that no step depends on it.
 fn without_data(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
     let mut syntax = statistics::without(model, &statistics::candidates(whole));
     let mut names = remove_unreachable(&mut syntax);
-    if !has_only_plain_transitions(&syntax) || !has_harmless_data(whole, &names) {
+    if !has_only_plain_transitions(&syntax)
+        || has_stale_tests(whole, &names)
+        || !has_harmless_data(whole, &names)
+    {
         return None;
     }
 
@@ -105,7 +94,7 @@ fn without_data(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
 
 /// Omits the statistics, and the types of numbers that nothing else uses. A number that a property reads remains, since that property
 /// may be a lemma for the others.
-fn without_statistics(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
+fn without_statistics(model: &Model, whole: &Protocol, constants: &Constants) -> Option<(Model, Omitted)> {
     let mut candidates = statistics::candidates(whole);
     for _ in 0..MAX_ROUNDS {
         let count = candidates.len();
@@ -116,6 +105,11 @@ fn without_statistics(model: &Model, whole: &Protocol) -> Option<(Model, Omitted
         let mut syntax = statistics::without(model, &candidates);
         let mentions = syntax.items.iter().flat_map(words_of).counts();
         candidates.retain(|candidate| !mentions.contains_key(candidate.name));
+        if candidates.len() < count {
+            continue;
+        }
+
+        statistics::retain_with_same_tests(&mut candidates, model, whole, constants);
         if candidates.len() < count {
             continue;
         }
@@ -191,6 +185,20 @@ fn has_only_plain_transitions(model: &Model) -> bool {
     };
 
     model.items.iter().all(is_allowed) && atoms(model).all(|atom| atom.values.is_empty())
+}
+
+/// Whether some step tests for a stale read. No instance has one of the `unreachable` types.
+fn has_stale_tests(whole: &Protocol, unreachable: &[String]) -> bool {
+    let actions = whole.actions.iter().map(|action| action.arrow.as_ref());
+    let arrows = actions.chain(whole.port_transitions.iter().map(|transition| Some(&transition.arrow)));
+    for (arrow, block) in arrows.zip_eq(statistics::ideal_blocks(whole)) {
+        let is_absent =
+            arrow.is_some_and(|arrow| unreachable.contains(&whole.architecture.types[arrow.owner].name));
+        if !is_absent && stale::has_tests(block) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Whether the parameters and the variables have values in every instance. No instance has one of the `unreachable` types.

@@ -5,21 +5,27 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
+use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast::data::{Behavior, Block, StatementKind, Variables};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use crate::lower::encoding::beyond::may_fault;
+use crate::lower::lower;
 use crate::lower::steps::stale;
 use crate::model::notation::DataType;
-use crate::model::{Expr, Place, Protocol, Statement};
+use crate::model::{Expr, Place, Protocol, Statement, VariableId};
 
 /// A declared number, or an array of numbers, that is a statistic unless something reads it.
 pub(super) struct Candidate<'a> {
     pub(super) name: &'a str,
-    /// The positions of its name in the declaration, and of the targets of its assignments.
-    spans: Vec<Span>,
+    id: VariableId,
+    /// The position of its name in the declaration.
+    declaration: Span,
+    /// The positions of the targets of its assignments.
+    assignments: Vec<Span>,
 }
 
 /// Returns the variables of an unbounded type of numbers whose assignments can be removed.
@@ -33,21 +39,22 @@ pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
         if matches!(declared, DataType::Scalar(ty) if protocol.is_unbounded_number(ty) && !ty.is_optional)
             && !variable.indices.iter().any(is_opaque)
         {
-            found.insert(id, Candidate { name: &variable.name, spans: vec![variable.span] });
+            found.insert(
+                id,
+                Candidate { name: &variable.name, id, declaration: variable.span, assignments: Vec::new() },
+            );
         }
     }
 
     for body in protocol.value_sorts.ideal.iter().flat_map(|bodies| bodies.iter()) {
-        // The test for a stale read precedes its statement, and would disappear with that.
-        let has_stale_tests = stale::has_tests(&body.block);
         for outermost in body.block.chunks(1) {
-            let is_removable = !has_stale_tests && !has_failing_test(protocol, outermost);
+            let is_removable = !has_failing_test(protocol, outermost);
             Statement::visit(outermost, &mut |statement| {
                 let Statement::Assign { place, value } = statement else { return };
                 if !is_removable || value.as_ref().is_none_or(|value| !is_safe(protocol, place, value)) {
                     found.remove(&place.variable);
                 } else if let Some(candidate) = found.get_mut(&place.variable) {
-                    candidate.spans.push(place.span);
+                    candidate.assignments.push(place.span);
                 }
             });
         }
@@ -76,9 +83,64 @@ fn is_safe(protocol: &Protocol, place: &Place, value: &Expr) -> bool {
     !may_fault(protocol, &target) && !may_fault(protocol, value) && !protocol.may_be_outside(value, ty)
 }
 
+/// Keeps the `candidates` whose steps test for the same stale reads when all their assignments are removed. `whole` is the
+/// meaning of `model`.
+///
+/// A removed read may have had a test. It may also have been the reason why the other reads in its block get the assigned
+/// value, and need none.
+pub(super) fn retain_with_same_tests(
+    candidates: &mut Vec<Candidate<'_>>,
+    model: &Model,
+    whole: &Protocol,
+    constants: &Constants,
+) {
+    // The declarations stay, so that the ids of both protocols agree.
+    let assignments = candidates.iter().flat_map(|candidate| &candidate.assignments);
+    let pruned = prune(model, &Removed(assignments.copied().collect()));
+    let Some(pruned) = lower(&pruned, constants).protocol else { return candidates.clear() };
+    let has_same_ids = have_same_ids(whole, &pruned);
+
+    for (before, after) in ideal_blocks(whole).into_iter().zip_eq(ideal_blocks(&pruned)) {
+        let is_comparable = has_same_ids || !stale::has_tests(before);
+        if is_comparable && stale::have_same_tests(before, after) {
+            continue;
+        }
+        Statement::visit(before, &mut |statement| {
+            if let Statement::Assign { place, .. } = statement {
+                candidates.retain(|candidate| candidate.id != place.variable);
+            }
+        });
+    }
+}
+
+/// Whether two protocols number their variables, types and symbols alike. A loop can introduce a type or a symbol.
+fn have_same_ids(left: &Protocol, right: &Protocol) -> bool {
+    let variables = |protocol: &Protocol| {
+        // The numerals come last, and no ideal block reads them.
+        let count = protocol.variables.len() - protocol.value_sorts.numerals.len();
+        protocol.variables.iter().take(count).map(|it| it.name.clone()).collect_vec()
+    };
+    let types =
+        |protocol: &Protocol| protocol.architecture.types.iter().map(|it| it.name.clone()).collect_vec();
+    variables(left) == variables(right) && types(left) == types(right) && left.symbols == right.symbols
+}
+
+/// Returns the blocks of all steps, without the effects of bounds.
+pub(super) fn ideal_blocks(protocol: &Protocol) -> Vec<&[Statement]> {
+    match &protocol.value_sorts.ideal {
+        Some(ideal) => ideal.iter().map(|body| &body.block[..]).collect(),
+        None => protocol.bodies().map(|body| &body.block[..]).collect(),
+    }
+}
+
 /// Returns `model` without the declarations and the assignments of `candidates`.
 pub(super) fn without(model: &Model, candidates: &[Candidate<'_>]) -> Model {
-    let removed = Removed(candidates.iter().flat_map(|candidate| &candidate.spans).copied().collect());
+    let spans =
+        candidates.iter().flat_map(|candidate| candidate.assignments.iter().chain([&candidate.declaration]));
+    prune(model, &Removed(spans.copied().collect()))
+}
+
+fn prune(model: &Model, removed: &Removed) -> Model {
     let mut model = model.clone();
     model.items.retain_mut(|item| {
         match item {

@@ -128,6 +128,24 @@ pub(crate) fn has_tests(block: &[Statement]) -> bool {
     is_found
 }
 
+/// Whether two lowered blocks evidently make the same tests for stale reads. Their ids must have the same meanings.
+pub(crate) fn have_same_tests(left: &[Statement], right: &[Statement]) -> bool {
+    let [left, right] =
+        [left, right].map(|block| block.chunks(1).filter(|part| has_tests(part)).collect_vec());
+    let is_same_test =
+        |pair: (&&[Statement], &&[Statement])| match (condition_of(pair.0), condition_of(pair.1)) {
+            (Some(left), Some(right)) => is_same(left, right, &[]),
+            _ => false,
+        };
+    left.len() == right.len() && left.iter().zip(&right).all(is_same_test)
+}
+
+/// Returns the condition of a block that consists of one test.
+fn condition_of(test: &[Statement]) -> Option<&Expr> {
+    let [Statement::If(condition, then, otherwise)] = test else { return None };
+    matches!((&then[..], &otherwise[..]), ([Statement::Fail(..)], [])).then_some(condition)
+}
+
 impl<'b> Traversal<'_, '_, 'b> {
     fn tested(&mut self, block: &'b [Statement]) -> Lowering<Vec<Statement>> {
         let mut tested = Vec::new();
