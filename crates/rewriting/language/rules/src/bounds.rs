@@ -134,6 +134,16 @@ impl System {
         self.bounded.iter().map(|bounded| wanted.max(*self.possible_bounds(*bounded).start())).collect()
     }
 
+    /// Returns `bounds`, one for each bounded type, each lowered to the greatest [possible](System::possible_bounds) one
+    /// if it exceeds that.
+    pub fn capped(&self, bounds: impl IntoIterator<Item = usize>) -> Vec<usize> {
+        bounds
+            .into_iter()
+            .zip_eq(&self.bounded)
+            .map(|(bound, bounded)| bound.min(bounded.max_bound))
+            .collect()
+    }
+
     /// Returns the bounds that apply to `size` components if the user gives none. They exceed the constants of the model,
     /// and include the size if the model computes with it, unless these are huge.
     pub fn default_bounds(&self, size: usize) -> Vec<usize> {

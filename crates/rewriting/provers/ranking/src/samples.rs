@@ -201,7 +201,7 @@ impl<'a> Samples<'a> {
 
             // Small bounds end many waits early, so that a step may only seem to stop.
             if is_first && !bounds.is_empty() {
-                let wider = bounds.iter().map(|bound| bound + BOUND).collect_vec();
+                let wider = system.capped(bounds.iter().map(|bound| bound + BOUND));
                 self.add(&system.with_bounds(tree, &wider), budget, initial_states)?;
             }
         }

@@ -176,7 +176,7 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
             let mut tree = RewritingTree::new(Vec::new());
             existing[counts].append_to(system, &mut tree);
             let bounds = system.bounded.iter().map(|bounded| bounded.bound(counts[bounded.ty.index()]));
-            trees.push(system.rebounded(&tree, &bounds.collect_vec()));
+            trees.push(system.rebounded(&tree, &system.capped(bounds)));
         }
     }
     trees.into_iter().unique().collect()
