@@ -85,10 +85,6 @@ impl<'a> Enumeration<'a> {
     /// # Errors
     /// It is too large, or the budget is exhausted.
     pub fn next(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Net>>, Unknown> {
-        self.advance(budget).map_err(not_enumerated)
-    }
-
-    fn advance(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Net>>, NotUnfolded> {
         if let Some(net) = self.single.take() {
             self.size = net.tree().size();
             return Ok(Some(Cow::Borrowed(net)));
@@ -103,13 +99,15 @@ impl<'a> Enumeration<'a> {
                         Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
                         None => (self.system, tree),
                     };
+                    check_bounds(system, &tree)?;
                     if let Some(earlier) = &mut self.raised {
                         tree = system.with_initial_values(&tree);
                         if !earlier.insert(tree.clone()) {
                             continue;
                         }
                     }
-                    return Ok(Some(Cow::Owned(try_unfold(system, &tree, MAX_TRANSITIONS, budget)?)));
+                    let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget).map_err(not_enumerated)?;
+                    return Ok(Some(Cow::Owned(net)));
                 }
                 budget.check()?;
             }
@@ -120,6 +118,19 @@ impl<'a> Enumeration<'a> {
             self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
         }
     }
+}
+
+/// Fails if `tree` has a bound that the user could not select to replay a run. Skipping the tree would let a search claim
+/// its size.
+fn check_bounds(system: &System, tree: &RewritingTree) -> Result<(), Unknown> {
+    for (bound, bounded) in system.bounds(tree).into_iter().zip(&system.bounded) {
+        if bound > bounded.max_bound {
+            let name = &system.types[bounded.ty].name;
+            let text = format!("the bound of `{name}` cannot exceed {}", grouped(bounded.max_bound));
+            return Err(Unknown::new(Reason::StateLimit, text));
+        }
+    }
+    Ok(())
 }
 
 /// Converts the reason why an instance was not unfolded to a result.
