@@ -83,7 +83,7 @@ impl<'a> Enumeration<'a> {
     /// Returns the next instance.
     ///
     /// # Errors
-    /// It is too large, or the budget is exhausted.
+    /// It is too large or exceeds the greatest bound, or the budget is exhausted.
     pub fn next(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Net>>, Unknown> {
         if let Some(net) = self.single.take() {
             self.size = net.tree().size();

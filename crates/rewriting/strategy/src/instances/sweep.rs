@@ -124,6 +124,14 @@ impl<'a> Query<'a> {
         self.result.is_none() && self.gap.is_none()
     }
 
+    /// Leaves all sizes from `size` on unsearched if there is a gap. An instance with raised bounds is larger than the
+    /// size that is being enumerated.
+    fn limit_size(&mut self, size: usize) {
+        for unsearched in self.gap.iter_mut().chain(&mut self.inconclusive) {
+            unsearched.size = unsearched.size.min(size);
+        }
+    }
+
     /// Records the verdict in the instance `net`.
     fn record(&mut self, found: Found<Violated>, net: &Net) {
         let size = net.components().len();
@@ -280,7 +288,11 @@ impl Sweep<'_> {
                 Ok(Some(net)) => {
                     let limits = search_limits(&self.options, &net, budget);
                     let limits = Limits { max_states: left.unwrap_or(limits.max_states), ..limits };
-                    self.visit(&net, queries, &limits, &mut totals, seen)?
+                    let limit = self.visit(&net, queries, &limits, &mut totals, seen)?;
+                    for query in queries.iter_mut() {
+                        query.limit_size(instances.size);
+                    }
+                    limit
                 }
                 Err(limit) => Some(limit),
             };
