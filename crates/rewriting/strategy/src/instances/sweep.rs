@@ -79,6 +79,8 @@ pub struct Query<'a> {
     pub gap: Option<Unsearched>,
     /// The first instance whose search was inconclusive. Larger ones may still have a counterexample.
     inconclusive: Option<Unsearched>,
+    /// The size that is being enumerated. An instance with raised bounds has another number of components.
+    size: usize,
     /// The states in which the property has been found to hold.
     pub tally: Tally,
     /// Whether a temporal property was checked in an instance whose bounds may exclude runs of the model.
@@ -90,7 +92,7 @@ pub struct Query<'a> {
 pub struct Unsearched {
     /// The reason.
     pub why: Unknown,
-    /// The size of the instance.
+    /// The size at which it was enumerated. All smaller sizes are finished.
     pub size: usize,
 }
 
@@ -105,6 +107,7 @@ impl<'a> Query<'a> {
             result: None,
             gap: None,
             inconclusive: None,
+            size: 0,
             tally: Tally::default(),
             may_lack_runs: false,
         }
@@ -124,17 +127,9 @@ impl<'a> Query<'a> {
         self.result.is_none() && self.gap.is_none()
     }
 
-    /// Leaves all sizes from `size` on unsearched if there is a gap. An instance with raised bounds is larger than the
-    /// size that is being enumerated.
-    fn limit_size(&mut self, size: usize) {
-        for unsearched in self.gap.iter_mut().chain(&mut self.inconclusive) {
-            unsearched.size = unsearched.size.min(size);
-        }
-    }
-
-    /// Records the verdict in the instance `net`.
-    fn record(&mut self, found: Found<Violated>, net: &Net) {
-        let size = net.components().len();
+    /// Records the verdict in an instance of the current size.
+    fn record(&mut self, found: Found<Violated>) {
+        let size = self.size;
         match found {
             Ok(Status::Proved(())) => {}
             Ok(Status::Unknown(why)) if why.reason == Reason::Inconclusive => {
@@ -288,11 +283,10 @@ impl Sweep<'_> {
                 Ok(Some(net)) => {
                     let limits = search_limits(&self.options, &net, budget);
                     let limits = Limits { max_states: left.unwrap_or(limits.max_states), ..limits };
-                    let limit = self.visit(&net, queries, &limits, &mut totals, seen)?;
                     for query in queries.iter_mut() {
-                        query.limit_size(instances.size);
+                        query.size = instances.size;
                     }
-                    limit
+                    self.visit(&net, queries, &limits, &mut totals, seen)?
                 }
                 Err(limit) => Some(limit),
             };
@@ -428,7 +422,7 @@ impl Sweep<'_> {
 
         let searched = encoded.search_reduced(&wanted, &self.options, limits);
         for (query, found) in open.into_iter().zip_eq(&searched.found) {
-            query.record(found.clone(), encoded.net);
+            query.record(found.clone());
             query.tally.add(&searched);
         }
         Some(searched)
@@ -465,7 +459,7 @@ impl Sweep<'_> {
                 }
                 (Goal::Safety(_), _) => unreachable!("the properties are temporal"),
             };
-            query.record(found, encoded.net);
+            query.record(found);
         }
 
         // A temporal search counts pairs of states, and may not reach every runtime error.

@@ -118,6 +118,39 @@ fn a_limit_is_not_mistaken_for_a_run_beyond_the_bounds() {
     assert!(reasons.contains("it is unknown whether runs exceed them"), "{reasons}");
 }
 
+/// The search raises the bounds of an instance to its initial values, which makes it larger than the next ones.
+#[test]
+fn a_limited_search_claims_no_size_that_has_a_counterexample() {
+    const FAILING_SIZE: u64 = 6;
+
+    for (numbers, property) in [
+        ("nat", "invariant it = x > 0 | small"),
+        ("int", "invariant it = x > 0 | small"),
+        ("nat", "live it = eventually x == 0 & small"),
+    ] {
+        let text = format!(
+            "component P {{ var on: bool = false; }} system many P; def small = #P < {FAILING_SIZE};
+            var x: {numbers} = 2 * #P; action take(p: P) when x > 0 {{ x -= 1; p.on := !p.on; }}"
+        );
+        let mut model = load(&source(&text));
+        let id = select(&mut *model, property);
+
+        let mut claimed = Vec::new();
+        for max_states in (1..2_500).step_by(40) {
+            let skip = Some("bounds,clauses,probe,ranking");
+            let options = Options { max_states: Some(max_states), skip, ..Options::default() };
+            let result =
+                check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
+            if let Some(explored) = result.details.iter().find(|detail| detail.key == "explored-up-to") {
+                claimed.push(explored.value.as_u64().unwrap());
+            }
+        }
+
+        assert!(!claimed.is_empty(), "{numbers}, {property}");
+        assert!(claimed.iter().all(|size| *size < FAILING_SIZE), "{numbers}, {property}: {claimed:?}");
+    }
+}
+
 /// IC3's first query is the pigeonhole principle, on which resolution takes exponential time.
 #[test]
 fn the_work_limit_ends_a_hard_query() {

@@ -68,7 +68,7 @@ impl<'a> Frozen<'a> {
                 )?;
                 seen.record_enabled(&encoded);
             }
-            Err(limit) => query.record(Ok(Status::Unknown(limit)), net),
+            Err(limit) => query.record(Ok(Status::Unknown(limit))),
         }
 
         // The whole model may reach a runtime error only beyond the bounds, where the check of `fault` would miss it.
@@ -76,7 +76,7 @@ impl<'a> Frozen<'a> {
 
         if query.result.take_if(|result| result.is_ok()).is_some() {
             let found = self.counterexample(net, &query.assumptions[0], limits)?;
-            query.record(found, net);
+            query.record(found);
         }
         Ok(())
     }
