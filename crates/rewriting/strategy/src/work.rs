@@ -14,7 +14,7 @@ pub(crate) const INSTANCES: Rate = Rate(10);
 /// The tree automata for sets of states.
 pub(crate) const SETS: Rate = Rate(20);
 /// The tree automata for recurrent sets of fair runs.
-pub(crate) const LIMITS: Rate = Rate(20);
+pub(crate) const RECURRENT_SETS: Rate = Rate(20);
 /// The reference semantics, and the conjectures from its samples.
 pub(crate) const SAMPLES: Rate = Rate(3);
 /// The translation into a theory, which checks at each subexpression.

@@ -25,7 +25,7 @@ use crate::instances::encoded::Violated;
 use crate::methods::{Input, Method, over_inputs};
 use crate::task::{Attempt, Ending, Obstacle, Proof, RecurrenceProof, Task};
 use crate::views::{LiveView, Probe, Problem};
-use crate::work::{EXPANSION, LIMITS, metered, translating};
+use crate::work::{EXPANSION, RECURRENT_SETS, metered, translating};
 
 /// Starts the searches with all variables that can affect the property, and with only those that it reads.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
@@ -140,7 +140,7 @@ impl<'p, 's> Search<'p, 's> {
             violation: &view.violation,
             granted: &fairness,
         };
-        let outcome = metered(budget, LIMITS, |budget| {
+        let outcome = metered(budget, RECURRENT_SETS, |budget| {
             prove_claim(&claim, weaker.is_empty(), &problem.tuning.invariants, is_real, budget)
         })?;
 
