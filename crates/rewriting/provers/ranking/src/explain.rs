@@ -310,11 +310,16 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
     }
 }
 
-/// Returns the next step toward a proof, if there is one.
-pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'static str> {
+/// Returns the next step toward a proof of `property`, if there is one.
+pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, examples: &Examples) -> Option<&'static str> {
     let protocol = &monitor.protocol;
     let is_ring =
         protocol.architecture.links.indices().any(|link| protocol.topology_of(link) == Some(Topology::Ring));
+    let has_induction = !monitor.waiters().is_empty()
+        && protocol
+            .hints
+            .get(property)
+            .is_some_and(|hints| hints.lemmas.iter().any(|lemma| lemma == property));
 
     Some(match (gap, examples.states.first()) {
         (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
@@ -326,6 +331,11 @@ pub fn advice(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Option<&'sta
         }
         (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
             "change the set after `by`, so that no step of a wait adds a member"
+        }
+        (Gap::Cycle(..), _) if has_induction && protocol.hinted_sets.is_empty() => {
+            "specify which components the induction applies to: define `def blocks(x, y: …)` to hold if `x` waits for \
+             `y`, even if that only repeats a link, and name it after `by`; or check the fairness of the action \
+             that should end the wait"
         }
         (Gap::Cycle(..), _) if is_ring && monitor.waiters().is_empty() => {
             "if this step moves a token around the ring, name the component at which it stops, as in \

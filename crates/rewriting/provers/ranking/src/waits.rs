@@ -37,7 +37,8 @@ pub(crate) struct Move<'a> {
     pub(crate) kind: usize,
     /// Its position among the steps of its source.
     number: usize,
-    components: &'a [i64],
+    /// The arguments that are the user's components.
+    pub(crate) components: &'a [i64],
     pub(crate) source: Point,
     pub(crate) target: Point,
 }

@@ -43,7 +43,7 @@ pub(crate) fn add_gap(
         result.details.extend(detail.map(|detail| Detail { is_verbose: position > 0, ..detail }));
     }
 
-    let advice = explain::advice(monitor, gap, examples);
+    let advice = explain::advice(monitor, &result.property.name, gap, examples);
     result.advice.extend(advice.map(|text| Advice { text: text.to_owned(), command: Vec::new() }));
 }
 

@@ -138,8 +138,14 @@ impl Search<'_> {
             .iter()
             .filter(|action| monitor.strength(action, self.granted) == Strength::Unfair);
         let unfair = unfair.flat_map(|action| &action.members).map(|id| id.index()).collect_vec();
-        for &kind in kinds.iter().sorted_by_key(|kind| unfair.contains(kind)) {
-            examples.states.extend(self.late_step(Role::Repeats(kind), |step| step.kind == kind)?);
+
+        // A step of the waiting component says more about its wait than one of a bystander.
+        let own_steps = self.moves.iter().filter(|step| self.is_by_waiter(step));
+        let own_kinds = own_steps.map(|step| step.kind).unique().collect_vec();
+        for kind in kinds.iter().sorted_by_key(|kind| (unfair.contains(kind), !own_kinds.contains(kind))) {
+            let is_telling =
+                |step: &Move<'_>| step.kind == *kind && self.is_by_waiter(step) == own_kinds.contains(kind);
+            examples.states.extend(self.late_step(Role::Repeats(*kind), is_telling)?);
         }
 
         // A step that changes nothing says the least.
@@ -148,6 +154,12 @@ impl Search<'_> {
         };
         examples.states.sort_by_key(is_idle);
         Ok(Gap::Cycle(kinds, examples))
+    }
+
+    /// Whether the first component that waits takes part in `step`.
+    fn is_by_waiter(&self, step: &Move<'_>) -> bool {
+        let subjects = &self.waits.subjects[step.source.instance][step.source.subjects];
+        !self.waits.monitor.waiters().is_empty() && step.components.contains(&subjects[0])
     }
 
     fn example(&self, role: Role, point: Point) -> Example {
