@@ -68,6 +68,7 @@ impl<'s> TheoryView<'s> {
             }
         }
 
+        translation.enter("a built-in lemma".to_owned());
         for source in protocol
             .value_sorts
             .lemmas

@@ -161,6 +161,8 @@ pub struct Translation<'a> {
     assumed: Formula,
     locals: FxHashMap<LocalId, Cases>,
     names: usize,
+    /// The part of the model that is being translated, as messages name it.
+    part: String,
     budget: Budget,
 }
 
@@ -220,12 +222,21 @@ impl<'a> Translation<'a> {
         translation.theory.initial = approximated(Formula::all(initial), true);
 
         for (id, action) in protocol.actions.enumerate() {
+            translation.enter(format!("the step `{}`", action.name));
             translation.action(id, action)?;
         }
+        translation.enter("an interaction".to_owned());
         translation.interactions()?;
+
+        translation.enter("the property".to_owned());
         translation.add_hints()?;
         translation.assume_lemmas();
         Ok(translation)
+    }
+
+    /// Names the `part` of the model that is translated next, in case one of its expressions is too large.
+    pub fn enter(&mut self, part: String) {
+        self.part = part;
     }
 
     /// Restricts the steps to the states that are not [excluded](Protocol::excluded), as far as the theory can express that.
@@ -271,6 +282,7 @@ impl<'a> Translation<'a> {
             assumed: Formula::constant(true),
             locals: FxHashMap::default(),
             names: 0,
+            part: "the initial condition".to_owned(),
             budget: budget.clone(),
         }
     }

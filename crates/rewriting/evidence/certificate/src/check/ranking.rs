@@ -206,6 +206,7 @@ impl Obligations {
         }
         let mut goals = Vec::new();
         for obligation in &self.all {
+            translation.enter(format!("the obligation \"{}\"", obligation.name));
             let mut goal = translation.goal(goal::SafetyGoal::Condition(&obligation.error))?;
             goal.is_deadlock = obligation.lemma.is_none() && self.protocol.actions.len() > self.first_probe;
             goals.push(goal);

@@ -155,7 +155,7 @@ impl Translation<'_> {
     pub(super) fn bounded(&self, formula: Formula) -> Translated<Formula> {
         self.budget.check()?;
         if formula.subformulas().nth(MAX_SIZE).is_some() || is_deeper(&formula, MAX_DEPTH) {
-            return unsupported("an expression is too large");
+            return unsupported(format!("an expression in {} is too large", self.part));
         }
         Ok(formula)
     }
@@ -178,7 +178,7 @@ impl Translation<'_> {
             if combined.len() > MAX_ITEMS
                 || combined.last().is_some_and(|case| case.premises.len() > MAX_DEPTH)
             {
-                return unsupported("an expression has too many cases");
+                return unsupported(format!("an expression in {} has too many cases", self.part));
             }
         }
         Ok(combined)

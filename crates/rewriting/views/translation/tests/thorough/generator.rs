@@ -273,7 +273,9 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
             Translation::new(protocol, budget).is_ok_and(|translation| !translation.approximated.is_empty())
         }
         Limit::Unrolling => has_no_theory("`t` has too many values"),
-        Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
+        Limit::FormulaSize | Limit::FormulaDepth => {
+            has_no_theory("an expression in the step `exceed` is too large")
+        }
         Limit::Fields => has_no_theory("too many variables"),
         Limit::Steps => has_no_theory("too many steps"),
         Limit::Premises => has_no_theory("too many cases"),
