@@ -192,6 +192,9 @@ pub struct Event {
     /// The picture keys of the elements that select this step when clicked.
     #[serde(skip)]
     pub handles: Vec<String>,
+    /// The indices of the sets that the step reads, among the trace's variables.
+    #[serde(skip)]
+    pub read_sets: Vec<usize>,
 }
 
 /// Compares only the fields that a trace file stores.

@@ -177,6 +177,22 @@ impl<'a> Reference<'a> {
         }
     }
 
+    /// Computes [`Event::read_sets`]. A set of a component counts if the step reads that of any component of its type.
+    fn read_sets(&self, step: &Step) -> Vec<usize> {
+        let protocol = self.instance.protocol;
+        let mut read = Vec::new();
+        let mut note = |part: &Expr| read.extend(part.kind.variable());
+        if let Origin::Action(id) = step.origin {
+            protocol.actions[id].body.visit(&mut note);
+        }
+        for (_, transition) in &step.moves {
+            protocol.port_transitions[*transition].body.visit(&mut note);
+        }
+
+        let is_read = |entry: &Entry| read.contains(&self.instance.slots[entry.first].variable);
+        self.entries.iter().positions(|entry| entry.is_set && is_read(entry)).collect()
+    }
+
     fn form(&self, step: &Step, participants: usize) -> Form {
         match step.origin {
             Origin::Action(id) if self.instance.protocol.actions[id].arrow.is_none() => Form::Action,
@@ -511,6 +527,7 @@ impl Semantics for Reference<'_> {
             participants: components.iter().map(participant).collect(),
             form: self.form(step, components.len()),
             span: self.span(step),
+            read_sets: self.read_sets(step),
             ..Event::default()
         };
         pictures::highlight(self.instance, &from.values, step, &components, &mut event);

@@ -12,7 +12,7 @@ pub(super) struct Message<'a> {
     pub(super) text: &'a str,
     /// The position of the step that inserts it.
     pub(super) sent: usize,
-    /// The position of a step that removes it or, for a record in a set, has it as an argument.
+    /// The position of a step that removes it or, for a record in a set that it reads, has it as an argument.
     pub(super) taken: usize,
     /// The position of the channel among the variables.
     channel: usize,
@@ -116,7 +116,8 @@ fn messages(trace: &Trace) -> Vec<Message<'_>> {
                 let head = advance_queue(&mut held, &after, position);
                 messages.extend(head.and_then(|head| head.taken_by(position, number)));
             } else {
-                let taken = advance_set(&mut held, &after, position, &step.event.label);
+                let label = step.event.read_sets.contains(&number).then_some(step.event.label.as_str());
+                let taken = advance_set(&mut held, &after, position, label);
                 let taken = taken.iter().filter_map(|member| member.taken_by(position, number));
                 messages.extend(taken.filter(|member| !is_reminder(trace, member)));
             }
@@ -164,16 +165,19 @@ fn advance_queue<'a>(
     taken
 }
 
-/// Updates a set to its members `after` a step with this `label`. Returns the members that the step has taken.
+/// Updates a set to its members `after` a step, whose `label` is given if it reads the set. Returns the members that the
+/// step has taken.
 fn advance_set<'a>(
     held: &mut VecDeque<Element<'a>>,
     after: &[&'a str],
     step: usize,
-    label: &str,
+    label: Option<&str>,
 ) -> Vec<Element<'a>> {
     let mut taken = Vec::new();
     for member in &*held {
-        if !after.contains(&member.text) || member.text.starts_with('{') && label.contains(member.text) {
+        let is_argument =
+            member.text.starts_with('{') && label.is_some_and(|label| label.contains(member.text));
+        if is_argument || !after.contains(&member.text) {
             taken.push(*member);
         }
     }
@@ -212,7 +216,7 @@ mod tests {
         trace.initial.push(Value::Text(values[0].to_owned()));
         for &value in &values[1..] {
             let changes = vec![Change { variable: 0, value: Value::Text(value.to_owned()) }];
-            trace.steps.push(Step { event: Event::default(), changes });
+            trace.steps.push(Step { event: Event { read_sets: vec![0], ..Event::default() }, changes });
         }
         trace.steps.last_mut().unwrap().event.label = label.to_owned();
         messages(&trace).iter().map(|message| [message.sent, message.taken]).collect()

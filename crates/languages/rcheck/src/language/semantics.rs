@@ -146,6 +146,7 @@ impl Semantics for Rules<'_> {
             span: Some(system.agent_of(id).commands[command].span),
             handles: keys.clone(),
             keys,
+            read_sets: Vec::new(),
         }
     }
 

@@ -256,6 +256,16 @@ pub struct Body {
     pub block: Vec<Statement>,
 }
 
+impl Body {
+    /// Calls `each` on every subexpression of the guard and the statements.
+    pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
+        self.guard.visit(each);
+        Statement::visit(&self.block, &mut |statement| {
+            statement.expressions().into_iter().for_each(|expression| expression.visit(each));
+        });
+    }
+}
+
 /// A declared safety property.
 #[derive(Clone, Debug)]
 pub struct Safety {
@@ -385,10 +395,7 @@ impl Protocol {
     /// Calls `each` on every subexpression of the steps, and of the `init` and `final when` conditions.
     pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
         for body in self.bodies() {
-            body.guard.visit(each);
-            Statement::visit(&body.block, &mut |statement| {
-                statement.expressions().into_iter().for_each(|expression| expression.visit(each));
-            });
+            body.visit(each);
         }
         self.initial.iter().chain(&self.termination).for_each(|condition| condition.visit(each));
     }
