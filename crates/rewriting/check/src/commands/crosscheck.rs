@@ -12,6 +12,7 @@ use paramcheck_interface::{
     Verdict,
 };
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::fairness::granted;
 use paramcheck_rewriting_strategy::instances::encoded::search_limits;
@@ -385,11 +386,7 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>, bound
 
 /// Returns the bounds with which all sizes up to `max_size` are explored.
 fn explored_bounds(system: &System, max_size: usize) -> Vec<usize> {
-    let mut bounds = system.bounds_from(CROSSCHECK_BOUND);
-    for (bound, bounded) in bounds.iter_mut().zip_eq(&system.bounded) {
-        *bound = bounded.start_bound(max_size).max(*bound);
-    }
-    bounds
+    system.including_starts(system.bounds_from(CROSSCHECK_BOUND), Population::Size(max_size))
 }
 
 /// Words a number of components with `phrase`, and adds the bounds of the exploration.

@@ -58,8 +58,12 @@ pub(crate) fn after_search(
     }
 
     if starts.smallest_nonvacuous.is_none_or(|smallest| smallest > size) {
+        // Small bounds exclude a computed initial value, which is no fault of the model.
+        let may_need_bounds =
+            starts.smallest_nonvacuous.is_some() && !model.protocol.value_sorts.computed_starts.is_empty();
+
         let mut advice = Vec::new();
-        if !starts.vacuous.is_empty() {
+        if !starts.vacuous.is_empty() && !may_need_bounds {
             why.text +=
                 &format!("; no instance with {} has an initial state", sizes::of_range(system, &covered));
         }

@@ -20,6 +20,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
 use paramcheck_rewriting_protocol::property::{Goal, Kind};
 use paramcheck_rewriting_protocol::semantics::{self, UNIT};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
@@ -266,7 +267,7 @@ fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
         .collect_vec();
 
     // These bounds are too low for a step that stores or reaches a large constant.
-    let large = system.beyond_constants(system.default_bounds(1));
+    let large = system.beyond_constants(system.default_bounds(Population::Size(1)));
     if large != system.bounds_from(BOUNDS[0]) {
         instances.extend(own_trees.first().map(|smallest| system.with_bounds(smallest.clone(), &large)));
     }

@@ -97,6 +97,7 @@ pub(crate) fn system(
         .collect();
     System {
         bounded: Vec::new(),
+        computed_starts: Vec::new(),
         links: Default::default(),
         lives: Vec::new(),
         fairness: paramcheck_rewriting_rules::live::Fairness::default(),

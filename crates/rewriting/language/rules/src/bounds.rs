@@ -48,17 +48,39 @@ pub struct BoundedType {
     pub is_length: bool,
     /// Whether the model combines these numbers with a size, a count of components or a counter.
     pub is_mixed_with_size: bool,
-    /// An estimate of the greatest initial value that is computed from the sizes, or that an assumption forces on a parameter.
-    pub computed_start: Growth,
 }
 
-/// A number that grows linearly with the size of an instance.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Growth {
-    /// Its value for one component.
-    pub first: usize,
-    /// Its increase with each further component.
-    pub step: usize,
+/// An estimate of a number, in terms of the numbers of the user's components. All arithmetic saturates.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Estimate {
+    /// A constant.
+    Constant(usize),
+    /// The number of components of a type.
+    Size(TypeId),
+    /// A number that grows with the total number of components.
+    Linear {
+        /// Its value for one component.
+        first: usize,
+        /// Its increase with each further component.
+        step: usize,
+    },
+    /// A sum.
+    Sum(Vec<Estimate>),
+    /// A product, in which each factor counts as at least 1.
+    Product(Vec<Estimate>),
+    /// The greatest of some numbers, or 0.
+    Greatest(Vec<Estimate>),
+    /// The least of one or more numbers.
+    Least(Vec<Estimate>),
+}
+
+/// The user's components for which an [`Estimate`] is evaluated.
+#[derive(Clone, Copy, Debug)]
+pub enum Population<'a> {
+    /// Those of one instance.
+    Of(&'a RewritingTree),
+    /// This many, of any types.
+    Size(usize),
 }
 
 /// The values of an infinite type, of which an instance with the bound K has some.
@@ -94,10 +116,8 @@ impl BoundedType {
         self.kind == ValueKind::Natural
     }
 
-    /// Returns a bound that includes the computed initial values of `size` components, if that is possible.
-    pub fn start_bound(self, size: usize) -> usize {
-        let Growth { first, step } = self.computed_start;
-        let greatest = step.saturating_mul(size.saturating_sub(1)).saturating_add(first);
+    /// Returns a bound that includes the number `greatest`, if that is possible.
+    fn including(self, greatest: usize) -> usize {
         if greatest <= self.max_searched {
             greatest
         } else if self.max_bound > MAX_BOUND {
@@ -144,12 +164,50 @@ impl System {
             .collect()
     }
 
-    /// Returns the bounds that apply to `size` components if the user gives none. They exceed the constants of the model,
-    /// and include the size if the model computes with it, unless these are huge.
-    pub fn default_bounds(&self, size: usize) -> Vec<usize> {
-        let mut bounds = self.bounds_from(DEFAULT_BOUND);
+    /// Returns the value of `estimate` for `population`.
+    pub fn evaluate(&self, estimate: &Estimate, population: Population<'_>) -> usize {
+        let of = |operand| self.evaluate(operand, population);
+        match estimate {
+            Estimate::Constant(value) => *value,
+            Estimate::Size(ty) => self.count(population, |other| other == *ty),
+            Estimate::Linear { first, step } => {
+                let further = self.count(population, |_| true).saturating_sub(1);
+                step.saturating_mul(further).saturating_add(*first)
+            }
+            Estimate::Sum(terms) => terms.iter().map(of).fold(0, usize::saturating_add),
+            Estimate::Product(factors) => {
+                factors.iter().map(|factor| of(factor).max(1)).fold(1, usize::saturating_mul)
+            }
+            Estimate::Greatest(numbers) => numbers.iter().map(of).fold(0, usize::max),
+            Estimate::Least(numbers) => numbers.iter().map(of).min().expect("there is a number"),
+        }
+    }
+
+    /// Returns the greatest number of components that `population` may have of the `wanted` types.
+    fn count(&self, population: Population<'_>, wanted: impl Fn(TypeId) -> bool) -> usize {
+        match population {
+            Population::Size(size) => size,
+            Population::Of(tree) => {
+                let atoms = tree.nodes.iter().flat_map(|node| self.rules[node.rule].instance_atoms());
+                atoms.filter(|atom| !self.is_bounded(atom.component) && wanted(atom.component)).count()
+            }
+        }
+    }
+
+    /// Returns, for each bounded type, a bound that includes its [computed initial values](System::computed_starts), if
+    /// that is possible.
+    pub fn start_bounds(&self, population: Population<'_>) -> Vec<usize> {
+        let starts = self.bounded.iter().zip_eq(&self.computed_starts);
+        starts.map(|(bounded, start)| bounded.including(self.evaluate(start, population))).collect()
+    }
+
+    /// Returns the bounds that apply to `population` if the user gives none. They exceed the constants of the model, and
+    /// include the size if the model computes with it, unless these are huge.
+    pub fn default_bounds(&self, population: Population<'_>) -> Vec<usize> {
+        let size = self.count(population, |_| true);
+        let mut bounds = self.including_starts(self.bounds_from(DEFAULT_BOUND), population);
         for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
-            *bound = (bounded.greatest_constant + 1).max(bounded.start_bound(size)).max(*bound);
+            *bound = (bounded.greatest_constant + 1).max(*bound);
             if bounded.needs_reach {
                 *bound = bounded.reach.max(*bound);
             }
@@ -158,6 +216,15 @@ impl System {
             }
         }
         bounds
+    }
+
+    /// Raises `bounds` to the [computed initial values](System::start_bounds) of `population`.
+    pub fn including_starts(&self, bounds: Vec<usize>, population: Population<'_>) -> Vec<usize> {
+        bounds
+            .into_iter()
+            .zip_eq(self.start_bounds(population))
+            .map(|(bound, start)| bound.max(start))
+            .collect()
     }
 
     /// Returns the least bounds that exceed the [scale](BoundedType::scale) of each type, and are not below `bounds`.
@@ -200,6 +267,7 @@ impl System {
             predicates: self.predicates.iter().take(first.predicate.index()).cloned().collect(),
             rules: self.rules.iter().take(rules).cloned().collect(),
             bounded: Vec::new(),
+            computed_starts: Vec::new(),
             ..self.clone()
         };
         for &rule in &self.predicates[self.root].rules {
@@ -254,14 +322,9 @@ impl System {
         self.with_bounds(self.strip_bounds(tree).into_owned(), bounds)
     }
 
-    /// Raises the bounds of `tree` to its [computed initial values](BoundedType::start_bound).
+    /// Raises the bounds of `tree` to its [computed initial values](System::start_bounds).
     pub fn with_initial_values(&self, tree: &RewritingTree) -> RewritingTree {
-        let size = self.strip_bounds(tree).size();
-        let mut bounds = self.bounds(tree);
-        for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
-            *bound = bounded.start_bound(size).max(*bound);
-        }
-        self.rebounded(tree, &bounds)
+        self.rebounded(tree, &self.including_starts(self.bounds(tree), Population::Of(tree)))
     }
 
     fn creates_values(&self, rule: RuleId) -> bool {

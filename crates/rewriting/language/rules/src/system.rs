@@ -2,7 +2,7 @@
 
 use paramcheck_base::index::IndexVec;
 
-use crate::bounds::BoundedType;
+use crate::bounds::{BoundedType, Estimate};
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
 use crate::live::{Fairness, NamedLiveness};
@@ -40,6 +40,9 @@ pub struct System {
     pub fairness: Fairness,
     /// The component types that stand for infinite types of values. Only the architecture of a protocol has any.
     pub bounded: Vec<BoundedType>,
+    /// For each of these types, an estimate of the greatest initial value that is computed from the sizes, or that an
+    /// assumption forces on a parameter.
+    pub computed_starts: Vec<Estimate>,
 }
 
 impl System {

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Reason, Unknown};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_within};
@@ -76,7 +77,7 @@ impl<'a> Enumeration<'a> {
     /// Raises the bounds of each instance until it has its computed initial values. It then has all its former runs.
     #[must_use]
     pub(crate) fn with_initial_values(self) -> Self {
-        let is_needed = self.system.bounded.iter().any(|bounded| bounded.start_bound(2) > 0);
+        let is_needed = self.system.start_bounds(Population::Size(2)).iter().any(|bound| *bound > 0);
         Enumeration { raised: is_needed.then(FxHashSet::default), ..self }
     }
 

@@ -9,6 +9,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
@@ -46,9 +47,9 @@ struct Job {
 
 /// Whether the searches are worth delaying the provers.
 fn is_due(system: &System, task: &Task<'_>, turn: &Turn<'_>) -> bool {
-    let has_large_constant = system.bounded.iter().any(|bounded| {
-        bounded.scale.max(bounded.reach).max(bounded.start_bound(USUAL_COUNT)) >= LARGE_CONSTANT
-    });
+    let constants = system.bounded.iter().map(|bounded| bounded.scale.max(bounded.reach));
+    let starts = system.start_bounds(Population::Size(USUAL_COUNT));
+    let has_large_constant = constants.chain(starts).any(|constant| constant >= LARGE_CONSTANT);
     match task.goal {
         Goal::Safety(_) => has_large_constant || turn.is_last(),
         Goal::Temporal(_) => has_large_constant && turn.round >= FIRST_ROUND,

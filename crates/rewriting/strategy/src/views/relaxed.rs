@@ -3,6 +3,7 @@
 use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::bounds::Population;
 
 use super::{Problem, Storage};
 use crate::subject::Subject;
@@ -37,8 +38,7 @@ impl<'s> Problem<'s> {
 
     fn relax(&self) -> Vec<Relaxed> {
         let original = self.subject.protocol;
-        let computed: usize =
-            original.architecture.bounded.iter().map(|bounded| bounded.start_bound(3)).sum();
+        let computed: usize = original.architecture.start_bounds(Population::Size(3)).iter().sum();
         let mut all = Vec::new();
         let mut remaining = condition_count(original);
         for relaxation in Relaxation::ALL {

@@ -258,7 +258,10 @@ impl<'s> Problem<'s> {
         let explored = task.explored.up_to_size / protocol.architecture.types.len().max(1);
         let counts = [USUAL_COUNT, USUAL_COUNT + 1, explored + 1].into_iter();
         let system = &protocol.architecture;
-        let raised = |tree| system.rebounded(&tree, &system.beyond_constants(system.bounds(&tree)));
+        let raised = |tree| {
+            let bounds = system.beyond_constants(system.bounds(&tree));
+            system.with_initial_values(&system.rebounded(&tree, &bounds))
+        };
         let is_below = |tree: &RewritingTree, cleared: &RewritingTree| {
             system.strip_bounds(tree) == system.strip_bounds(cleared)
                 && is_within(&system.bounds(tree), &system.bounds(cleared))

@@ -11,6 +11,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, InteractionId};
 use paramcheck_rewriting_protocol::model::Type;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::safety::Counterexample;
@@ -140,15 +141,16 @@ fn corresponding_term(slice: &System, tree: &RewritingTree, whole: &System) -> S
 
 /// Returns the bounds of `tree`, or the default for a type that the slice lacks. They include all initial values.
 fn first_bounds(slice: &System, tree: &RewritingTree, whole: &System) -> Vec<usize> {
-    let size = slice.strip_bounds(tree).size();
+    let population = Population::Size(slice.strip_bounds(tree).size());
     let names = slice.bounded.iter().map(|bounded| &slice.types[bounded.ty].name);
     let given: FxHashMap<_, _> = names.zip_eq(slice.bounds(tree)).collect();
 
-    let mut bounds = whole.default_bounds(size);
-    for (bound, &bounded) in bounds.iter_mut().zip_eq(&whole.bounded) {
+    let mut bounds = whole.default_bounds(population);
+    let starts = whole.start_bounds(population);
+    for (bound, &bounded, start) in itertools::izip!(&mut bounds, &whole.bounded, starts) {
         if let Some(&given) = given.get(&whole.types[bounded.ty].name) {
             let (least, greatest) = whole.possible_bounds(bounded).into_inner();
-            *bound = given.max(bounded.start_bound(size)).clamp(least, greatest);
+            *bound = given.max(start).clamp(least, greatest);
         }
     }
     bounds

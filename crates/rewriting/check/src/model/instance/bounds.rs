@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bounds, Failure, Selection};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_rewriting_unfolding::enumerate::smallest_size;
@@ -83,12 +84,12 @@ pub(super) fn select(
     };
 
     // Then the values.
-    let size = match &instances {
-        Selected::One(instance) | Selected::Alike(instance) => instance.tree.size(),
-        Selected::Sizes(sizes) => *sizes.end(),
+    let population = match &instances {
+        Selected::One(instance) | Selected::Alike(instance) => Population::Of(&instance.tree),
+        Selected::Sizes(sizes) => Population::Size(*sizes.end()),
         Selected::Bounded(_) => unreachable!("the user's components have no bounds"),
     };
-    let mut bounds = bounds_of_term.unwrap_or_else(|| system.default_bounds(size));
+    let mut bounds = bounds_of_term.unwrap_or_else(|| system.default_bounds(population));
     if let Some(given) = given {
         replace_bounds(system, given, &mut bounds)?;
     }

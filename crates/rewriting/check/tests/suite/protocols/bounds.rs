@@ -151,6 +151,34 @@ fn a_limited_search_claims_no_size_that_has_a_counterexample() {
     }
 }
 
+#[test]
+fn default_and_suggested_bounds_include_the_initial_values() {
+    for (written, value) in [
+        ("5 * #P", (|size| 5 * size) as fn(usize) -> usize),
+        ("#P * #P", |size| size * size),
+        ("(#P + 2) * #P * #P + 7", |size| (size + 2) * size * size + 7),
+    ] {
+        let text = format!(
+            "component P {{ }} system many P; var x: nat = {written}; action take() when x > 0 {{ x -= 1; }}"
+        );
+        let mut model = load(&source(&text));
+        for size in 1..=10 {
+            let result = decide(&mut *sized(&*model, size..=size).unwrap(), "invariant it = x == 0");
+            assert_eq!(result.trace().unwrap().values_after(0)[0].to_string(), value(size).to_string());
+        }
+
+        let id = select(&mut *model, "invariant it = x > 0 | #P < 99");
+        let options =
+            Options { max_states: Some(50), skip: Some("bounds,clauses,probe"), ..Options::default() };
+        let result = check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
+        let suggested = |key, name: &str| {
+            let detail = result.details.iter().find(|detail| detail.key == key).unwrap();
+            detail.value[name].as_u64().unwrap() as usize
+        };
+        assert!(suggested("next-bounds", "nat") >= value(suggested("next-sizes", "P")), "{written}");
+    }
+}
+
 /// IC3's first query is the pigeonhole principle, on which resolution takes exponential time.
 #[test]
 fn the_work_limit_ends_a_hard_query() {

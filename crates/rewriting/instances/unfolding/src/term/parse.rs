@@ -4,6 +4,7 @@
 //! immediately, so that diagnostics can list the valid alternatives.
 
 use itertools::Itertools;
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::rule::{InstanceAtom, Predicate, Rule, RuleId};
 use paramcheck_rewriting_rules::system::System;
@@ -31,15 +32,17 @@ pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diag
     let mut term = text;
     if let Some((head, list)) = text.split_once(WITH).filter(|_| !system.bounded.is_empty()) {
         let span = Span::new(text.len() - list.len(), text.len());
-        let help =
-            format!("give a bound for each type, as in `{}`", system.bounds_text(&system.default_bounds(1)));
+        let help = format!(
+            "give a bound for each type, as in `{}`",
+            system.bounds_text(&system.default_bounds(Population::Size(1)))
+        );
         let error = problem("the model has no instance with these bounds".to_owned(), span, "").help(help);
         given = Some(parse_bounds(system, list).ok_or(vec![error])?);
         term = head;
     }
 
     let tree = parse_tree(&system.without_bounds(), term)?;
-    let bounds = given.unwrap_or_else(|| system.default_bounds(tree.size()));
+    let bounds = given.unwrap_or_else(|| system.default_bounds(Population::Of(&tree)));
     Ok(system.with_bounds(tree, &bounds))
 }
 

@@ -73,6 +73,7 @@ pub(super) fn finish(
         lives,
         fairness: Fairness::default(),
         bounded: Vec::new(),
+        computed_starts: Vec::new(),
     })
 }
 

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::bounds::Estimate;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible, project};
 use paramcheck_rewriting_rules::rule::Rule;
@@ -177,12 +178,15 @@ impl Protocol {
 /// Returns a lower bound on the number of components of type `ty` that the assumptions require, if each other type has
 /// `size` components.
 pub(crate) fn required_size(protocol: &Protocol, ty: TypeId, size: i64) -> usize {
-    let parameters = 0..protocol.parameters.variables.len();
-    let Some(rows) = project(protocol.parameters.assumptions.clone(), parameters) else { return 0 };
+    least_value(protocol, Rows { protocol }.size_position(ty), size)
+}
 
-    let builder = Rows { protocol };
-    let position = builder.size_position(ty);
-    let mut sizes = vec![size; builder.width()];
+/// Like [`required_size`], but for the unknown at `position`. The parameters come first.
+pub(crate) fn least_value(protocol: &Protocol, position: usize, size: i64) -> usize {
+    let others = (0..protocol.parameters.variables.len()).filter(|other| *other != position);
+    let Some(rows) = project(protocol.parameters.assumptions.clone(), others) else { return 0 };
+
+    let mut sizes = vec![size; Rows { protocol }.width()];
     sizes[position] = 0;
 
     let mut required = 0;
@@ -192,6 +196,32 @@ pub(crate) fn required_size(protocol: &Protocol, ty: TypeId, size: i64) -> usize
         }
     }
     usize::try_from(required).unwrap_or(usize::MAX)
+}
+
+/// Returns an upper bound on the parameter at `position`, if it has one in terms of the user's components and a constant
+/// of at most `max_constant`.
+pub(crate) fn greatest_value(protocol: &Protocol, position: usize, max_constant: usize) -> Option<Estimate> {
+    let system = &protocol.architecture;
+    let mut limits = Vec::new();
+    for row in &protocol.parameters.upper_bounds[position] {
+        let coefficient = |ty| row.coefficients[Rows { protocol }.size_position(ty)];
+        let divided = |term: i128| {
+            let quotient = term.max(0).unsigned_abs().div_ceil(row.coefficients[position].unsigned_abs());
+            usize::try_from(quotient).unwrap_or(usize::MAX)
+        };
+        let constant = divided(row.constant);
+        if constant > max_constant || system.bounded.iter().any(|bounded| coefficient(bounded.ty) > 0) {
+            continue;
+        }
+
+        let mut terms = vec![Estimate::Constant(constant)];
+        for ty in system.types.indices().filter(|ty| coefficient(*ty) > 0) {
+            let factor = Estimate::Constant(divided(coefficient(ty)));
+            terms.push(Estimate::Product(vec![factor, Estimate::Size(ty)]));
+        }
+        limits.push(Estimate::Sum(terms));
+    }
+    (!limits.is_empty()).then_some(Estimate::Least(limits))
 }
 
 /// Whether every instance has a component of type `ty`.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_rules::bounds::{BoundedType, MAX_BOUND, ValueKind};
+use paramcheck_rewriting_rules::bounds::{BoundedType, Estimate, MAX_BOUND, ValueKind};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::Lowered;
 use paramcheck_rewriting_rules::lower::lower_architecture;
@@ -188,8 +188,8 @@ impl<'a> Extension<'a> {
                 needs_reach: false,
                 is_length: false,
                 is_mixed_with_size: false,
-                computed_start: Default::default(),
             });
+            system.computed_starts.push(Estimate::Constant(0));
 
             // Values do not keep a system from being final. But a system that has nothing else can deadlock.
             system.types[ty].states.iter_mut().for_each(|state| state.is_final = self.has_components());

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use paramcheck_rewriting_rules::bounds::{BoundedType, Growth, MAX_BOUND, MAX_NUMBER};
+use paramcheck_rewriting_rules::bounds::{BoundedType, Estimate, MAX_BOUND, MAX_NUMBER, Population};
 use paramcheck_rewriting_rules::component::TypeId;
 
-use crate::lower::declarations::assumptions::required_size;
+use crate::lower::declarations::assumptions::{greatest_value, least_value, required_size};
 use crate::model::value_sorts::NAT;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, Type};
 
@@ -18,21 +18,25 @@ const MAX_ELEMENTS: usize = 4_096;
 /// Completes the description of each type of numbers.
 pub(super) fn survey(protocol: &mut Protocol) {
     let mut bounded = protocol.architecture.bounded.clone();
-    for numbers in bounded.iter_mut().filter(|numbers| numbers.is_numeric()) {
+    let mut starts = protocol.architecture.computed_starts.clone();
+    for (numbers, start) in bounded.iter_mut().zip(&mut starts).filter(|(numbers, _)| numbers.is_numeric()) {
         numbers.max_searched = max_searched(protocol, numbers.ty);
         if !indexes_slots(protocol, numbers.ty) {
             numbers.max_bound = MAX_NUMBER;
         }
         numbers.is_length = is_length(protocol, numbers.ty);
         numbers.is_mixed_with_size = is_mixed_with_size(protocol, numbers.ty);
-        numbers.computed_start = computed_start(protocol, *numbers);
-        note_constants(protocol, numbers);
+        *start = computed_start(protocol, *numbers);
+        note_constants(protocol, numbers, start);
     }
-    Arc::make_mut(&mut protocol.architecture).bounded = bounded;
+
+    let architecture = Arc::make_mut(&mut protocol.architecture);
+    architecture.bounded = bounded;
+    architecture.computed_starts = starts;
 }
 
 /// Computes [`BoundedType::greatest_constant`] and [`BoundedType::scale`].
-fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
+fn note_constants(protocol: &Protocol, numbers: &mut BoundedType, start: &Estimate) {
     let numerals = protocol.value_sorts.numerals.keys().filter(|numeral| numeral.ty == numbers.ty);
     let mut compared = Vec::from_iter(numerals.map(|numeral| numeral.value as usize));
     let mut all = compared.clone();
@@ -41,15 +45,15 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
     let mut note = |part: &Expr| match &part.kind {
         ExprKind::Compare(_, sides) if sides.iter().any(is_number) => {
             compared.extend(sides.iter().map(greatest_offset));
-            all.extend(sides.iter().map(|side| magnitude(protocol, side, 0)));
+            all.extend(sides.iter().map(|side| magnitude(protocol, side)));
         }
-        _ if is_number(part) => all.push(magnitude(protocol, part, 0)),
+        _ if is_number(part) => all.push(magnitude(protocol, part)),
         _ => {}
     };
 
     visit_with_properties(protocol, &mut note);
 
-    note_reach(protocol, numbers, all.iter().copied().fold(0, usize::max));
+    note_reach(protocol, numbers, start, all.iter().copied().fold(0, usize::max));
 
     let greatest_below = |limit, constants: Vec<usize>| constants.into_iter().filter(|it| *it < limit).max();
     numbers.greatest_constant =
@@ -58,8 +62,8 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType) {
 }
 
 /// Computes [`BoundedType::reach`] and [`BoundedType::needs_reach`], given the `greatest` constant in an expression.
-fn note_reach(protocol: &Protocol, numbers: &mut BoundedType, greatest: usize) {
-    let mut stored = numbers.computed_start.first;
+fn note_reach(protocol: &Protocol, numbers: &mut BoundedType, start: &Estimate, greatest: usize) {
+    let mut stored = protocol.architecture.evaluate(start, Population::Size(1));
     for body in protocol.bodies() {
         Statement::visit(&body.block, &mut |statement| {
             let Statement::Assign { place, value } = statement else { return };
@@ -101,28 +105,30 @@ fn indexes_slots(protocol: &Protocol, numbers: TypeId) -> bool {
     })
 }
 
-/// Computes [`BoundedType::computed_start`].
-fn computed_start(protocol: &Protocol, numbers: BoundedType) -> Growth {
-    // Each start has its value for one component of each type, and for two.
+/// Estimates the greatest initial value of these numbers that is not a literal.
+fn computed_start(protocol: &Protocol, numbers: BoundedType) -> Estimate {
+    let linear = |[first, second]: [usize; 2]| Estimate::Linear { first, step: second.saturating_sub(first) };
     let mut starts = Vec::new();
-    for value in protocol.value_sorts.computed_starts.values() {
-        if value.ty.component() == Some(numbers.ty) {
-            starts.push([1, 2].map(|size| magnitude(protocol, value, size)));
-        }
-    }
 
     // The bound limits some parameters, so an assumption such as `T >= 50` leaves smaller bounds without a state.
     if !protocol.parameters.limits.is_empty() {
         let least = [1, 2].map(|size| numbers.bound(required_size(protocol, numbers.ty, size).max(1)));
-        starts.extend((least[0] <= numbers.max_searched).then_some(least));
+        starts.extend((least[0] <= numbers.max_searched).then(|| linear(least)));
     }
 
-    let mut growth = Growth::default();
-    for [first, second] in starts {
-        growth.first = growth.first.max(first);
-        growth.step = growth.step.max(second.saturating_sub(first));
+    // All values of a parameter with a loose limit would make even the smallest instance too large.
+    let mut parameters = Vec::new();
+    for position in 0..protocol.parameters.variables.len() {
+        let least = || linear([1, 2].map(|size| least_value(protocol, position, size)));
+        parameters.push(greatest_value(protocol, position, MAX_CONSTANT).unwrap_or_else(least));
     }
-    growth
+
+    for value in protocol.value_sorts.computed_starts.values() {
+        if value.ty.component() == Some(numbers.ty) {
+            starts.push(estimate(protocol, value, &|position| parameters[position].clone()));
+        }
+    }
+    Estimate::Greatest(starts)
 }
 
 fn visit_with_properties(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
@@ -205,24 +211,32 @@ fn greatest_offset(number: &Expr) -> usize {
     }
 }
 
-/// Estimates the magnitude of an ideal number in a state whose unbounded numbers are small, if each type has `size`
-/// components.
-fn magnitude(protocol: &Protocol, number: &Expr, size: usize) -> usize {
-    let of = |operand| magnitude(protocol, operand, size);
+/// Estimates the magnitude of an ideal number in a state whose sizes, parameters and unbounded numbers are small.
+fn magnitude(protocol: &Protocol, number: &Expr) -> usize {
+    let estimate = estimate(protocol, number, &|_| Estimate::Constant(0));
+    protocol.architecture.evaluate(&estimate, Population::Size(0))
+}
+
+/// Estimates the magnitude of an ideal number in a state whose unbounded numbers are small. `parameter` does so for the
+/// parameter at a position, unless the user has fixed it.
+fn estimate(protocol: &Protocol, number: &Expr, parameter: &impl Fn(usize) -> Estimate) -> Estimate {
+    let of =
+        |operands: &[Expr]| operands.iter().map(|operand| estimate(protocol, operand, parameter)).collect();
+    if let ExprKind::Read(place) = &number.kind
+        && let Some(position) = protocol.parameters.variables.iter().position(|id| *id == place.variable)
+    {
+        let fixed = protocol.names.constants.fixed_parameter(&protocol.variables[place.variable].name);
+        return fixed.map_or_else(|| parameter(position), |value| Estimate::Constant(absolute(value)));
+    }
+
     match (&number.kind, &number.ty.domain) {
-        (ExprKind::Constant(value), _) => absolute(*value),
-        (ExprKind::Size(_), _) => size,
-        (ExprKind::Arithmetic(Arithmetic::Multiply, both), _) => {
-            of(&both[0]).max(1).saturating_mul(of(&both[1]).max(1))
-        }
-        (ExprKind::Arithmetic(_, both), _) => of(&both[0]).saturating_add(of(&both[1])),
-        (ExprKind::If(parts), _) => of(&parts[1]).max(of(&parts[2])),
-        (ExprKind::Read(place), _) if protocol.parameters.variables.contains(&place.variable) => {
-            let name = &protocol.variables[place.variable].name;
-            protocol.names.constants.fixed_parameter(name).map_or(0, absolute)
-        }
-        (_, Domain::Range { high, .. }) if absolute(*high) < MAX_BOUND => absolute(*high),
-        _ => 0,
+        (ExprKind::Constant(value), _) => Estimate::Constant(absolute(*value)),
+        (ExprKind::Size(ty), _) => Estimate::Size(*ty),
+        (ExprKind::Arithmetic(Arithmetic::Multiply, both), _) => Estimate::Product(of(&both[..])),
+        (ExprKind::Arithmetic(_, both), _) => Estimate::Sum(of(&both[..])),
+        (ExprKind::If(parts), _) => Estimate::Greatest(of(&parts[1..])),
+        (_, Domain::Range { high, .. }) if absolute(*high) < MAX_BOUND => Estimate::Constant(absolute(*high)),
+        _ => Estimate::Constant(0),
     }
 }
 
