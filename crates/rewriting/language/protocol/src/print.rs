@@ -1,5 +1,7 @@
 //! Formats the types, values and places of a lowered protocol in the notation of its text.
 
+pub mod expression;
+
 use itertools::Itertools;
 use paramcheck_text::list::list_items;
 
@@ -179,6 +181,19 @@ impl Protocol {
 
         let tests = self.enclosing_flags(variable).into_iter().map(text).collect();
         StoredText { place: text(variable), tests, placeholder }
+    }
+
+    /// Like [`Protocol::stored_text`], but a cell of a sequence also has the test that the sequence is long enough.
+    fn guarded_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> StoredText {
+        let mut stored = self.stored_text(variable, owner, indices);
+        if let Some(length) = self.length_of(variable)
+            && let Some((position, address)) = indices.split_last()
+        {
+            let StoredText { place: length, mut tests, .. } = self.stored_text(length, owner, address);
+            tests.push(format!("{position} < {length}"));
+            stored.tests = tests.into_iter().chain(stored.tests).unique().collect();
+        }
+        stored
     }
 
     /// Returns the flags of the optional values that contain `variable`, from the outermost.

@@ -16,11 +16,11 @@ use paramcheck_rewriting_protocol::model::hints::HintedSet;
 use paramcheck_rewriting_protocol::model::{
     Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
 };
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
 pub(crate) use self::links::direction;
 use self::numbers::Limit;
-use crate::print::{Level, Printer, name};
 use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
 use crate::tuning::targets::MAX_TARGET_TESTS;
 
@@ -172,11 +172,12 @@ fn branch_tests(protocol: &Protocol, action: &Action) -> Vec<Template> {
     let mut paths = conjuncts.iter().map(|conjunct| vec![conjunct.clone()]).collect();
     add_paths(conjuncts, &action.body.block, &mut paths);
     let components = || action.parameters.iter().filter(|name| name.ty.component().is_some());
-    let mut printer = Printer { protocol, numbers: components().map(|name| (name.id, 0)).collect(), next: 0 };
+    let mut printer = Printer::numbered(protocol, components().map(|name| (name.id, 0)), 0);
     paths
         .into_iter()
         .map(|path| {
-            let body = all(path.iter().map(folded).filter(|part| printer.text(part, Level::And).is_some()));
+            let body =
+                all(path.iter().map(folded).filter(|part| printer.text(part, Precedence::And).is_some()));
             let names =
                 components().filter(|name| body.contains(&|part| part.is_local(name.id))).cloned().collect();
             Template { names, body }
@@ -310,8 +311,8 @@ impl<'a> Candidates<'a> {
         numbers: impl IntoIterator<Item = usize>,
         next: usize,
     ) -> Option<String> {
-        let numbers = template.names.iter().map(|name| name.id).zip(numbers).collect();
-        Printer { protocol: &self.monitor.protocol, numbers, next }.text(&template.body, Level::And)
+        let numbers = template.names.iter().map(|name| name.id).zip(numbers);
+        Printer::numbered(&self.monitor.protocol, numbers, next).text(&template.body, Precedence::And)
     }
 
     /// Returns the sets of all components that pass a test, the tests of the waiters themselves, and the sets of

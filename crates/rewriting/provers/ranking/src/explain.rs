@@ -3,12 +3,12 @@
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, Measure, Rank, Set};
 use paramcheck_rewriting_protocol::model::{ActionId, Topology};
+use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
 
 use crate::Gap;
 use crate::candidates::{ALL, direction};
 use crate::examples::{Examples, Role};
-use crate::print::name;
 
 /// The maximum number of ranks that are listed for an incomplete argument.
 const MAX_LISTED: usize = 5;

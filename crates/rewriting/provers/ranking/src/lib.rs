@@ -4,15 +4,14 @@
 //! liveness proofs at scale*, CAV 2024). Nothing here is trusted: the crate `certificate` turns an argument into safety
 //! properties, which the clause engine must prove. `docs/internals/rankings.md` describes the method.
 //!
-//! `samples` explores instances, `waits` evaluates sets on their waits, `candidates` proposes sets, which `print` writes
-//! in the model's language, `search` selects lemmas, and [`explain`] puts them into words.
+//! `samples` explores instances, `waits` evaluates sets on their waits, `candidates` proposes sets in the model's
+//! language, `search` selects lemmas, and [`explain`] puts them into words.
 //! [`invariants`] proposes lemmas for the obligations, and [`orders`] proposes orders from history.
 
 mod candidates;
 pub mod explain;
 pub mod invariants;
 pub mod orders;
-mod print;
 mod samples;
 mod search;
 pub mod tuning;

@@ -18,6 +18,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::lower::steps::history::{LONGER, is_unused, with_definitions};
 use paramcheck_rewriting_protocol::model::build::{all, compare, equal, fits, not, read};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Protocol, Type};
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::live::Liveness;
@@ -25,7 +26,6 @@ use paramcheck_rewriting_translation::monitor::Monitor;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::candidates::{Template, add_name, elements, value_tests};
-use crate::print::{Level, Printer, name};
 use crate::samples::{Graph, Samples};
 use crate::tuning::orders::{INSTANCES, MAX_ORDERS, MAX_PHASES, MAX_RELATIONS, STATES};
 
@@ -226,8 +226,8 @@ fn rate(samples: &Samples<'_>, ty: TypeId, budget: &Budget) -> Result<Vec<Rated>
 /// Writes the order of a phase, with a lemma for each relation. The direction compares a source's age with its target's.
 fn written(protocol: &Protocol, phase: &Template, oriented: &[(&Template, Ordering)]) -> Option<Order> {
     let text = |template: &Template, first: usize| {
-        let numbers = template.names.iter().map(|name| name.id).zip(first..).collect();
-        Printer { protocol, numbers, next: 2 }.text(&template.body, Level::And)
+        let numbers = template.names.iter().map(|name| name.id).zip(first..);
+        Printer::numbered(protocol, numbers, 2).text(&template.body, Precedence::And)
     };
     let [x, y] = [0, 1].map(|number| name(protocol, number));
     let [first, second] = [text(phase, 0)?, text(phase, 1)?];

@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::Set;
 use paramcheck_rewriting_protocol::model::Domain;
+use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
 
 use super::{Candidates, add_name};
-use crate::print::name;
 use crate::samples::Samples;
 
 /// An order of the components by their positions.

@@ -5,9 +5,9 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_certificate::data::ranking::Set;
 use paramcheck_rewriting_protocol::model::build::{compare, constant, value};
 use paramcheck_rewriting_protocol::model::{Local, Type};
+use paramcheck_rewriting_protocol::print::expression::name;
 
 use super::{Candidates, Template, add_name};
-use crate::print::name;
 use crate::tuning::numbers::MAX_CONSTANT;
 use crate::tuning::sets::MAX_SETS;
 

@@ -13,6 +13,7 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_ranking::Samples;
 use paramcheck_rewriting_smt::{Counterexample, Export, Gap, Moment, Property, Solver, SolverFailure};
@@ -25,7 +26,6 @@ use super::scopes::Vocabulary;
 use super::table::{Row, Table};
 use crate::subject::Subject;
 use crate::task::{Ending, SmtGap};
-use crate::views::terms::{Precedence, Printer};
 
 /// The maximum number of rounds. Most proofs need two or three.
 const MAX_ROUNDS: usize = 30;

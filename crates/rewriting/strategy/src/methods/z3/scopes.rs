@@ -11,8 +11,9 @@ use paramcheck_rewriting_protocol::model::{
     Body, Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, UNBOUNDED,
     VariableId, build, is_same,
 };
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 
-use crate::views::terms::{Precedence, Printer, constants, fillings, reads};
+use crate::views::terms::{constants, fillings, reads};
 
 /// The maximum number of scopes, of the binders of sums in one, and of the tests or numbers below a binder.
 const MAX_ITEMS: usize = 24;

@@ -10,9 +10,10 @@ use paramcheck_rewriting_protocol::instance::{Instance, State, component};
 use paramcheck_rewriting_protocol::model::{
     Expr, ExprKind, Local, Protocol, Statement, Type, VariableId, build,
 };
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 
 use super::tuning::features::{MAX_FEATURES, MAX_TERMS};
-use crate::views::terms::{Precedence, Printer, constants, reads};
+use crate::views::terms::{constants, reads};
 
 /// A value that depends on a state and on the names.
 #[derive(Clone)]
