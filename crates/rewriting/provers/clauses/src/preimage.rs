@@ -54,6 +54,19 @@ pub(crate) struct Expander<'a> {
     pub(crate) effort: &'a Effort,
 }
 
+/// Whether `name` occurs in `formula`, other than below a binder of that name.
+fn is_free(name: Name, formula: &Formula) -> bool {
+    match formula {
+        Formula::And(parts) | Formula::Or(parts) => parts.iter().any(|part| is_free(name, part)),
+        Formula::Test(atom, values) => atom.arguments.contains(&name) || values.names.contains(&name),
+        Formula::Same(left, right, _) => *left == name || *right == name,
+        Formula::Target(_, atom, _) if atom.arguments.contains(&name) => true,
+        Formula::Target(bound, _, body)
+        | Formula::Exists(bound, _, body)
+        | Formula::Forall(bound, _, body) => *bound != name && is_free(name, body),
+    }
+}
+
 impl Scope {
     /// Returns the scope in which the elements of `cube` have their own names.
     pub(crate) fn of(cube: &Cube) -> Scope {
@@ -71,6 +84,18 @@ impl Scope {
 
     pub(crate) fn elements(&self) -> impl Iterator<Item = Element> {
         self.0.iter().map(|(_, element)| *element)
+    }
+
+    /// Returns the scope that has only the free names of `formula`.
+    pub(crate) fn restricted_to(&self, formula: &Formula) -> Scope {
+        let mut kept = Scope::default();
+        for (position, &(name, element)) in self.0.iter().enumerate() {
+            let is_hidden = self.0[position + 1..].iter().any(|(inner, _)| *inner == name);
+            if !is_hidden && is_free(name, formula) {
+                kept.0.push((name, element));
+            }
+        }
+        kept
     }
 
     /// Runs `inner` with one more name.

@@ -11,6 +11,8 @@ mod directed;
 mod ground;
 mod pigeonhole;
 mod structure;
+#[cfg(test)]
+mod tests;
 
 use std::ops::Range;
 
@@ -19,7 +21,7 @@ use ground::{Declaration, Ground};
 use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::Stop;
-use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::formula::{Formula, Name};
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::Theory;
@@ -69,6 +71,16 @@ struct Quantifier {
     has_witness: bool,
     /// The earlier quantifier that says the same about the same constants. It gets the instances and the witness.
     original: Option<usize>,
+}
+
+impl Quantifier {
+    /// Returns the scope of its body, in which `name` denotes `element`.
+    ///
+    /// The body also serves the copies of the quantifier. It must not depend on a constant that only surrounds this
+    /// occurrence, since a model may lack that constant.
+    fn body_scope(&self, name: Name, element: Constant) -> Scope {
+        self.scope.restricted_to(&self.formula).with(name, element)
+    }
 }
 
 /// The literal of a [grounded](Theory::grounded) quantifier, with the number of its first occurrence.
@@ -282,13 +294,13 @@ impl<'a> Instantiator<'a> {
 
     /// Applies a universal quantifier or a target to a constant. Returns the numbers of the quantifiers in its body.
     fn add_instance(&mut self, number: usize, element: Constant) -> Range<usize> {
-        let Quantifier { holds, formula, scope, nesting, instances, .. } = &mut self.quantifiers[number];
+        self.quantifiers[number].instances.push(element);
+        let quantifier @ Quantifier { holds, formula, nesting, .. } = &self.quantifiers[number];
         let (Formula::Forall(name, _, body) | Formula::Target(name, _, body)) = formula.clone() else {
             unreachable!("only these have instances")
         };
-        instances.push(element);
 
-        let scope = scope.with(name, element);
+        let scope = quantifier.body_scope(name, element);
         let extra_depth = if matches!(formula, Formula::Forall(..)) { nesting.extra_depth } else { 0 };
         let nesting = Nesting {
             term_depth: nesting.term_depth.max(self.ground.constant(element).term_depth + extra_depth),
@@ -345,7 +357,7 @@ impl<'a> Instantiator<'a> {
         else {
             unreachable!("only these have witnesses")
         };
-        let scope = quantifier.scope.with(name, witness);
+        let scope = quantifier.body_scope(name, witness);
         let is_present = self.ground.sat.fresh(false);
         self.ground.constants.push(Declaration {
             sort,

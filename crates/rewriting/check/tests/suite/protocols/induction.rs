@@ -37,6 +37,20 @@ fn decide_without(methods: &str, text: &str, property: &str) -> CheckResult {
     check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
+#[test]
+fn a_repeated_quantifier_is_instantiated_whichever_copy_holds() {
+    const OTHERS: &str = "search,probe,lemmas,relaxed,z3,sets,clauses/backward,clauses/backward-long,\
+        clauses/backward-narrow,clauses/backward-witness,clauses/inference";
+    let [old, hidden] = ["(exists a in Node: a.old & has_hub)", "(exists b in Node: b.hidden & has_hub)"];
+    let written = read("induction/hub");
+    let swapped = written.replace(&format!("{old} | {hidden}"), &format!("{hidden} | {old}"));
+    assert_ne!(written, swapped);
+
+    for text in [written, swapped] {
+        assert_eq!(decide_without(OTHERS, &text, "quiet").verdict(), Verdict::Proved, "{text}");
+    }
+}
+
 /// Returns the output of `--why` for a property that must be proved.
 pub(super) fn why(text: &str, property: &str) -> String {
     let model = load(&source(text));
