@@ -193,17 +193,19 @@ impl<'a> Architecture<'a> {
             });
         }
 
-        let all = architecture.all();
+        let count = members.iter().filter(|member| member.part < shape.inside().len()).count();
+        let inside = 0..count;
         let edges: Vec<(usize, usize)> = match shape.topology {
             Topology::Clique => Vec::new(),
-            Topology::Line => all.tuple_windows().collect(),
-            Topology::Ring => all.circular_tuple_windows().collect(),
-            Topology::Star => all.skip(1).map(|other| (0, other)).collect(),
-            Topology::Tree => all.filter_map(|child| Some((members[child].parent?, child))).collect(),
+            Topology::Line => inside.tuple_windows().collect(),
+            Topology::Ring => inside.circular_tuple_windows().collect(),
+            Topology::Star => inside.skip(1).map(|other| (0, other)).collect(),
+            Topology::Tree => inside.filter_map(|child| Some((members[child].parent?, child))).collect(),
         };
 
         for lower in architecture.all() {
-            let is_above = |&upper: &usize| match shape.topology {
+            let topology = if lower < count { shape.topology } else { Topology::Clique };
+            let is_above = |&upper: &usize| match topology {
                 Topology::Clique => members[upper].part == members[lower].part,
                 Topology::Line | Topology::Ring => true,
                 Topology::Star => upper == 0 || members[upper].part == members[lower].part,

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_rewriting_syntax::ast::data::{
-    self, Action, Behavior, Block, Definition, Expression, Kind, Parameters, Part, Safety, Shape, Topology,
-    TypeBody, Variables,
+    self, Action, Behavior, Block, Definition, Expression, Kind, Parameters, Part, Safety, Shape, TypeBody,
+    Variables,
 };
 use paramcheck_rewriting_syntax::ast::live::{LivenessDefinition, ResponseDefinition};
 use paramcheck_rewriting_syntax::ast::property::PropertyDefinition;
@@ -109,19 +109,7 @@ impl<'a> Declarations<'a> {
             if let Item::System(SystemDeclaration { predicate: name, span }) = item
                 && declarations.components.contains_key(text(name))
             {
-                let part = Part {
-                    is_many: false,
-                    name: name.clone(),
-                    initial: None,
-                    values: Vec::new(),
-                    span: *span,
-                };
-                declarations.shape = Some(Shape {
-                    topology: Topology::Clique,
-                    parts: vec![part],
-                    links: Vec::new(),
-                    span: *span,
-                });
+                declarations.shape = Some(Shape::of_part(Part::single(name.clone(), *span), *span));
             }
         }
 

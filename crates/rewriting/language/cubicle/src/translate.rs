@@ -13,7 +13,7 @@ use formula::{Predicate, within_limit};
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::numbers::{Number, NumberType, Numbers};
-use paramcheck_rewriting_syntax::ast::data::{self, Quantifier, SafetyKind, Topology, Type, TypeBody};
+use paramcheck_rewriting_syntax::ast::data::{self, Quantifier, SafetyKind, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::vocabulary::Keyword;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -407,8 +407,7 @@ impl<'a> Translator<'a> {
             values: Vec::new(),
             span: end,
         };
-        let shape =
-            data::Shape { topology: Topology::Clique, parts: vec![part], links: Vec::new(), span: end };
+        let shape = data::Shape::of_part(part, end);
         self.items.push((span.start, Item::Component(Component { name: ident(PROC, start), items, span })));
         self.items.push((span.end, Item::Shape(shape)));
         self.items

@@ -30,4 +30,5 @@ paramcheck_text::codes! {
     VACUOUS_INSTANCE = "W1106";
     UNCLEAR_OTHER = "W1107";
     CARRIED_DEPENDENCE = "W1108";
+    UNLINKED_TYPE = "W1109";
 }

@@ -5,6 +5,7 @@
 
 pub(crate) mod binders;
 pub(crate) mod loops;
+mod shapes;
 
 use paramcheck_rewriting_rules::codes::warnings;
 use paramcheck_rewriting_rules::lint::unused_fairness;
@@ -34,17 +35,22 @@ pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Di
     report
 }
 
-/// Warns about unused fairness, about variables that are never read, and about those that have one constant value.
+/// Calls `each` on every expression of the steps, the constraints and the properties.
+fn visit_all(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
+    protocol.visit(each);
+    for property in &protocol.properties {
+        property.error.visit(each);
+    }
+    for response in &protocol.responses {
+        response.from.iter().chain([&response.to]).for_each(|side| side.visit(each));
+    }
+}
+
+/// Warns about unused fairness, about types without links, about variables that are never read, and about those that
+/// have one constant value.
 pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic> {
     let mut read = FxHashSet::default();
-    let mut note = |expression: &Expr| read.extend(expression.kind.variable());
-    protocol.visit(&mut note);
-    protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
-    protocol
-        .responses
-        .iter()
-        .flat_map(|response| response.from.iter().chain([&response.to]))
-        .for_each(|side| side.visit(&mut note));
+    visit_all(protocol, &mut |expression| read.extend(expression.kind.variable()));
 
     let mut varying: FxHashSet<_> =
         protocol.overrides.iter().flat_map(|atom| &atom.values).map(|(id, _)| *id).collect();
@@ -64,6 +70,7 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
     }
 
     let mut report = Vec::from_iter(unused_fairness(model));
+    report.extend(shapes::unlinked_types(model, protocol));
     for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_state(*id)) {
         if protocol.is_arithmetic(id)
             || protocol.length_of(id).is_some()

@@ -332,9 +332,10 @@ impl Protocol {
         self.names.globals.contains_key(name) || self.names.omitted.contains(name)
     }
 
-    /// Returns the topology along whose edges the shape of the model applies a link, if there is one.
+    /// Returns the topology along whose edges the shape of the model applies a link, if there is one and all components
+    /// are inside it.
     pub fn topology_of(&self, link: LinkId) -> Option<Topology> {
-        let shape = self.names.shape.as_ref()?;
+        let shape = self.names.shape.as_ref().filter(|shape| shape.outside == 0)?;
         let is_listed = shape.links.iter().any(|name| name.text == self.architecture.links[link].name);
 
         // The body of another link may apply it to further pairs.

@@ -9,7 +9,8 @@
 //! arrangements), `quantified_interaction` (`all`, `some`, `guard`), `live` (`live`, `fair`, `unfair`) and
 //! `property` (LTL). `data` parses variables, actions and shapes, and
 //! `expression` their expressions. `input` contains the shared helpers, `mistakes` the diagnostics for
-//! conditions, and `hints` the help for the syntax of other languages. The tree of an item does not depend on other items.
+//! conditions, and `hints` the help for the syntax of other languages. Except for a shape, the tree of an item does not
+//! depend on other items.
 //!
 //! Small, unambiguous mistakes, such as `=` for `<-` or a missing `)`, are reported and then parsed as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is therefore a
@@ -63,6 +64,8 @@ pub fn parse(text: &str) -> Parsed {
     {
         read.diagnostics = vec![other];
     }
+
+    data::separate_parts_from_links(&mut read.value);
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 

@@ -114,7 +114,7 @@ fn members(instance: &Instance<'_>) -> Vec<Member> {
             tree.iter().position(|parent| parent.children.contains(child))
         });
         members.push(Member {
-            part: number.unwrap_or(usize::from(node > 0)),
+            part: number.unwrap_or(usize::from(predicate.starts_with("Child"))),
             parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|other| *other == ancestor)),
         });
     }

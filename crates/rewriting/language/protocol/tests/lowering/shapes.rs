@@ -57,7 +57,21 @@ fn ordered_trees(size: usize) -> Vec<Pairs> {
     }
 }
 
-fn expected(shape: &str, parts: &str, size: usize) -> Vec<Graph> {
+/// The instances in which the parts `outside` the topology follow the others.
+fn expected(shape: &str, parts: &str, outside: &[&str], size: usize) -> Vec<Graph> {
+    let mut graphs = Vec::new();
+    for inside in 1..=size {
+        for Graph { types, edges } in connected(shape, parts, inside) {
+            for others in sequences(outside, size - inside) {
+                graphs.push(Graph { types: format!("{types}{others}"), edges: edges.clone() });
+            }
+        }
+    }
+    graphs.sort();
+    graphs
+}
+
+fn connected(shape: &str, parts: &str, size: usize) -> Vec<Graph> {
     let all_edges: Vec<Pairs> = match shape {
         "" => vec![Pairs::new()],
         "line" => vec![(0..size).tuple_windows().collect()],
@@ -80,7 +94,7 @@ fn closure(edges: &Pairs, size: usize) -> Pairs {
 }
 
 /// Describes an instance, and checks the relations that its edges determine.
-fn graph(protocol: &Protocol, net: &Net, shape: &str) -> Graph {
+fn graph(protocol: &Protocol, net: &Net, shape: &str, outside: &[&str]) -> Graph {
     let signature =
         Signature { relations: [TreeRelation::Left, TreeRelation::Above].into(), ..Signature::default() };
     let instance = Instance::new(protocol, net, &signature, &Budget::unlimited()).unwrap();
@@ -100,7 +114,10 @@ fn graph(protocol: &Protocol, net: &Net, shape: &str) -> Graph {
         pairs(order.len()).filter(|(x, y)| x < y).collect()
     );
     if shape == "tree" {
-        assert_eq!(related(Relation::Tree(TreeRelation::Above)), closure(&edges, order.len()));
+        // The components of a part outside the topology are also above each other.
+        let mut above = related(Relation::Tree(TreeRelation::Above));
+        above.retain(|(upper, _)| outside.is_empty() || *upper <= edges.len());
+        assert_eq!(above, closure(&edges, order.len()));
     }
     let types = order.iter().map(|&component| &protocol.architecture.types[instance.type_of(component)].name);
     Graph { types: types.format("").to_string(), edges }
@@ -117,18 +134,20 @@ fn shapes_have_the_instances_and_relations_of_their_definition() {
         ("tree", "A, many B"),
         ("tree", "A, many A"),
     ]);
-    for (shape, parts) in shapes {
+    let others: [&[&str]; 4] = [&[], &["many C"], &["C", "many A"], &["many B", "C"]];
+    for ((shape, parts), outside) in shapes.cartesian_product(others) {
         let text = format!(
             "component A {{ }} component B {{ }} component C {{ }} link each(x); link edge(x, y);\n\
-             system {shape} {parts} by each{};",
-            if shape.is_empty() { "" } else { ", edge" }
+             system {shape} {parts} by each{}{};",
+            if shape.is_empty() { "" } else { ", edge" },
+            outside.iter().map(|part| format!(", {part}")).join("")
         );
         let loaded = load(&text);
         let protocol = loaded.protocol.unwrap_or_else(|| panic!("{text}: {:#?}", loaded.diagnostics));
         for size in 1..=MAX_SIZE {
             let found = trees(&protocol.architecture, size)
-                .map(|tree| graph(&protocol, &unfold(&protocol.architecture, &tree), shape));
-            assert_eq!(found.sorted().collect_vec(), expected(shape, parts, size), "{text}");
+                .map(|tree| graph(&protocol, &unfold(&protocol.architecture, &tree), shape, outside));
+            assert_eq!(found.sorted().collect_vec(), expected(shape, parts, outside, size), "{text}");
         }
     }
     // The Catalan numbers.

@@ -32,10 +32,8 @@ pub fn expand_shape(model: &Model) -> Result<Model, Diagnostic> {
         if let Item::System(system) = item
             && types.contains(&system.predicate.text)
         {
-            let name = system.predicate.clone();
-            let span = system.span;
-            let parts = vec![Part { is_many: false, name, initial: None, values: Vec::new(), span }];
-            *item = Item::Shape(Shape { topology: Topology::Clique, parts, links: Vec::new(), span });
+            let part = Part::single(system.predicate.clone(), system.span);
+            *item = Item::Shape(Shape::of_part(part, system.span));
         }
     }
     let Some(position) = model.items.iter().position(|item| matches!(item, Item::Shape(_))) else {
@@ -109,7 +107,7 @@ impl<'a> Builder<'a> {
 
     /// Checks that the links and the parts fit the topology.
     fn check(&self) -> Result<(), Diagnostic> {
-        let Shape { topology, parts, span, .. } = self.shape;
+        let Shape { topology, span, .. } = self.shape;
         let is_clique = *topology == Topology::Clique;
         for (name, arity) in &self.links {
             if !matches!(arity, 1 | 2) {
@@ -135,7 +133,7 @@ impl<'a> Builder<'a> {
             ));
         }
 
-        let (message, help) = match (topology, parts.as_slice()) {
+        let (message, help) = match (topology, self.shape.inside()) {
             (Topology::Tree, [root, nodes]) if !root.is_many && nodes.is_many => return Ok(()),
             (Topology::Tree, _) => {
                 ("a tree consists of a root and `many` nodes", "system tree Node, many Node by child;")
@@ -208,6 +206,25 @@ impl<'a> Builder<'a> {
     }
 
     fn rules(&self) -> Vec<Rule> {
+        let mut connected = self.connected();
+        if self.shape.outside == 0 {
+            return connected;
+        }
+
+        // The new root creates no component, so that none inside the topology is above one outside it.
+        connected[0].head = self.predicate("Connected");
+        let outside = self.shape.inside().len()..self.shape.parts.len();
+        let mut calls = vec![self.call("Connected", &[])];
+        calls.extend(outside.clone().map(|number| self.call(&part_name(number), &[])));
+
+        let mut rules = vec![self.rule("System", &[], vec![self.calls(calls)])];
+        rules.extend(connected);
+        rules.extend(outside.map(|number| self.group(number, &[])));
+        rules
+    }
+
+    /// The rules of the parts inside the topology, with the root first.
+    fn connected(&self) -> Vec<Rule> {
         match self.shape.topology {
             Topology::Clique => self.groups(&[]),
             Topology::Star => self.groups(&["hub"]),
@@ -219,26 +236,30 @@ impl<'a> Builder<'a> {
 
     /// The rules of a clique, or of a star whose parts have the parameter `hub`.
     fn groups(&self, hub: &[&str]) -> Vec<Rule> {
-        let parts = &self.shape.parts;
+        let parts = self.shape.inside();
         let calls =
             |arguments| (hub.len()..parts.len()).map(move |part| self.call(&part_name(part), arguments));
         let root = match hub {
             [] => self.calls(calls(&[]).collect()),
             _ => self.create(&["x"], &parts[0], None, calls(&["x"]).collect()),
         };
-        let rules = parts.iter().enumerate().skip(hub.len()).map(|(number, part)| {
-            let name = part_name(number);
-            let pair = hub.first().map(|hub| [*hub, "x"]);
-            let last = self.create(&["x"], part, pair, Vec::new());
-            let more = part.is_many.then(|| self.create(&["x"], part, pair, vec![self.call(&name, hub)]));
-            self.rule(&name, hub, [last].into_iter().chain(more).collect())
-        });
+        let rules = (hub.len()..parts.len()).map(|number| self.group(number, hub));
         [self.rule("System", &[], vec![root])].into_iter().chain(rules).collect()
+    }
+
+    /// The rule of the part with this `number`, whose components are connected only to the `hub`, if there is one.
+    fn group(&self, number: usize, hub: &[&str]) -> Rule {
+        let part = &self.shape.parts[number];
+        let name = part_name(number);
+        let pair = hub.first().map(|hub| [*hub, "x"]);
+        let last = self.create(&["x"], part, pair, Vec::new());
+        let more = part.is_many.then(|| self.create(&["x"], part, pair, vec![self.call(&name, hub)]));
+        self.rule(&name, hub, [last].into_iter().chain(more).collect())
     }
 
     /// The rules of a line, or of a ring whose parts have the parameter `first`.
     fn sequence(&self, first: &[&str]) -> Vec<Rule> {
-        let parts = &self.shape.parts;
+        let parts = self.shape.inside();
         let followers = |part: usize| {
             (part + usize::from(!parts[part].is_many)..=part + 1).filter(|next| *next < parts.len())
         };

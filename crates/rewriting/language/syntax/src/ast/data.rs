@@ -443,12 +443,33 @@ impl SafetyKind {
 pub struct Shape {
     /// The word after `system`.
     pub topology: Topology,
-    /// The parts, from left to right. There is at least one.
+    /// All parts, from left to right. At least one is inside the topology.
     pub parts: Vec<Part>,
+    /// The number of parts that follow the links. They are outside the topology.
+    pub outside: usize,
     /// The links after `by`.
     pub links: Vec<Ident>,
     /// The span of the item.
     pub span: Span,
+}
+
+impl Shape {
+    /// Creates a shape without a topology and without links.
+    pub fn of_part(part: Part, span: Span) -> Self {
+        Shape { topology: Topology::Clique, parts: vec![part], outside: 0, links: Vec::new(), span }
+    }
+
+    /// Returns the parts that the topology connects.
+    pub fn inside(&self) -> &[Part] {
+        &self.parts[..self.parts.len() - self.outside]
+    }
+}
+
+impl Part {
+    /// Creates the part that consists of just the `name` of a type.
+    pub fn single(name: Ident, span: Span) -> Self {
+        Part { is_many: false, name, initial: None, values: Vec::new(), span }
+    }
 }
 
 /// The way in which a shape connects its components.

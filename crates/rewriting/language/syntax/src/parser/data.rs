@@ -2,6 +2,8 @@
 //!
 //! Their keywords are contextual: each is a keyword only where no name could appear.
 
+use std::collections::BTreeSet;
+
 use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -469,20 +471,61 @@ pub(super) fn begins_shape(input: Input<'_>) -> bool {
         && (is_word || after.at(Symbol::Comma) || after.at(Symbol::LeftBracket))
 }
 
-/// Parses `system ring Node[busy], many Node by next;`.
+/// Parses `system ring Node[busy], many Node by next, many Client;`.
 pub(super) fn shape(start: Input<'_>) -> ParseResult<'_, Shape> {
     let input = start.advance();
     let named = Topology::NAMED.into_iter().find(|topology| is_modifier(input, topology.word()));
-    let (input, parts) = list(if named.is_some() { input.advance() } else { input }, part)?;
-    let (input, links): (_, Vec<Ident>) = match input.at_word("by") {
-        true => cut(names("a link")).parse(input.advance())?,
-        false => (input, Vec::new()),
-    };
+    let (mut input, mut parts) = list(if named.is_some() { input.advance() } else { input }, part)?;
+    let inside = parts.len();
+
+    let mut links = Vec::new();
+    let mut has_more = input.at_word("by");
+    while has_more {
+        let entry = input.advance();
+        if !links.is_empty() && (is_modifier(entry, "many") || entry.is_ahead(1, Symbol::LeftBracket)) {
+            let (rest, outside) = cut(|entry| list(entry, part)).parse(entry)?;
+            parts.extend(outside);
+            input = rest;
+            break;
+        }
+
+        let (rest, link) = cut(name("a link")).parse(entry)?;
+        links.push(link);
+        has_more = rest.at(Symbol::Comma) && !rest.is_ahead(1, Symbol::Semicolon);
+        input = if has_more { rest } else { rest.skip(Symbol::Comma) };
+    }
+
     if input.kind() == TokenKind::Name && !input.peek().starts_line {
-        return input.expected("`,`, `by` or `;`");
+        return input.expected(if links.is_empty() { "`,`, `by` or `;`" } else { "`,` or `;`" });
     }
     let span = input.span_from(start.peek().span);
-    Ok((semicolon(input)?.0, Shape { topology: named.unwrap_or(Topology::Clique), parts, links, span }))
+    let topology = named.unwrap_or(Topology::Clique);
+    Ok((semicolon(input)?.0, Shape { topology, outside: parts.len() - inside, parts, links, span }))
+}
+
+/// Ends the links of each shape before the first name of a component type, as in `by next, Monitor`. Only the
+/// declarations distinguish it from a link.
+pub(super) fn separate_parts_from_links(items: &mut [Item]) {
+    let mut types = BTreeSet::new();
+    let mut links = BTreeSet::new();
+    for item in items.iter() {
+        match item {
+            Item::Component(component) => _ = types.insert(component.name.text.clone()),
+            Item::Link(link) => _ = links.insert(link.name.text.clone()),
+            _ => {}
+        }
+    }
+
+    let is_part = |name: &Ident| types.contains(&name.text) && !links.contains(&name.text);
+    for item in items {
+        let Item::Shape(shape) = item else { continue };
+        let Some(position) = shape.links.iter().skip(1).position(is_part) else { continue };
+
+        let names = shape.links.split_off(1 + position);
+        let inside = shape.inside().len();
+        shape.parts.splice(inside..inside, names.iter().map(|name| Part::single(name.clone(), name.span)));
+        shape.outside += names.len();
+    }
 }
 
 /// Whether `word` comes next and is followed by a component type.

@@ -5,7 +5,7 @@
 use itertools::Itertools;
 use paramcheck_text::reading::Ident;
 
-use crate::ast::data::{NamedValue, Shape};
+use crate::ast::data::{NamedValue, Part, Shape};
 use crate::ast::live::{FairnessDeclaration, LivenessDefinition, States, declaration};
 use crate::ast::{
     Body, ComponentFormula, CountTerm, Critical, Forbid, Interaction, Link, PortAtom, Rule, StateSet,
@@ -142,12 +142,17 @@ pub(crate) fn system(item: &SystemDeclaration) -> Construct {
 
 /// Splits a shape into pieces.
 pub(super) fn shape(shape: &Shape) -> Construct {
-    let parts = shape.parts.iter().flat_map(|part| {
+    let of_part = |part: &Part| {
         let name = format!("{}{}", if part.is_many { "many " } else { "" }, part.name.text);
         with_start(Piece::new(part.span.start, name), &part.initial, &part.values)
-    });
-    let mut pieces = with_commas(parts.collect());
-    pieces.extend(enclosed("by ", name_pieces(&shape.links), ""));
+    };
+    let (inside, outside) = shape.parts.split_at(shape.inside().len());
+
+    let mut after_by = shape.links.iter().map(|link| Piece::new(link.span.start, &link.text)).collect_vec();
+    after_by.extend(outside.iter().flat_map(of_part));
+
+    let mut pieces = with_commas(inside.iter().flat_map(of_part).collect());
+    pieces.extend(enclosed("by ", with_commas(after_by), ""));
     Construct::filled(format!("system {}", shape.topology.word()).trim_end(), pieces)
 }
 

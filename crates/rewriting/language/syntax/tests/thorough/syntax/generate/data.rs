@@ -277,12 +277,27 @@ fn architecture(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Item> {
         .prop_map(|(is_many, name, initial, values)| Part { is_many, name, initial, values, span: NOWHERE })
         .boxed();
     let topology = select([&Topology::NAMED[..], &[Topology::Clique]].concat());
-    let shape =
-        (topology, vec(part.clone(), 1..4), vec(name(), 0..3)).prop_map(|(topology, mut parts, links)| {
-            // `system P;` names a predicate.
-            parts[0].is_many |= topology == Topology::Clique && parts.len() == 1;
-            Item::Shape(Shape { topology, parts, links, span: NOWHERE })
-        });
+    let lists = (vec(part.clone(), 1..4), vec(name(), 0..3), vec(part.clone(), 0..3));
+    let shape = (topology, lists).prop_map(|(topology, (mut parts, mut links, mut outside))| {
+        // `system P;` names a predicate.
+        parts[0].is_many |= topology == Topology::Clique && parts.len() == 1;
+
+        // After the first link, the declarations decide whether a bare name is a link or a part.
+        links.iter_mut().skip(1).for_each(|link| link.text.insert_str(0, "a_link_"));
+        if links.is_empty() {
+            outside.clear();
+        }
+        if let Some(first) = outside.first_mut() {
+            first.is_many |= first.initial.is_none() && first.values.is_empty();
+        }
+        Item::Shape(Shape {
+            topology,
+            outside: outside.len(),
+            parts: [parts, outside].concat(),
+            links,
+            span: NOWHERE,
+        })
+    });
     let atom = (part, names()).prop_map(|(Part { name, initial, values, span, .. }, arguments)| Atom {
         name,
         initial,
