@@ -65,7 +65,8 @@ const MAX_TYPES: usize = 20;
 /// Builds the symbol index of `source`. In a well-formed model, variables are annotated with their inferred
 /// types.
 pub(crate) fn index(source: &SourceFile) -> Index {
-    let parsed = parse(&source.text);
+    let mut parsed = parse(&source.text);
+    parsed.model.resolve_bare_conditions();
     let is_valid = !parsed.diagnostics.iter().any(Diagnostic::is_error);
     let mut indexer = Indexer::of(&parsed.model, &source.text);
     if is_valid && let Some(system) = architecture(&parsed.model) {

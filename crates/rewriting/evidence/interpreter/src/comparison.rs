@@ -207,6 +207,8 @@ impl Lowering<'_> {
                 }
             }
         }
+
+        syntax.resolve_bare_conditions();
         (syntax, formulas)
     }
 

@@ -62,11 +62,6 @@ impl<'a> Scope<'a, '_> {
         }
     }
 
-    pub(crate) fn holds_named(&mut self, name: &'a str) -> Outcome<bool> {
-        let value = self.named(name)?;
-        self.truth(value)
-    }
-
     /// Whether a component is in `state`, and has the type `qualifier` if that is given.
     pub(crate) fn is_in(&self, component: usize, qualifier: Option<&Ident>, state: &Ident) -> bool {
         let ty = self.interpreter.architecture.components[component].ty;

@@ -36,21 +36,6 @@ impl<'a> Scope<'a, '_> {
             return self.response(response);
         }
         let live = *declarations.lives.get(name).ok_or_else(|| undefined("property", name))?;
-
-        // The parser cannot distinguish the names of conditions from those of states.
-        if let ([States::Named(None, from)], [States::Named(None, to)]) = (&live.from[..], &live.to[..])
-            && !(declarations.is_state(text(from)) && declarations.is_state(text(to)))
-        {
-            let from = unless_fault(self.holds_named(text(from)))?;
-            let to = unless_fault(self.holds_named(text(to)))?;
-            return Ok([(Vec::new(), Requirement::leads_to(from, to))].into());
-        }
-        if let (Form::PossibleEach, [States::Named(None, to)]) = (live.form, &live.to[..])
-            && !declarations.is_state(text(to))
-        {
-            let to = unless_fault(self.holds_named(text(to)))?;
-            return Ok([(Vec::new(), Requirement::Possible(to == Some(true)))].into());
-        }
         Ok(self.over_states(live))
     }
 

@@ -125,7 +125,7 @@ fn passes(
     // The architecture, with the components that represent numbers.
     let shape = items!(model, Shape).next().cloned();
     let mut written = or_report(expand_shape(model), report)?;
-    temporal::resolve_bare_conditions(&mut written);
+    written.resolve_bare_conditions();
     let extension = or_report(value_sorts::Extension::new(&written), report)?;
     let model = extension.model();
     let architecture = extension.architecture(&model);
@@ -138,6 +138,7 @@ fn passes(
     // The declarations.
     let mut protocol = declarations::declare(&model, system, &extension, constants, report);
     protocol.names.shape = shape;
+    protocol.names.conditions = written.condition_names();
     if !declarations::are_usable(&protocol, report) {
         return Err(Reported);
     }

@@ -259,17 +259,12 @@ impl Definitions<'_> {
             _ => unreachable!("the item is a liveness property"),
         };
 
-        // A bare name is a state, or else a condition.
-        let errors = match lower_live(&self.protocol.architecture, live) {
-            Ok((live, warnings)) => return Ok((live.into(), warnings)),
-            Err(errors) => errors,
-        };
-        let Some(response) = live.as_response(|_| true) else {
-            return Err(errors);
-        };
-        let has_state = errors.len() <= 1;
-        defined(lower_response(self.protocol, &response))
-            .map_err(|others| if has_state { errors } else { others })
+        match live.as_response(&self.protocol.names.conditions) {
+            Some(response) => defined(lower_response(self.protocol, &response)),
+            None => {
+                lower_live(&self.protocol.architecture, live).map(|(live, warnings)| (live.into(), warnings))
+            }
+        }
     }
 }
 

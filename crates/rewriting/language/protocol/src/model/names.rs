@@ -1,5 +1,7 @@
 //! The symbol tables. Lowering fills them, and reads them again for each property that is defined later.
 
+use std::collections::BTreeSet;
+
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast;
@@ -17,6 +19,8 @@ use super::{LinkId, SymbolId, VariableId};
 pub struct Names {
     /// The shape from which the rules were generated, if there is one.
     pub(crate) shape: Option<Shape>,
+    /// The result of [`ast::Model::condition_names`].
+    pub(crate) conditions: BTreeSet<String>,
     pub(crate) constants: Constants,
     /// The names that expressions can use anywhere, each with its first declaration.
     pub(crate) globals: FxHashMap<String, (Global, Span)>,

@@ -1,11 +1,63 @@
 //! The syntax tree of liveness properties and fairness declarations.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::data::{Binder, Expression, Kind};
+use super::{ComponentItem, Item, Model};
+
+impl Model {
+    /// Returns the names that make a liveness property one about conditions: those of the shared variables, the
+    /// definitions and the safety properties. A state or a component type hides a property of the same name.
+    pub fn condition_names(&self) -> BTreeSet<String> {
+        let mut values = Vec::new();
+        let mut properties = BTreeSet::from(["deadlock", "forbidden"]);
+        let mut forbids = Vec::new();
+        let mut hiding = Vec::new();
+        for item in &self.items {
+            match item {
+                Item::Variables(variables) => values.extend(variables.declared.iter().map(|it| &it.name)),
+                Item::Definition(definition) => values.push(&definition.name),
+                Item::Safety(safety) => _ = properties.insert(&safety.name.text),
+                Item::Link(link) => forbids.extend(&link.forbids),
+                Item::Rule(rule) => forbids.extend(rule.bodies.iter().flat_map(|body| &body.forbids)),
+                Item::Component(component) => {
+                    hiding.push(&component.name);
+                    for item in &component.items {
+                        if let ComponentItem::States(declared) = item {
+                            hiding.extend(declared);
+                        }
+                    }
+                }
+                _ => {}
+            }
+        }
+
+        for group in forbids.into_iter().flat_map(|forbid| &forbid.name) {
+            properties.insert(&group.text);
+        }
+        for name in hiding {
+            properties.remove(name.text.as_str());
+        }
+        values.into_iter().map(|name| name.text.as_str()).chain(properties).map(str::to_owned).collect()
+    }
+
+    /// Turns the liveness properties that the parser has read as states into ones about conditions, where the
+    /// declarations require it. Whatever gives a meaning to a model calls this first.
+    pub fn resolve_bare_conditions(&mut self) {
+        let conditions = self.condition_names();
+        for item in &mut self.items {
+            if let Item::Liveness(live) = item
+                && let Some(response) = live.as_response(&conditions)
+            {
+                *item = Item::Response(response);
+            }
+        }
+    }
+}
 
 /// `live NAME = …;`
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,8 +77,9 @@ pub struct LivenessDefinition {
 }
 
 impl LivenessDefinition {
-    /// Reads `a ~> b`, `a.x ~> b.y` or `possible b` as a property about conditions, if `is_condition` accepts `a` or `b`.
-    pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
+    /// Reads `a ~> b`, `a.x ~> b.y` or `possible b` as a property about conditions, if `a` or `b` is among the
+    /// [`conditions`](Model::condition_names).
+    pub fn as_response(&self, conditions: &BTreeSet<String>) -> Option<ResponseDefinition> {
         let from = match (self.form, &self.from[..]) {
             (Form::Response, [from]) => Some(from.as_expression()?),
             (Form::PossibleEach, []) => None,
@@ -36,7 +89,7 @@ impl LivenessDefinition {
         let to = to.as_expression()?;
 
         let applies =
-            from.iter().chain([&to]).flat_map(Expression::names).any(|name| is_condition(&name.text));
+            from.iter().chain([&to]).flat_map(Expression::names).any(|name| conditions.contains(&name.text));
         applies.then(|| ResponseDefinition {
             name: self.name.clone(),
             binder: None,

@@ -18,11 +18,15 @@ const GRAMMAR: &Grammar = &[
            def has(items: set of 0..1, k: 0..1) = k in items;\ndef flipped(m: Note) = {n: 1 - m.n, on: m.on};\n\
            component A {\n  states a0, a1; init a0; $final\n  var s: set of 0..1 = {};\n  var n: 0..1 = 0;\n  \
            a0 -give-> a1 { $own }\n  $source -take-> a1 { $own }\n}\ncomponent B { $second }\n\
-           link edge(x, y)$edge;\nsystem $shape by edge;\n\
+           link edge(x, y)$edge;\nsystem $shape;\n\
            action first(p: A) $when { $block }\naction second(p, q: A) when $states $guard { $block }\n\
            $termination\nerror placed = $arrangement;\ninvariant holds = forall p in A: $condition;\n\
-           live ends = forall p in A: ($condition) ~> ($condition);\n"],
+           live ends = forall p in A: $condition ~> $condition;\n\
+           var memo: Note = {n: 0, on: $truth};\ndef led = lead != none;\nlive bare = $bare;\n"],
     ),
+    ("truth", &["false", "true"]),
+    ("bare", &["$side ~> $side", "possible $side", "true ~> $side", "A.a0 ~> a1"]),
+    ("side", &["memo.on", "memo.on", "led", "holds"]),
     ("final", &["", "final a1;", "final *;"]),
     ("source", &["a0", "a0", "*"]),
     (
@@ -36,12 +40,15 @@ const GRAMMAR: &Grammar = &[
     (
         "shape",
         &[
-            "line many A",
-            "line B, many A",
-            "line many A, B",
-            "ring many A[n = 1], B",
-            "star A[a1], B, many A",
-            "tree B, many A",
+            "line many A by edge",
+            "line B, many A by edge",
+            "line many A, B by edge",
+            "ring many A[n = 1], B by edge",
+            "star A[a1], B, many A by edge",
+            "tree B, many A by edge",
+            "ring many A by edge, B",
+            "line many A by edge, many B, A[n = 1]",
+            "tree A, many A by edge, many B",
         ],
     ),
     ("when", &["", "when p.state == a0", "when p.state == a0 & $condition", "when $condition"]),

@@ -8,18 +8,17 @@ use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::live::fairness::Subject;
 use paramcheck_rewriting_rules::lower::fairness::{Declarations, Resolved};
 use paramcheck_rewriting_rules::property::{Component, Owner};
+use paramcheck_rewriting_syntax::ast::Model;
 use paramcheck_rewriting_syntax::ast::data::{self, Expression};
 use paramcheck_rewriting_syntax::ast::live::{ResponseDefinition, States, Transitions};
 use paramcheck_rewriting_syntax::ast::property as written;
 use paramcheck_rewriting_syntax::ast::property::{PropertyAtom, PropertyDefinition};
-use paramcheck_rewriting_syntax::ast::{Item, Model};
 use paramcheck_rewriting_syntax::codes::MALFORMED_LIVE;
 use paramcheck_rewriting_syntax::print;
 use paramcheck_temporal::formula::{Formula, Unary};
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
-use rustc_hash::FxHashSet;
 use std::cell::RefCell;
 
 use crate::codes::{HIDDEN_NAME, MISPLACED};
@@ -27,27 +26,11 @@ use crate::lower::declarations::types::unbounded_range;
 use crate::lower::values::binders::Names;
 use crate::lower::values::expression::{Context, Lowering, Scope};
 use crate::lower::values::sequences::POSITION;
-use crate::lower::{did_you_mean, encoding, items, relocated};
+use crate::lower::{did_you_mean, encoding, relocated};
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{ActionId, Arrow, Expr, Local, Protocol, Reads, Response, build};
 use crate::temporal::{Atom, Ltl, Selector};
-
-/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
-/// distinguish it from one about states.
-pub(crate) fn resolve_bare_conditions(model: &mut Model) {
-    let variables = items!(model, Variables).flat_map(|variables| &variables.declared);
-    let mut declared: FxHashSet<String> = variables.map(|variable| variable.name.text.clone()).collect();
-    declared.extend(items!(model, Definition).map(|definition| definition.name.text.clone()));
-
-    for item in &mut model.items {
-        if let Item::Liveness(live) = item
-            && let Some(response) = live.as_response(|name| declared.contains(name))
-        {
-            *item = Item::Response(response);
-        }
-    }
-}
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
 pub(crate) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
