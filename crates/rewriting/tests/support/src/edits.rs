@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use paramcheck_rewriting_protocol::lower;
-use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Type, TypeBody};
+use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Kind, StatementKind, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
 
@@ -37,11 +37,13 @@ pub enum Edit {
     Supply,
     /// A step increments an unbounded number that nothing else reads.
     Statistic,
+    /// Each assignment to a variable is followed by a `let` that reads it, and whose name is unused.
+    Let,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 12] = [
+    pub const ALL: [Edit; 13] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -54,6 +56,7 @@ impl Edit {
         Edit::Product,
         Edit::Supply,
         Edit::Statistic,
+        Edit::Let,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
@@ -77,6 +80,8 @@ impl Edit {
             // An unbounded type rules out some properties, such as `wsks` formulas.
             Edit::Statistic => guarded(text, &model, "var zz: nat = 0;", None, "zz += 1;")
                 .filter(|edited| lower::load(edited).protocol.is_some()),
+            // A `let` cannot name a whole array.
+            Edit::Let => with_lets(text, &model).filter(|edited| lower::load(edited).protocol.is_some()),
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
@@ -126,6 +131,40 @@ fn guarded(
         (None, _) => head.to_owned(),
     };
     Some(format!("{}{variables} {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
+}
+
+/// Edits the outermost statements of all steps. It skips longer paths than `p.x`, which an assignment could redirect.
+fn with_lets(text: &str, model: &Model) -> Option<String> {
+    let mut behaviors = Vec::new();
+    for item in &model.items {
+        match item {
+            Item::Action(action) => behaviors.push(&action.behavior),
+            Item::Component(component) => {
+                for item in &component.items {
+                    if let ComponentItem::Transition(transition) = item {
+                        behaviors.push(&transition.behavior);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    let mut edited = text.to_owned();
+    let statements =
+        behaviors.into_iter().flat_map(|behavior| &behavior.block).flat_map(|block| &block.statements);
+    for statement in statements.rev() {
+        let (StatementKind::Assign(sides) | StatementKind::Update(_, sides)) = &statement.kind else {
+            continue;
+        };
+        let target = &sides[0];
+        let root = if let Kind::Field(owner, _) = &target.kind { owner } else { target };
+        if matches!(root.kind, Kind::Name(_)) {
+            let end = statement.span.end;
+            edited.insert_str(end, &format!("; let zz{end} = {}", &text[target.span.start..target.span.end]));
+        }
+    }
+    (edited != text).then_some(edited)
 }
 
 /// A parameter of an action.

@@ -82,6 +82,26 @@ fn a_harmless_edit_loses_no_verdict() {
     }
 }
 
+/// Reading an assigned place can be a runtime error, and a further read must neither add nor remove it.
+#[test]
+fn an_unused_let_changes_no_verdict() {
+    for (block, expected) in [
+        ("p.n := 0; q.n += 1;", Verdict::Violated),
+        ("lead := q; p.n := 0; lead.n += 1;", Verdict::Violated),
+        ("for j in P { j.n := 0; } p.n += 1;", Verdict::Proved),
+        ("p.n := 0; let old = q.n; let again = old; q.n := 1;", Verdict::Proved),
+        ("p.n := any;", Verdict::Proved),
+    ] {
+        let text = format!(
+            "component P {{ var n: 0..1 = 0; }} system many P; var lead: P? = none;
+             action go(p, q: P) when p.n == 0 & q.n == 0 {{ {block} }}"
+        );
+        for variant in [Edit::Let.apply(&text).unwrap(), text] {
+            assert_eq!(verdicts(&variant, &["fault"])["fault"], expected, "{variant}");
+        }
+    }
+}
+
 #[test]
 fn an_unrelated_number_does_not_prevent_an_expansion() {
     let text = Edit::Supply.apply(&read("examples/variables/majority.rws")).unwrap();
@@ -204,7 +224,7 @@ fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
         let text = read(&format!("tests/upstream/cubicle/{name}.cub"));
         for edit in Edit::ALL {
             let Some(edited) = edit.apply(&text) else {
-                assert!(matches!(edit, Edit::Store | Edit::Quantify), "{name}, {edit:?}");
+                assert!(matches!(edit, Edit::Store | Edit::Quantify | Edit::Let), "{name}, {edit:?}");
                 continue;
             };
             let found = verdicts(&edited, &[property]);

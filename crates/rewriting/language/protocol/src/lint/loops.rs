@@ -1,10 +1,13 @@
 //! The warning about a loop that would have another result if its iterations ran in order.
 
+use std::ptr;
+
 use paramcheck_rewriting_syntax::ast::data::{self, Binder};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use crate::codes;
+use crate::lower::steps::stale::{conjuncts, different_sides};
 use crate::lower::values::sequences::{POSITION, unchecked_position};
 use crate::model::{Arithmetic, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement};
 
@@ -14,6 +17,8 @@ pub(crate) struct Loop<'a> {
     /// The binder that declares `name`, possibly with others.
     pub(crate) binder: &'a Binder,
     pub(crate) name: &'a Local,
+    /// The condition for a value to get an iteration, if some values are skipped.
+    pub(crate) is_included: Option<&'a Expr>,
     pub(crate) body: &'a [Statement],
     /// The text before the body whose values lowering may have copied into it. They are meant to be old values.
     pub(crate) preamble: Span,
@@ -26,35 +31,102 @@ struct Offset {
     constant: i64,
 }
 
-impl Loop<'_> {
-    /// Warns if the values have an order, and an iteration may read a place that an earlier one assigns.
-    pub(crate) fn carried_dependence(&self) -> Option<Diagnostic> {
-        if !self.is_ordered() {
-            return None;
-        }
+/// The use of a place in the body.
+struct Access<'a> {
+    place: &'a Place,
+    /// The conditions around it, each with its value there.
+    branches: Vec<(&'a Expr, bool)>,
+}
 
-        let mut writes = Vec::new();
-        let mut reads = Vec::new();
-        Statement::visit(self.body, &mut |statement| {
-            if let Statement::Assign { place, .. } = statement {
-                writes.push(place);
-            }
+/// The accesses of a body.
+#[derive(Default)]
+struct Accesses<'a> {
+    writes: Vec<Access<'a>>,
+    reads: Vec<Access<'a>>,
+}
+
+impl<'a> Accesses<'a> {
+    fn add(&mut self, block: &'a [Statement], branches: &[(&'a Expr, bool)]) {
+        for statement in block {
             for expression in statement.expressions() {
                 expression.visit(&mut |part| {
                     if let ExprKind::Read(place) = &part.kind {
-                        reads.push(place);
+                        self.reads.push(Access { place, branches: branches.to_vec() });
                     }
                 });
             }
-        });
-        reads.retain(|read| !(self.preamble.start..self.preamble.end).contains(&read.span.start));
 
-        for read in reads {
-            if let Some(written) = writes.iter().find(|written| self.may_overlap(written, read)) {
-                return Some(self.warning(written, read));
+            match statement {
+                Statement::Assign { place, .. } => {
+                    self.writes.push(Access { place, branches: branches.to_vec() })
+                }
+                Statement::If(condition, then, otherwise) => {
+                    self.add(then, &[branches, &[(condition, true)]].concat());
+                    self.add(otherwise, &[branches, &[(condition, false)]].concat());
+                }
+                Statement::For(_, body) => self.add(body, branches),
+                Statement::Let(..) | Statement::Fail(..) => {}
+            }
+        }
+    }
+}
+
+impl Access<'_> {
+    /// Whether one iteration can make this access, and then the `other` one.
+    fn precedes(&self, other: &Access<'_>) -> bool {
+        let mut common = self.branches.iter().zip(&other.branches);
+        let are_exclusive = common.any(|(ours, theirs)| ptr::eq(ours.0, theirs.0) && ours.1 != theirs.1);
+        self.place.time < other.place.time && !are_exclusive
+    }
+}
+
+impl Loop<'_> {
+    /// Warns if an iteration may read a place that an earlier one assigns.
+    ///
+    /// If the values have no order, a read before the assignment is intended: it sees the state before the loop, as in a
+    /// synchronous round. A read after it sees only the assignment of its own iteration, and so a state that no run has.
+    pub(crate) fn carried_dependence(&self) -> Option<Diagnostic> {
+        let mut accesses = Accesses::default();
+        accesses.add(self.body, &[]);
+        let preamble = self.preamble.start..self.preamble.end;
+        accesses.reads.retain(|read| !preamble.contains(&read.place.span.start));
+
+        let is_ordered = self.is_ordered();
+        for read in &accesses.reads {
+            for written in &accesses.writes {
+                if (is_ordered || written.precedes(read))
+                    && self.may_overlap(written.place, read.place)
+                    && !self.skips(written, read.place)
+                {
+                    return Some(self.warning(written.place, read.place));
+                }
             }
         }
         None
+    }
+
+    /// Whether a condition keeps all iterations from assigning the place of `read`, as `j != p` does for `p.x`.
+    fn skips(&self, written: &Access<'_>, read: &Place) -> bool {
+        let mut conditions =
+            Vec::from_iter(self.is_included.into_iter().flat_map(|test| conjuncts(test.clone(), true)));
+        for &(condition, value) in &written.branches {
+            conditions.extend(conjuncts(condition.clone(), value));
+        }
+
+        for (assigned, operand) in written.place.operands().zip(read.operands()) {
+            // The names from outside the loop have the same value in all iterations.
+            if let ExprKind::Local(outer) = operand.kind
+                && outer < self.name.id
+                && assigned.is_local(self.name.id)
+            {
+                let has = |sides: &[Expr; 2], name| sides.iter().any(|side| side.is_local(name));
+                let mut different = conditions.iter().filter_map(different_sides);
+                if different.any(|sides| has(sides, outer) && has(sides, self.name.id)) {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// Whether the name ranges over consecutive numbers, or over a sequence.
@@ -86,8 +158,8 @@ impl Loop<'_> {
         let distance = later.constant.saturating_sub(earlier.constant);
 
         if earlier.name == own && later.name == own {
-            distance < 0
-        } else if earlier.name == own && later.name.is_none() {
+            distance < 0 || distance > 0 && !self.is_ordered()
+        } else if earlier.name == own && later.name.is_none() && self.is_ordered() {
             self.name.ty.ends().is_none_or(|[first, last]| (first..last).contains(&distance))
         } else if earlier.name == later.name && earlier.name < own {
             // Both are constants, or use the same name from outside the loop.
@@ -119,10 +191,15 @@ impl Loop<'_> {
 
     fn warning(&self, written: &Place, read: &Place) -> Diagnostic {
         let name = self.protocol.variables[read.variable].name.replace("[]", "").replace(FLAG, "");
+        let (iteration, help) = match self.is_ordered() {
+            true => ("an earlier", "use `sum`, or take one step for each element"),
+            false => ("another", "read it after the loop, or above the assignment for the old value"),
+        };
+
         let message =
-            format!("this loop reads the old value of `{name}`, even if an earlier iteration assigns it");
+            format!("this loop reads the old value of `{name}`, even if {iteration} iteration assigns it");
         Diagnostic::new(&codes::CARRIED_DEPENDENCE, message, read.span, "read here")
             .label(written.span, "assigned here")
-            .help("the iterations are simultaneous; use `sum`, or take one step for each element")
+            .help(format!("the iterations are simultaneous; {help}"))
     }
 }

@@ -13,7 +13,7 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::forwarding::forward;
 use crate::codes;
@@ -21,8 +21,8 @@ use crate::lower::encoding::confinement::confines;
 use crate::lower::values::expression::{Lowering, MAX_DEPTH, Scope, too_large};
 use crate::lower::values::sequences::unchecked_position;
 use crate::model::{
-    Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, VariableId, build,
-    is_same,
+    Domain, Evaluation, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Reads, Statement, Type,
+    Variable, VariableId, build, is_same,
 };
 
 /// The maximum number of tests in one block.
@@ -94,7 +94,10 @@ pub(crate) fn with_tests(
     guard: &Expr,
     written: &[Statement],
 ) -> Lowering<Vec<Statement>> {
-    let mut block = written.to_vec();
+    let mut written = written.to_vec();
+    discard_unused(scope.protocol, &mut written, &mut FxHashSet::default());
+
+    let mut block = written.clone();
     let mut forwarded = Vec::new();
 
     // No read of a forwarded variable is stale, so the loop ends.
@@ -114,9 +117,43 @@ pub(crate) fn with_tests(
         let Some(variable) = traversal.evident else { return tested };
 
         forwarded.push(variable);
-        block = written.to_vec();
+        block.clone_from(&written);
         if !forward(scope, &forwarded, &mut block)? {
             return tested;
+        }
+    }
+}
+
+/// Removes each `let` that has no fault and whose name is unused, since its reads would count as stale. `used` has the
+/// names that occur after the block, and gets those in it.
+fn discard_unused(protocol: &Protocol, block: &mut Vec<Statement>, used: &mut FxHashSet<LocalId>) {
+    for position in (0..block.len()).rev() {
+        match &mut block[position] {
+            Statement::Let(name, value) if !used.contains(&name.id) => {
+                if !value.contains(&|part| protocol.has_own_fault(part)) {
+                    block.remove(position);
+                    continue;
+                }
+
+                // The fault of a read depends only on its operands.
+                if let ExprKind::Read(place) = &mut value.kind {
+                    place.time = 0;
+                }
+            }
+            Statement::If(_, then, otherwise) => {
+                discard_unused(protocol, then, used);
+                discard_unused(protocol, otherwise, used);
+            }
+            Statement::For(_, body) => discard_unused(protocol, body, used),
+            Statement::Let(..) | Statement::Assign { .. } | Statement::Fail(..) => {}
+        }
+
+        for expression in block[position].expressions() {
+            expression.visit(&mut |part| {
+                if let ExprKind::Local(name) = part.kind {
+                    used.insert(name);
+                }
+            });
         }
     }
 }
@@ -249,9 +286,16 @@ impl<'b> Traversal<'_, '_, 'b> {
             }
 
             let common = frames.iter().zip(&self.frames).take_while(|(left, right)| left.is(right)).count();
+            let mut free = self.quantified.clone();
+            for frame in &frames[common..] {
+                if let Frame::For(finished) = frame {
+                    free.push(finished);
+                }
+            }
+
             let frames = [&frames[..], &self.frames[common..]].concat();
             let mut conflict = self.conflict(&frames, &pairs, read.span)?;
-            if conflict.is_evident(&self.quantified) {
+            if conflict.is_evident(&free, &protocol.variables[read.variable]) {
                 self.evident = Some(read.variable);
                 return Err(read_after_write(protocol, written, read));
             }
@@ -372,15 +416,28 @@ impl Conflict {
     /// Whether `part` is an equation between `name`, which nothing else constrains, and a value of its type.
     fn can_satisfy(&self, name: &Local, part: &Part) -> bool {
         let Part::Equation(sides) = part else { return false };
-        sides.iter().any(|side| side.is_local(name.id))
-            && sides.iter().all(|side| name.ty.includes(&side.ty))
-            && self.uses_of(name) == 1
+        self.is_unconstrained(name, sides) && sides.iter().all(|side| name.ty.includes(&side.ty))
     }
 
-    /// Whether each equation holds in every state, if necessary by the choice of a `quantified` name.
-    fn is_evident(&self, quantified: &[&Local]) -> bool {
-        let mut equations = self.parts.iter().filter(|part| matches!(part, Part::Equation(_)));
-        equations.all(|part| part.is_trivial() || quantified.iter().any(|name| self.can_satisfy(name, part)))
+    /// Whether `name` is one of the `sides` of an equation, and occurs nowhere else.
+    fn is_unconstrained(&self, name: &Local, sides: &[Expr; 2]) -> bool {
+        sides.iter().any(|side| side.is_local(name.id)) && self.uses_of(name) == 1
+    }
+
+    /// Whether each equation holds in every state, if necessary by the choice of a `free` name: that of a quantifier
+    /// around the read, or of a finished loop around the assignment.
+    fn is_evident(&self, free: &[&Local], variable: &Variable) -> bool {
+        let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
+        let declared = owner.iter().chain(&variable.indices);
+
+        self.equations().zip(declared).all(|(sides, declared)| {
+            // An operand outside its declared type is a fault in any case.
+            let covers = |name: &Local| {
+                name.ty.includes(declared) || sides.iter().all(|side| name.ty.includes(&side.ty))
+            };
+            is_same(&sides[0], &sides[1], &[])
+                || free.iter().any(|name| self.is_unconstrained(name, sides) && covers(name))
+        })
     }
 
     /// Removes the quantifiers and equations that are not needed. Some provers accept few quantifiers in a step.
@@ -494,7 +551,7 @@ fn operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<&'e Expr> {
 }
 
 /// Splits the claim that `condition` has this `value` into conjuncts, in the order of their evaluation.
-fn conjuncts(condition: Expr, value: bool) -> Vec<Expr> {
+pub(crate) fn conjuncts(condition: Expr, value: bool) -> Vec<Expr> {
     match (condition.kind, value) {
         (ExprKind::Not(inner), _) => conjuncts(*inner, !value),
         (ExprKind::And(operands), true) | (ExprKind::Or(operands), false) => {
@@ -505,7 +562,7 @@ fn conjuncts(condition: Expr, value: bool) -> Vec<Expr> {
 }
 
 /// Returns two expressions that differ if `condition` holds.
-fn different_sides(condition: &Expr) -> Option<&[Expr; 2]> {
+pub(crate) fn different_sides(condition: &Expr) -> Option<&[Expr; 2]> {
     match &condition.kind {
         ExprKind::Compare(Comparison::NotEqual | Comparison::Less | Comparison::Greater, sides) => {
             Some(sides)

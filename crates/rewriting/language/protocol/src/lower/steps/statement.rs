@@ -111,7 +111,14 @@ impl<'a> Scope<'a> {
 
         for (local, is_included) in bound.into_iter().rev() {
             check_rounds(self.protocol, &local, &body)?;
-            let lowered = Loop { protocol: self.protocol, binder, name: &local, body: &body, preamble };
+            let lowered = Loop {
+                protocol: self.protocol,
+                binder,
+                name: &local,
+                is_included: is_included.as_ref(),
+                body: &body,
+                preamble,
+            };
             self.warn(lowered.carried_dependence());
 
             if let Some(is_included) = is_included {
