@@ -285,7 +285,8 @@ fn condition_name(item: &Item) -> Option<&str> {
     }
 }
 
-fn words_of(item: &Item) -> Vec<String> {
+/// Returns a superset of the names in an item.
+pub(super) fn words_of(item: &Item) -> Vec<String> {
     let text = print(&Model { items: vec![item.clone()] });
     words(&text).map(str::to_owned).collect()
 }

@@ -22,6 +22,7 @@ use super::architecture::atoms;
 use super::{constituents, innermost, parameters, variable_types};
 use crate::codes;
 use crate::lower::items;
+use crate::lower::slice::words_of;
 use crate::lower::values::expression::{Lowering, too_large};
 use crate::lower::values::places::declared_name;
 use crate::model::value_sorts::{INT, NAT, Natural, ValueSort};
@@ -90,12 +91,18 @@ impl<'a> Extension<'a> {
                 && items!(model, Rule).next().is_none()
                 && items!(model, Variables).next().is_some()
             {
+                let used: FxHashSet<_> = model.items.iter().flat_map(words_of).collect();
+                let mut main = MAIN.to_owned();
+                while used.contains(&main) {
+                    main.push('\'');
+                }
+
                 model.items.push(Item::Component(Component {
-                    name: ident(MAIN),
+                    name: ident(&main),
                     items: Vec::new(),
                     span: Span::default(),
                 }));
-                model.items.push(rule("System", vec![creating(MAIN, 1)]));
+                model.items.push(rule("System", vec![creating(&main, 1)]));
             }
             return model;
         }
