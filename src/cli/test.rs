@@ -18,7 +18,8 @@ use paramcheck_driver::{self as driver, Request};
 use paramcheck_expected::{self as expected, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use paramcheck_files::Mode;
 use paramcheck_interface::{
-    Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
+    Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, Reason, StateSpace,
+    Status,
 };
 use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
@@ -101,6 +102,14 @@ impl Run for Arguments {
             format!("{matches} as expected{others}, in {folders}  ({})\n", text::time(begin.elapsed()));
         if self.presentation.quiet { Ok(()) } else { session.print(&line) }
     }
+}
+
+/// Returns the cause of an unknown result, if it lies in the machine rather than in the model.
+fn hindrance(result: &CheckResult) -> Option<String> {
+    if matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed) {
+        return Some("a solver is missing or has failed".to_owned());
+    }
+    result.stop().filter(|stop| *stop != Stop::Work).map(|stop| stop.to_string())
 }
 
 /// Like [`Path::exists`], but also true for a dangling symbolic link.
@@ -246,16 +255,12 @@ impl Tester<'_> {
                 line: expectation.map(|result| self.source.line_column(result.span.start).0),
                 found: outcome.as_ref().map(ToString::to_string),
             };
-            let stop = result.and_then(CheckResult::stop).filter(|stop| *stop != Stop::Work);
-            self.report(
-                session,
-                name,
-                difference,
-                &stop.map(|stop| format!(" ({stop})")).unwrap_or_default(),
-            )?;
-            match (self.is_update, stop) {
+            let hindrance = result.and_then(hindrance);
+            let suffix = hindrance.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
+            self.report(session, name, difference, &suffix)?;
+            match (self.is_update, hindrance) {
                 (false, _) => session.raise(Exit::Violated),
-                // The search hit a limit, so the expectation may still be correct.
+                // The expectation may still be correct.
                 (true, Some(_)) => session.raise(Exit::Unknown),
                 (true, None) => {
                     update::set(&mut self.document, case, property, outcome.as_ref().map(update::value))?;

@@ -51,6 +51,8 @@ pub struct Task<'a> {
     pub obstacles: Vec<Obstacle>,
     /// Whether a prover still had work to do when its last allowance ended.
     pub is_cut_short: bool,
+    /// Whether Z3 might have helped to decide the property, but is not installed or has failed.
+    pub lacks_solver: bool,
     /// The sizes at which no instance has a counterexample.
     pub explored: Explored,
     /// The limit that has ended the search in order of size.
@@ -321,6 +323,7 @@ impl<'a> Task<'a> {
             held_back: None,
             obstacles: Vec::new(),
             is_cut_short: false,
+            lacks_solver: false,
             explored: Explored::default(),
             gap: None,
             cleared: Vec::new(),

@@ -152,6 +152,11 @@ pub(crate) fn result(
     {
         why = no_start();
     }
+
+    // Such a result depends on the machine, like one that a limit on time or memory has caused.
+    if task.lacks_solver && budget.check().is_ok() {
+        why.reason = Reason::EngineFailed;
+    }
     let mut result =
         after_search(model, task.property, task.goal, why, covered, &problem.seen.borrow().starts);
     if problem.lacks_start() {

@@ -108,6 +108,7 @@ impl<'p, 's> Search<'p, 's> {
     fn conclude(&mut self, task: &mut Task<'s>, position: usize, obligations: &[AnyProof]) -> Attempt {
         let reduced = &mut self.properties.tasks[position];
         task.suspects.append(&mut reduced.suspects);
+        task.lacks_solver |= reduced.lacks_solver;
         task.note(Obstacle::Counters(CounterGap::Property(reduced.obstacles.clone())));
 
         // A trace lacks the counters, so the searches have to find it again.

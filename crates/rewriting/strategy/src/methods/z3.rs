@@ -20,7 +20,7 @@ use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
 
 use self::inference::{Inference, Lemma};
@@ -172,6 +172,13 @@ fn take_turn(
     let mut run = Run { problem, tasks, solved: &mut problem.solved.borrow_mut(), budget };
     let ended = run.decide(&ready, infers);
     let results = run.solved.results.clone();
+
+    if let Err(Ending::Declined(Some(Obstacle::Smt(SmtGap::NotInstalled | SmtGap::Failed(_))))) = ended {
+        // The proof of any other property may need the invariants that Z3 would have proved.
+        for task in tasks.iter_mut() {
+            task.lacks_solver = !matches!(task.goal, Goal::Temporal(Temporal::Ltl(_)));
+        }
+    }
 
     let mut attempts = Vec::new();
     for position in due {
