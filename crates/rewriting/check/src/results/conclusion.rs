@@ -19,6 +19,7 @@ use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::instances::sweep::ranges_beyond_bounds;
 use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashMap;
 
@@ -122,11 +123,15 @@ pub(crate) fn conclude(
     // A run that never reaches its goal may leave every bound.
     let id =
         model.find(&result.property.name).ok_or_else(|| Bug::new("a proof is about an unknown property"))?;
-    if let (property, Goal::Temporal(temporal)) = model.get(id)?
+    if let (property, goal @ Goal::Temporal(temporal)) = model.get(id)?
         && model.protocol.has_value_sorts()
         && !support.has_all_runs
     {
-        let text = "not proved, because runs may exceed the bounds; no counterexample was found";
+        let cause = match ranges_beyond_bounds(&model.protocol, goal) {
+            true => "the property ranges over values beyond the bounds",
+            false => "runs may exceed the bounds",
+        };
+        let text = format!("not proved, because {cause}; no counterexample was found");
         result.scope.settings.fairness = model.stated_fairness(temporal);
         let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
         if temporal.goal().is_some() {

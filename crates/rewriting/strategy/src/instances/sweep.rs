@@ -516,7 +516,7 @@ impl Sweep<'_> {
 }
 
 /// Whether a liveness property is about each value of a type of which an instance has only some.
-fn ranges_beyond_bounds(protocol: &Protocol, goal: &Goal) -> bool {
+pub fn ranges_beyond_bounds(protocol: &Protocol, goal: &Goal) -> bool {
     let Goal::Temporal(Temporal::Response(response)) = goal else { return false };
     response.locals.iter().any(|local| protocol.is_value_sort(&local.ty))
 }
