@@ -59,12 +59,16 @@ impl Run for Arguments {
         let input = self.settings.single(model, session)?;
         let Traced { subject, mut trace, .. } = Traced::open(session, &input, path, &self.properties)?;
         let (outcome, description) = match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
-            Ok(replayed) => judge(&replayed),
+            Ok(replayed) => {
+                trace.stuck.clone_from(&replayed.trace.stuck);
+                judge(&replayed)
+            }
             Err(ReplayError::Failed(failure)) => return Err(failure.into()),
             Err(ReplayError::Invalid { replayed, message }) => {
                 trace.steps.truncate(replayed);
                 trace.end = End::Open;
                 trace.witnesses.clear();
+                trace.stuck = None;
                 (Acceptance::Rejected, format!("after {}: {message}", plural(replayed, "step")))
             }
         };

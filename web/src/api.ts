@@ -1021,6 +1021,18 @@ export type StreamEvent = {
   event: "done";
 };
 
+/** The agents that can never move again, and what they wait for. */
+export type Stuck = {
+  /** The agents that are stuck. */
+  agents: Array<string>;
+  /** The agents that can still move. */
+  moving: Array<string>;
+  /** Both lists, as a short phrase. */
+  text: string;
+  /** The waits. Those with the same step and the same needs are adjacent. */
+  waits: Array<Wait>;
+};
+
 /** A recorded run: a sequence of events, each with its changes to named variables. A trace contains everything that is needed to replay it on the model. */
 export type Trace = {
   /** The behavior of the run after its last step. */
@@ -1053,6 +1065,8 @@ export type Trace = {
   settings: Settings;
   /** The steps. */
   steps: Array<Step>;
+  /** The explanation of a deadlock in the last state. Replay ignores it, and computes it again. */
+  stuck?: Stuck | null;
   /** The variables of a state. */
   variables: Array<{
     /** The agent or component that owns the variable, such as `Phil#1`; empty for a global variable. */
@@ -1079,3 +1093,19 @@ export type Value = boolean | number | string;
 
 /** A verdict without its evidence. */
 export type Verdict = "proved" | "violated" | "unknown";
+
+/** A disabled step that some stuck agents wait for, or the lack of any. */
+export type Wait = {
+  /** The agents that wait. There are none if the step assigns only global variables. */
+  agents: Array<string>;
+  /** The other agents that keep the step disabled. */
+  awaited: Array<string>;
+  /** Whether a global variable keeps the step disabled. */
+  awaits_shared: boolean;
+  /** The false condition, or the ports that the awaited agents do not offer. */
+  needs: Array<string>;
+  /** The action, the transition or the port; absent if no step would change the agents. */
+  step?: string | null;
+  /** The wait, as a short phrase. */
+  text: string;
+};

@@ -74,6 +74,8 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
         steps: _,
         end: _,
         witnesses: _,
+        // Replay computes this field again.
+        stuck: _,
     } = trace;
     forge("an instance", &|trace| trace.instance = trace.instance.take().xor(Some("A.1".to_owned())));
     forge("a formula", &|trace| trace.property.as_mut().unwrap().formula.push('x'));

@@ -81,6 +81,8 @@ export function serialize(svg: SVGSVGElement): string {
       copies[index]?.setAttribute(name, style.getPropertyValue(name));
     }
   });
-  copy.querySelectorAll(".halo, .reference[data-key]:not(.is-here)").forEach((hidden) => hidden.remove());
+  copy
+    .querySelectorAll(".halo, :is(.reference, .waits)[data-key]:not(.is-here)")
+    .forEach((hidden) => hidden.remove());
   return new XMLSerializer().serializeToString(copy);
 }

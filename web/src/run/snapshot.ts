@@ -4,6 +4,9 @@ import type { Marks, Paint } from "../picture/svg";
 
 type Variable = Trace["variables"][number];
 
+/** The picture key of the arrows that show the waits in the last state. */
+const WAITS = "waits";
+
 export interface Snapshot {
   /** The step that led to this state. */
   step: Step | undefined;
@@ -34,6 +37,8 @@ export function snapshotOf(run: Run, position: number): Snapshot {
   const witnesses = position >= (loopStart(run) ?? trace.steps.length) ? trace.witnesses : [];
   // A witness may also name a quantified variable, as in `i = Cache#1`.
   const agents = new Set(witnesses?.map((witness) => witness.split(" = ").at(-1)));
+  const stuck = position === trace.steps.length ? trace.stuck : null;
+  stuck?.agents.forEach((agent) => agents.add(agent));
   return {
     step: trace.steps[position - 1],
     frame,
@@ -44,7 +49,7 @@ export function snapshotOf(run: Run, position: number): Snapshot {
     })),
     marks: {
       lit: frame.keys,
-      here: frame.locations,
+      here: stuck ? [...frame.locations, WAITS] : frame.locations,
       witness: boxes
         .filter(({ variable }) => agents.has(trace.variables[variable]!.agent))
         .map(({ owner }) => owner),

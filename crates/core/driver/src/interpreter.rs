@@ -42,8 +42,8 @@ const HELP: &str = "  NUMBER            take the enabled step with this number
   reset             go back to the start
   help, h, ?        print this list
   quit, q           exit (also at the end of the input)
-A condition is a substring of a step's label, or an expression if the language
-supports conditions on steps.
+A condition is a substring of a step's label. In a rewriting system, it can also
+be an expression about the state after the step, and in R-CHECK about the step.
 ";
 
 /// The action that the caller must perform to complete a command.
@@ -348,7 +348,11 @@ impl<'a> CommandInterpreter<'a> {
             }
             End::Open => {}
             End::Loop { from } => text += &format!("  the cycle closes here; `goto {from}` repeats it\n"),
-            end => return Ok(format!("{text}  {}\n", text::end(&end))),
+            end => {
+                let waits = self.simulator.stuck()?.map(|stuck| stuck.waits).unwrap_or_default();
+                let waits = text::waits(&waits, false, self.margins.indented(4));
+                return Ok(format!("{text}  {}\n{waits}", text::end(&end)));
+            }
         }
         Ok(text + &self.enabled(MAX_LISTED)?)
     }

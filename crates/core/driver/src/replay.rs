@@ -37,7 +37,15 @@ pub fn record<S: Semantics>(
         state = next;
     }
     let initial = semantics.values(&run.initial);
-    Ok(Trace { property: property.cloned(), initial, steps, end: run.end.clone(), ..semantics.header() })
+    let stuck = semantics.stuck(&state, &run.end, property);
+    Ok(Trace {
+        property: property.cloned(),
+        initial,
+        steps,
+        end: run.end.clone(),
+        stuck,
+        ..semantics.header()
+    })
 }
 
 /// Reconstructs the run that a trace records.

@@ -6,7 +6,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     Bug, Enabled, End, Event, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Semantics,
-    Simulator, Start, Step, Trace, Truth, Value, Variable,
+    Simulator, Start, Step, Stuck, Trace, Truth, Value, Variable,
 };
 
 use crate::replay::{Recorded, end_in, mismatch, record, replay};
@@ -326,6 +326,11 @@ impl<S: Semantics> Simulator for Walk<S> {
             return Ok(self.end.clone());
         }
         state_of(&self.current).map_or(Ok(End::Open), |state| end_in(&mut self.semantics, state))
+    }
+
+    fn stuck(&mut self) -> Result<Option<Stuck>, Halt> {
+        let end = self.end()?;
+        Ok(self.semantics.stuck(state_of(&self.current)?, &end, None))
     }
 
     fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt> {

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use paramcheck_base::limits::{Budget, Stop};
 
-use crate::{Change, End, Event, Failure, Property, PropertyId, Step, Trace, Value, Variable};
+use crate::{Change, End, Event, Failure, Property, PropertyId, Step, Stuck, Trace, Value, Variable};
 
 /// The operational semantics of one system, as its language defines it. It never uses an engine's packed
 /// states, so replaying a trace on it is an independent check of the engine.
@@ -126,6 +126,12 @@ pub trait Semantics {
         _budget: &Budget,
     ) -> Result<bool, Halt> {
         Ok(false)
+    }
+
+    /// Explains the deadlock in the `last` state of a run, if there is one that matters to `property`. By default, a
+    /// deadlock has no explanation.
+    fn stuck(&self, _last: &Self::State, _end: &End, _property: Option<&Property>) -> Option<Stuck> {
+        None
     }
 
     /// Whether an enabled step, or its target state, satisfies a condition that the user has typed. By
@@ -301,6 +307,8 @@ pub trait Simulator {
     ) -> Result<bool, Halt>;
     /// Returns how the run ends or continues at the current position.
     fn end(&mut self) -> Result<End, Halt>;
+    /// Applies [`Semantics::stuck`] to the current state, without a property.
+    fn stuck(&mut self) -> Result<Option<Stuck>, Halt>;
     /// Whether the enabled step with this number satisfies a condition; see [`Semantics::satisfies`].
     fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt>;
     /// See [`Semantics::why_disabled`].

@@ -35,6 +35,9 @@ pub struct Trace {
     /// The agents that witness the violation: those that satisfy the error condition, or those that starve.
     #[serde(default)]
     pub witnesses: Vec<String>,
+    /// The explanation of a deadlock in the last state. Replay ignores it, and computes it again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stuck: Option<Stuck>,
 }
 
 impl Trace {
@@ -52,6 +55,7 @@ impl Trace {
             steps: Vec::new(),
             end: End::Open,
             witnesses: Vec::new(),
+            stuck: None,
         }
     }
 
@@ -61,6 +65,38 @@ impl Trace {
         self.steps.iter().take(steps).for_each(|step| step.apply(&mut values));
         values
     }
+}
+
+/// The agents that can never move again, and what they wait for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Stuck {
+    /// The agents that are stuck.
+    pub agents: Vec<String>,
+    /// The agents that can still move.
+    pub moving: Vec<String>,
+    /// Both lists, as a short phrase.
+    pub text: String,
+    /// The waits. Those with the same step and the same needs are adjacent.
+    pub waits: Vec<Wait>,
+}
+
+/// A disabled step that some stuck agents wait for, or the lack of any.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Wait {
+    /// The agents that wait. There are none if the step assigns only global variables.
+    pub agents: Vec<String>,
+    /// The other agents that keep the step disabled.
+    pub awaited: Vec<String>,
+    /// Whether a global variable keeps the step disabled.
+    pub awaits_shared: bool,
+    /// The action, the transition or the port; absent if no step would change the agents.
+    pub step: Option<String>,
+    /// The false condition, or the ports that the awaited agents do not offer.
+    pub needs: Vec<String>,
+    /// The wait, as a short phrase.
+    pub text: String,
 }
 
 /// A named part of a state.

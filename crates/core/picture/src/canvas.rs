@@ -137,7 +137,7 @@ impl Canvas {
     }
 
     /// Draws a solid curve with an arrowhead at its end.
-    pub(crate) fn arrow(&mut self, curve: Curve, stroke_width: f64, color: &str) {
+    pub fn arrow(&mut self, curve: Curve, stroke_width: f64, color: &str) {
         self.line(curve, stroke_width, color);
         self.arrowhead(curve.to, curve.direction(1.0), color);
     }

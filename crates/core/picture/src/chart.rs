@@ -60,6 +60,9 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     let omitted = if style.is_full || length <= MAX_UNABRIDGED { 0..0 } else { KEPT..length - KEPT };
     let mut reader = Reader::new(trace);
     let mut notes = Vec::from_iter(end_note(&trace.end));
+    if trace.end != End::Deadlock {
+        notes.extend(trace.stuck.iter().map(|stuck| stuck.text.clone()));
+    }
     let mut lifelines = (0..reader.agents.len()).map(|agent| reader.lifeline(agent)).collect_vec();
     let mut rows = Vec::new();
     for number in 0..length {

@@ -8,6 +8,9 @@ use std::ops::Range;
 
 use itertools::Itertools;
 
+/// The key of the arrows that show the waits in the last state of a trace.
+pub const WAITS: &str = "waits";
+
 /// Returns the key of a state. Automata and their states are numbered by their positions in the picture.
 pub fn state(automaton: usize, state: usize) -> String {
     format!("state-{automaton}-{state}")

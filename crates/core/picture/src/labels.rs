@@ -122,12 +122,40 @@ impl Labels {
         self.placed.extend(self.best(lines, candidates));
     }
 
+    /// Places a label next to a box, preferably on the side that faces `outward`.
+    pub fn around(&mut self, area: Area, lines: &[String], outward: Point) {
+        let distance = area.half + size(lines) * 0.5 + point(2.0, 2.0);
+        let sides = [point(0.0, -1.0), point(0.0, 1.0), point(1.0, 0.0), point(-1.0, 0.0)];
+        let candidates = sides.map(|side| Candidate {
+            center: area.center + point(side.x * distance.x, side.y * distance.y),
+            penalty: side.x.abs() + if side.dot(outward) > 0.0 { 0.0 } else { 2.0 },
+        });
+        self.placed.extend(self.best(lines, candidates));
+    }
+
+    /// Whether `area` covers no box, label or line.
+    pub fn is_free(&self, area: Area) -> bool {
+        self.overlap_cost(area) == 0 && !self.segments.iter().any(|segment| area.meets(*segment))
+    }
+
+    /// Returns the obstacles for another layer of labels, which include the labels of this one.
+    #[must_use]
+    pub fn next_layer(mut self) -> Labels {
+        self.areas.extend(self.placed.drain(..).map(|label| label.area));
+        self
+    }
+
     /// Draws all labels.
     pub fn draw(&self, canvas: &mut Canvas) {
+        self.draw_colored(canvas, Font::LABEL.color);
+    }
+
+    /// Like [`Labels::draw`], in any color.
+    pub fn draw_colored(&self, canvas: &mut Canvas, color: &'static str) {
         for Label { area, lines } in &self.placed {
             for (number, line) in lines.iter().enumerate() {
                 let at = point(area.center.x, area.top() + LEADING * (number as f64 + 0.78));
-                canvas.text(line, at, Anchor::Middle, Font::LABEL);
+                canvas.text(line, at, Anchor::Middle, Font::LABEL.colored(color));
             }
         }
     }

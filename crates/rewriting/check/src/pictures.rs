@@ -11,7 +11,7 @@ mod evidence;
 mod model;
 mod paths;
 mod repetitions;
-mod state_changes;
+pub(crate) mod state_changes;
 mod tree;
 mod valuation;
 
@@ -21,9 +21,9 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace};
+use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace, Wait};
 use paramcheck_picture::automata::{Automaton, INTERNAL, State, Transition};
-use paramcheck_picture::{automata, key, violation, witness_agents};
+use paramcheck_picture::{MAX_COMPONENTS, automata, key, violation, witness_agents};
 use paramcheck_rewriting_rules::component::{ComponentType, StateId, TypeId};
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::rule::InteractionId;
@@ -102,6 +102,8 @@ fn with_state(name: &str, state: &str) -> String {
 struct View {
     /// The components that are highlighted with a heavy frame.
     marked: BTreeSet<ComponentId>,
+    /// The waits that are drawn as arrows.
+    waits: Vec<Wait>,
     /// The local states that are listed in the boxes of their components.
     chips: BTreeSet<Chip>,
     /// The meaning of each chip color.
@@ -216,7 +218,27 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     if let Some(error) = error {
         evidence::highlight_error(scene, error, &mut view);
     }
+    if let Some(trace) = about.trace {
+        highlight_stuck(scene, trace, about, &mut view);
+    }
     Ok(architecture::draw(scene, &view)?)
+}
+
+/// Adds the waits of the last state of `trace`, if that state is shown, and marks the stuck components.
+fn highlight_stuck(scene: Scene<'_>, trace: &Trace, about: &About<'_>, view: &mut View) {
+    let is_shown = about.is_animated || position(trace, about) == trace.steps.len();
+    let Some(stuck) = trace.stuck.as_ref().filter(|_| is_shown) else { return };
+    view.waits.clone_from(&stuck.waits);
+
+    // The page sets its own marks. A marked component is never omitted, so too many would leave no picture.
+    if about.is_animated || stuck.agents.len() > MAX_COMPONENTS / 2 {
+        return;
+    }
+    let components = scene.net.components();
+    view.marked.extend(components.indices().filter(|&id| stuck.agents.contains(&components[id].name)));
+    if trace.property.is_none() || !stuck.moving.is_empty() {
+        view.caption.push(stuck.text.clone());
+    }
 }
 
 /// The number of steps after which the state of a trace is drawn.

@@ -2,7 +2,10 @@
 //!
 //! The variables of a trace are the [entries](Entry) of the instance.
 
+mod condition;
+pub(crate) mod termination;
 pub(crate) mod validation;
+pub(crate) mod waits;
 
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -13,7 +16,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
     Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, Form, Halt, Participant,
-    Property, PropertyId, Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
+    Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace, Truth, Value, Variable,
 };
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
@@ -38,7 +41,9 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
+use self::condition::Condition;
 use self::validation::confirm;
+use self::waits::Explainer;
 use crate::model::instance::{WrittenRules, scope};
 use crate::model::{RewritingModel, imported};
 use crate::pictures::{self, Pointer};
@@ -79,6 +84,8 @@ pub(crate) struct Reference<'a> {
     rules: Option<WrittenRules>,
     /// The reason why the last counterexample was not replayed on the text.
     incomplete_replay: Option<Detail>,
+    /// The last condition that the user has typed, and its meaning.
+    condition: Option<(String, Condition)>,
 }
 
 impl<'a> Reference<'a> {
@@ -91,6 +98,7 @@ impl<'a> Reference<'a> {
             interpreter: interpreter.with_numbers(),
             rules: None,
             incomplete_replay: None,
+            condition: None,
         }
     }
 
@@ -123,6 +131,10 @@ impl<'a> Reference<'a> {
         let net = unfold(system, &Expansion::lift(system, self.instance.net.tree()));
         let components = pictures::witnesses(system, &net, &on_net.formula, &self.instance.marking(state));
         Ok(components.into_iter().flatten().map(|component| self.name(component)).collect())
+    }
+
+    fn explainer<'s>(&'s self, state: &'s State) -> Explainer<'s> {
+        Explainer { interpreter: &self.interpreter, text: &self.model.core.source.text, state }
     }
 
     /// Whether `state` alone violates a property.
@@ -319,6 +331,13 @@ impl<'a> Reference<'a> {
                 _ => witnesses.extend(self.witnesses(error, &last).into_iter().flatten()),
             },
         }
+
+        let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
+        if end == End::Deadlock && violation.condition().is_some_and(|error| error.contains(&is_deadlock)) {
+            let stuck = termination::not_final(self.instance, &last);
+            remarks.extend(termination::suggestion(self.instance, &last, &stuck));
+        }
+
         let details = self.confirm(property, &run)?;
         let trace = self.record(property, run, end)?;
         Ok(CheckResult {
@@ -660,6 +679,38 @@ impl Semantics for Reference<'_> {
             }
             (Goal::Safety(Violation::Fault) | Goal::Temporal(_), _) => Ok(false),
         }
+    }
+
+    fn stuck(&self, last: &Concrete, end: &End, property: Option<&Property>) -> Option<Stuck> {
+        let id = property.and_then(|property| self.model.find(&property.name));
+        let is_relevant = match id.map(|id| &self.model.goals[id.index()]) {
+            Some(Goal::Safety(violation)) => violation.condition().is_some_and(Expr::reads_guards),
+            Some(Goal::Temporal(_)) | None => true,
+        };
+        if !is_relevant || *end != End::Deadlock {
+            return None;
+        }
+
+        let stuck = termination::not_final(self.instance, &last.values);
+        Some(self.explainer(&last.values).stuck(&stuck, &[]))
+    }
+
+    fn satisfies(&mut self, condition: &str, from: &Concrete, step: &Step) -> Result<bool, Halt> {
+        let known = match self.condition.take().filter(|(text, _)| text == condition) {
+            Some(known) => known,
+            None => (condition.to_owned(), Condition::read(self.model, self.instance, condition)?),
+        };
+        let is_met = match (&known.1, &step.target) {
+            (Condition::Label, _) => self.label(&from.values, step).contains(condition),
+            (Condition::Target(test), Ok(target)) => self.interpreter.holds(test, target)? == Ok(true),
+            (Condition::Target(_), Err(_)) => false,
+        };
+        self.condition = Some(known);
+        Ok(is_met)
+    }
+
+    fn why_disabled(&mut self, pattern: &str, state: &Concrete) -> Result<String, Halt> {
+        Ok(self.explainer(&state.values).why(pattern)?)
     }
 
     fn caveat(&self) -> Option<String> {

@@ -12,6 +12,7 @@ mod suite {
     mod replay;
     mod simulate;
     mod symbolic;
+    mod waits;
 
     /// The languages under test.
     static ALL: &[&dyn paramcheck_interface::Language] =

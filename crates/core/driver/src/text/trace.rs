@@ -1,7 +1,7 @@
 //! Formats traces and states.
 
 use itertools::Itertools;
-use paramcheck_interface::{Contents, End, Step, Trace, Value, Variable};
+use paramcheck_interface::{Contents, End, Step, Trace, Value, Variable, Wait};
 use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
@@ -15,6 +15,8 @@ const SHOWN_STEPS: usize = 30;
 const MAX_ROWS: usize = 12;
 /// The number of lines that the agents of such a state share equally.
 const STATE_LINES: usize = 2 * MAX_ROWS;
+/// The number of waits that are shown of many that differ only in their agents.
+const SHOWN_WAITS: usize = 3;
 
 /// Describes the length of a trace: `in 3 steps`, `on a lasso: prefix of 1 step, cycle of 8`.
 pub fn length(trace: &Trace) -> String {
@@ -67,8 +69,31 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
     if !matches!(trace.end, End::Open | End::Loop { .. }) {
         text += &margins.wrap(&end(&trace.end));
     }
-    if !trace.witnesses.is_empty() {
+    if let Some(stuck) = &trace.stuck {
+        if trace.end != End::Deadlock {
+            text += &margins.wrap(&stuck.text);
+        }
+        text += &waits(&stuck.waits, is_full, margins.indented(2));
+    }
+
+    let are_stuck = trace.stuck.as_ref().is_some_and(|stuck| stuck.agents == trace.witnesses);
+    if !trace.witnesses.is_empty() && !are_stuck {
         text += &margins.wrap(&format!("witnesses: {}", trace.witnesses.join(", ")));
+    }
+    text
+}
+
+/// Formats one wait on each line. Unless `is_full` is set, it omits most of those that differ only in their agents.
+pub(crate) fn waits(waits: &[Wait], is_full: bool, margins: Margins) -> String {
+    let mut text = String::new();
+    for similar in waits.chunk_by(|left, right| left.step == right.step && left.needs == right.needs) {
+        let shown = if is_full || similar.len() <= SHOWN_WAITS + 1 { similar.len() } else { SHOWN_WAITS };
+        for wait in &similar[..shown] {
+            text += &margins.wrap(&wait.text);
+        }
+        if shown < similar.len() {
+            text += &margins.wrap(&format!("… and {}", plural(similar.len() - shown, "similar wait")));
+        }
     }
     text
 }

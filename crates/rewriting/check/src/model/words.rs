@@ -28,13 +28,22 @@ const MAX_NODES: usize = 1_000;
 
 /// Joins items as in `a, b and c` or `a, b, c, d and 3 more`.
 pub(crate) fn listed(items: &[impl AsRef<str>]) -> String {
+    connected(items, "and")
+}
+
+/// Like [`listed`], with `or`.
+pub(crate) fn alternatives(items: &[impl AsRef<str>]) -> String {
+    connected(items, "or")
+}
+
+fn connected(items: &[impl AsRef<str>], word: &str) -> String {
     let joined = |items: &[_]| items.iter().map(AsRef::as_ref).join(", ");
     match items {
         [] | [_] => joined(items),
         _ if items.len() > MAX_LISTED + 1 => {
-            format!("{} and {} more", joined(&items[..MAX_LISTED]), items.len() - MAX_LISTED)
+            format!("{} {word} {} more", joined(&items[..MAX_LISTED]), items.len() - MAX_LISTED)
         }
-        [first @ .., last] => format!("{} and {}", joined(first), last.as_ref()),
+        [first @ .., last] => format!("{} {word} {}", joined(first), last.as_ref()),
     }
 }
 

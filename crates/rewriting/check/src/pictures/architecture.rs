@@ -9,7 +9,7 @@
 //! In a protocol, the boxes show [`variables`]. No wire is thick, because the architecture does not know the guards.
 //!
 //! [`diagram`] determines the boxes and wires, [`placement`] positions them, [`boxes`] draws the
-//! components, and [`legend`] explains the styles.
+//! components, [`waits`] draws the arrows of a deadlock, and [`legend`] explains the styles.
 
 mod boxes;
 mod diagram;
@@ -17,6 +17,7 @@ mod legend;
 mod placement;
 mod table;
 mod variables;
+mod waits;
 
 use super::{Scene, View};
 use diagram::Diagram;
@@ -29,6 +30,7 @@ use paramcheck_picture::{Bound, MAX_COMPONENTS, TooLarge};
 use paramcheck_text::counts::plural;
 use placement::Placement;
 use table::Table;
+use waits::Arrows;
 
 /// The advice for an instance that is too large to draw.
 pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
@@ -64,16 +66,18 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
         _ => Placement::new(&diagram, sizes),
     };
     let mut canvas = Canvas::default();
-    let labels = draw_wires(&mut canvas, &diagram, &placement);
+    let mut labels = draw_wires(&mut canvas, &diagram, &placement);
     for (item, &area) in diagram.boxes.iter().zip(&placement.areas) {
         diagram.draw_box(&mut canvas, item, area);
     }
-    diagram.draw_shared_and_references(&mut canvas, &placement.areas);
+    let areas = diagram.draw_shared_and_references(&mut canvas, &placement.areas, &mut labels);
     labels.draw(&mut canvas);
+    let arrows = Arrows::new(&diagram);
+    arrows.draw(&mut canvas, &areas, labels.next_layer(), view.is_animated);
     if let Some(table) = &table {
         table.draw(&mut canvas);
     }
-    legend::draw(&mut canvas, &diagram, table.as_ref());
+    legend::draw(&mut canvas, &diagram, table.as_ref(), &arrows);
     if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
         canvas
             .note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);

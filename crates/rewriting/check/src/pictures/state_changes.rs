@@ -7,8 +7,8 @@ use paramcheck_rewriting_protocol::model::{Action, Expr, ExprKind, Place, Statem
 
 /// A change of the state of some component. States are given by their positions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Change {
-    pub(super) from: usize,
+pub(crate) struct Change {
+    pub(crate) from: usize,
     pub(super) to: usize,
 }
 
@@ -20,7 +20,7 @@ struct Known<'a> {
 }
 
 /// Returns the changes of `states` that `action` may make, except for that of its own arrow.
-pub(super) fn of_action(action: &Action, states: &States) -> Vec<Change> {
+pub(crate) fn of_action(action: &Action, states: &States) -> Vec<Change> {
     let mut finder = Finder { action, states, changes: Vec::new() };
     finder.block(&action.body.block, &[Known { condition: &action.body.guard, holds: true }]);
     finder.changes

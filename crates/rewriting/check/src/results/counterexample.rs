@@ -7,15 +7,12 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Decided, Detail, Property};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_rules::component::{StateId, TypeId};
-use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::fairness::{granted, level, strongest};
 use paramcheck_rewriting_strategy::instances::encoded::{Finder, Run, Violated};
 use paramcheck_rewriting_strategy::remarks::{self, MoreFairness};
 use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_rewriting_strategy::views::Problem;
-use paramcheck_rewriting_successors::nets::system::goal::implies_dead;
-use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Net};
+use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 
 use super::fairness;
 use super::temporal::{Refuted, refuted};
@@ -67,7 +64,7 @@ pub(crate) fn for_all_sizes(
 ) -> Decided {
     let system = &model.core.system;
     let tree = violated.net.tree().clone();
-    let on_net = net_remarks(model, task, &violated, &budget.for_evidence()).unwrap_or_default();
+    let on_net = net_remark(model, task, &violated, &budget.for_evidence());
 
     let Refuted { mut result, blames_declaration } =
         result(model, task.property, task.goal, violated, budget)?;
@@ -98,23 +95,16 @@ pub(crate) fn for_all_sizes(
     Ok(result)
 }
 
-/// The remarks on a counterexample to a safety property of the trivial expansion.
-fn net_remarks(
+/// The remark on the instance of a counterexample to a safety property of the trivial expansion.
+fn net_remark(
     model: &RewritingModel,
     task: &Task<'_>,
     violated: &Violated,
     budget: &Budget,
-) -> Option<Vec<String>> {
-    let (Run::Steps(run), Goal::Safety(violation)) = (&violated.run, task.goal) else { return None };
-    let error = model.subject().net_error(task.property, violation)?;
-    let net = &model.shown_instance(violated.net.tree(), budget).ok()?.net;
-
-    let mut remarks = Vec::from_iter(idle_components(net));
-    if implies_dead(&error.formula) {
-        let last = model.subject().instance(&violated.net, budget).ok()?.marking(run.last());
-        remarks.extend(not_final(model.shown_system(), net, &last));
-    }
-    Some(remarks)
+) -> Option<String> {
+    let Goal::Safety(violation) = task.goal else { return None };
+    model.subject().net_error(task.property, violation)?;
+    idle_components(&model.shown_instance(violated.net.tree(), budget).ok()?.net)
 }
 
 /// The remark that an instance may be unintended, because some of its components can never move.
@@ -128,25 +118,4 @@ fn idle_components(net: &Net) -> Option<String> {
     let idle = net.components().indices().filter(is_idle).map(|id| &net.components()[id].name).collect_vec();
     let names = (!idle.is_empty()).then(|| words::listed(&idle))?;
     Some(format!("no transition involves {names}; the rules may allow this instance by mistake"))
-}
-
-/// The remark that a deadlock may be intended termination, because no transition leaves any of its non-final
-/// states.
-fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
-    let states =
-        net.components().iter().map(|component| component.component_type).zip(marking.iter().copied());
-    let states: BTreeSet<_> =
-        states.filter(|&(id, state)| !system.types[id].states[state].is_final).collect();
-    let has_outgoing = |&(id, state): &(TypeId, StateId)| {
-        system.types[id].transitions.iter().any(|transition| transition.from == state)
-    };
-    if states.is_empty() || states.iter().any(has_outgoing) {
-        return None;
-    }
-    let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state))).collect_vec();
-    let names = words::listed(&names);
-    let them = if states.len() == 1 { "it" } else { "them" };
-    Some(format!(
-        "no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock"
-    ))
 }

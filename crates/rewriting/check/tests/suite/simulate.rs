@@ -11,7 +11,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use super::replay::{case_text, instances, is_counterexample, model, replayed};
 
 /// Runs a session on an instance of this size, if there is one.
-fn session<T: Send>(
+pub(super) fn session<T: Send>(
     text: &str,
     size: usize,
     seed: u64,
@@ -25,7 +25,7 @@ fn session<T: Send>(
     Some(result.unwrap())
 }
 
-fn enter(interpreter: &mut CommandInterpreter, line: &str) -> String {
+pub(super) fn enter(interpreter: &mut CommandInterpreter, line: &str) -> String {
     match interpreter.execute_line(line) {
         Effect::Show(text) => text,
         other => panic!("{line}: {other:?}"),

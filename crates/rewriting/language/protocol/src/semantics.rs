@@ -11,6 +11,7 @@ mod entries;
 mod evaluate;
 mod intervals;
 mod names;
+mod obstacles;
 mod open;
 mod relevant;
 
@@ -23,6 +24,7 @@ pub use disabled::Unmet;
 pub use entries::Entry;
 use evaluate::{Evaluator, Write};
 use itertools::Itertools;
+pub use obstacles::{Cause, Disabled, Involved, Need, Obstacle, Readiness};
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_unfolding::net::ComponentId;

@@ -4,16 +4,17 @@ use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
 use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
-use paramcheck_picture::palette::{self, CHANGED, FAINT, FRAMES, INK, REFERENCE};
+use paramcheck_picture::palette::{self, CHANGED, FAINT, FRAMES, INK, MARK, REFERENCE};
 
 use super::diagram::Diagram;
 use super::table::{self, Table};
+use super::waits::{self, Arrows};
 use super::{THICK, THIN};
 use crate::pictures::Scene;
 
-pub(super) fn draw(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>) {
+pub(super) fn draw(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>, arrows: &Arrows) {
     draw_states(canvas, diagram.scene);
-    draw_styles(canvas, diagram, table);
+    draw_styles(canvas, diagram, table, arrows);
     draw_frames(canvas, &diagram.view.legend);
 }
 
@@ -52,7 +53,7 @@ fn draw_states(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
 }
 
 /// Explains the styles of wires, references, values and bands.
-fn draw_styles(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>) {
+fn draw_styles(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>, arrows: &Arrows) {
     let Diagram { scene, wires, view, boxes, shared, .. } = diagram;
     let Point { x: left, mut y } = canvas.below(16.0);
     let mut x = left;
@@ -80,6 +81,9 @@ fn draw_styles(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>
     }
     if scene.valuation.is_some_and(|valuation| !valuation.pointers.is_empty()) {
         entry("reference", &|canvas, at| canvas.dashed(line(at), 1.3, REFERENCE));
+    }
+    if arrows.has_arrow() {
+        entry("waits for", &|canvas, at| canvas.arrow(line(at), waits::WIDTH, MARK));
     }
     // A control state may change too, but it has no row to highlight.
     let mut slots = boxes.iter().flat_map(|item| &item.rows.slots).chain(&shared.slots);

@@ -7,6 +7,7 @@ use paramcheck_picture::geometry::{Area, Point, point};
 use paramcheck_picture::layout::{self, Edge, Graph, TreeNode};
 
 use super::diagram::{Diagram, Wire};
+use super::waits;
 
 /// The minimum visible length of a wire.
 const GAP: f64 = 64.0;
@@ -24,15 +25,23 @@ fn label_width(wire: &Wire) -> f64 {
     Font::LABEL.max_width(wire.ports.iter().flatten().chain(wire.links.iter().map(|(name, _)| name)))
 }
 
+/// The length that the arrow of a wait needs for its label, or 0 if there is none.
+fn wait_length(diagram: &Diagram<'_>) -> f64 {
+    let arrows = diagram.view.waits.iter().filter(|wait| !wait.awaited.is_empty());
+    let width = Font::LABEL.max_width(arrows.map(waits::label));
+    if width > 0.0 { width.max(GAP) + GAP / 2.0 } else { 0.0 }
+}
+
 impl Placement {
     pub(super) fn new(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
         // In `boxes`, a wire is a clique. In `whole`, it is a star around its junction.
         let mut boxes = Graph { sizes, edges: Vec::new() };
         let mut whole = boxes.clone();
         let mut junctions = Vec::new();
+        let wait_length = wait_length(diagram);
         for wire in &diagram.wires {
             let ends = &wire.ends;
-            let gap = GAP + label_width(wire);
+            let gap = (GAP + label_width(wire)).max(wait_length);
             boxes.edges.extend(ends.iter().array_combinations().map(|[&to, &from]| Edge { from, to, gap }));
             if let [from, to] = ends[..] {
                 whole.edges.push(Edge { from, to, gap });
@@ -54,6 +63,7 @@ impl Placement {
             slots.any(|slot| valuation.instance.slot_type(*slot).component().is_some())
         });
         let gap = GAP * if has_references { 0.75 } else { 0.4 };
+        let gap = gap.max(wait_length(diagram));
         // A large grid is about twice as wide as it is high.
         let surface: f64 = sizes.iter().map(|size| (size.x + gap) * (size.y + gap)).sum();
         let width = GRID_WIDTH.max((2.0 * surface).sqrt());
@@ -85,6 +95,7 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
     let widest = diagram.wires.iter().map(label_width).fold(0.0, f64::max);
     let tallest = diagram.wires.iter().flat_map(|wire| &wire.ports).map(Vec::len).max().unwrap_or(0);
     let room = GAP + (widest - 32.0).max(0.0) + 11.0 * tallest.saturating_sub(1) as f64;
+    let room = room.max(wait_length(diagram));
     let has_junctions = whole.sizes.len() > boxes.sizes.len();
     if !has_junctions && let Some(positions) = layout::snake(boxes, room) {
         return positions;

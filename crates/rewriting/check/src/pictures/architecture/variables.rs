@@ -6,6 +6,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_picture::canvas::{Anchor, Canvas};
 use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
+use paramcheck_picture::labels::Labels;
 use paramcheck_picture::palette::{CHANGED, FAINT, REFERENCE, WHITE};
 use paramcheck_picture::{key, layout};
 use paramcheck_rewriting_protocol::instance::SlotId;
@@ -130,9 +131,16 @@ impl Rows {
 
 impl Diagram<'_> {
     /// Draws the box of the shared variables, if there are any, above or to the left of the picture. Then draws
-    /// the references. `areas` begins with the areas of the boxes.
-    pub(super) fn draw_shared_and_references(&self, canvas: &mut Canvas, areas: &[Area]) {
-        let Some(Valuation { instance, pointers, .. }) = self.scene.valuation else { return };
+    /// the references. `areas` begins with the areas of the boxes. Adds both to the obstacles of `labels`, and returns
+    /// the areas of all boxes, with that of the shared variables last.
+    pub(super) fn draw_shared_and_references(
+        &self,
+        canvas: &mut Canvas,
+        areas: &[Area],
+        labels: &mut Labels,
+    ) -> Vec<Area> {
+        let mut obstacles = areas[..self.boxes.len()].to_vec();
+        let Some(Valuation { instance, pointers, .. }) = self.scene.valuation else { return obstacles };
         let bounds = canvas.bounds();
         let table = self.shared.size();
         let size = point(table.x.max(Font::HEADING.width(SHARED)) + 18.0, table.y + 22.0);
@@ -141,7 +149,6 @@ impl Diagram<'_> {
             false => point(bounds.left() - SHARED_GAP - size.x / 2.0, bounds.center.y),
         };
         let shared = Area::new(center, size);
-        let mut obstacles = areas[..self.boxes.len()].to_vec();
         if !self.shared.slots.is_empty() {
             canvas.begin_keyed("shared", SHARED, "the shared variables");
             canvas.framed(shared, 0.0, WHITE, 1.3, FAINT);
@@ -149,6 +156,7 @@ impl Diagram<'_> {
             self.shared.draw(canvas, self, shared);
             canvas.end();
             obstacles.push(shared);
+            labels.avoid(shared);
         }
         for pointer in pointers {
             let owner = instance.slots[pointer.slot].owner.map(|owner| self.box_of[owner.index()]);
@@ -173,6 +181,8 @@ impl Diagram<'_> {
             canvas.dashed(curve, 1.3, REFERENCE);
             canvas.arrowhead(curve.to, curve.direction(1.0), REFERENCE);
             canvas.end();
+            labels.avoid_line(curve);
         }
+        obstacles
     }
 }

@@ -246,7 +246,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn read(&mut self, place: &Place) -> Result<i64, Halt> {
+    pub(super) fn read(&mut self, place: &Place) -> Result<i64, Halt> {
         let instance = self.interpreter.instance;
         if let Storage::Computed = instance.storage[place.variable] {
             return self.computed(place);

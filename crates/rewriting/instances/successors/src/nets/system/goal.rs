@@ -53,7 +53,7 @@ pub(crate) fn depends_on_order(formula: &ErrorFormula) -> bool {
 }
 
 /// Whether every marking in the error is dead, so that a search of dead markings finds it.
-pub fn implies_dead(formula: &ErrorFormula) -> bool {
+fn implies_dead(formula: &ErrorFormula) -> bool {
     match formula {
         ErrorFormula::Deadlock => true,
         ErrorFormula::And(parts) => parts.iter().any(implies_dead),

@@ -1,0 +1,81 @@
+//! Relates the components of a state to the declarations with `final`, and suggests those that seem to be missing.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+
+use crate::model::words::listed;
+use crate::pictures::state_changes;
+
+/// Returns the components that are not in a final state. In a deadlock, these are stuck.
+pub(crate) fn not_final(instance: &Instance<'_>, state: &State) -> Vec<ComponentId> {
+    let marking = instance.marking(state);
+    marking
+        .indices()
+        .filter(|&id| !instance.is_value_sort(id) && !is_final(instance, id, marking[id]))
+        .collect()
+}
+
+fn is_final(instance: &Instance<'_>, component: ComponentId, state: StateId) -> bool {
+    instance.protocol.architecture.types[instance.type_of(component)].states[state].is_final
+}
+
+/// Whether the type of `component` has states, and no transition or action leaves this one.
+pub(super) fn is_sink(instance: &Instance<'_>, component: ComponentId, state: StateId) -> bool {
+    let protocol = instance.protocol;
+    let ty = instance.type_of(component);
+    let Some(states) = &protocol.states[ty] else { return false };
+
+    let internal = protocol.actions.iter().filter_map(|action| action.arrow.as_ref());
+    let mut arrows = internal.chain(protocol.port_transitions.iter().map(|transition| &transition.arrow));
+    let mut changes = protocol.actions.iter().flat_map(|action| state_changes::of_action(action, states));
+    !arrows.any(|arrow| arrow.owner == ty && arrow.from.contains(&state))
+        && !changes.any(|change| change.from == state.index())
+}
+
+/// The remark that the `stuck` components may have terminated as intended.
+///
+/// An *end* is a state that is final, or that no transition leaves. Each stuck component must be at an end, or have a type
+/// without any. The latter holds for most real deadlocks too, so at least one component must be at an end.
+pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[ComponentId]) -> Option<String> {
+    let protocol = instance.protocol;
+    let system = &protocol.architecture;
+    let marking = instance.marking(state);
+
+    let mut sinks = BTreeSet::new();
+    let mut others = BTreeSet::new();
+    let mut stateless = BTreeSet::new();
+    for &id in stuck.iter().unique_by(|&&id| (instance.type_of(id), marking[id])) {
+        let ty = instance.type_of(id);
+        let is_end = |state| is_final(instance, id, state) || is_sink(instance, id, state);
+        if is_sink(instance, id, marking[id]) {
+            sinks.insert(format!("`{}`", system.state_name(ty, marking[id])));
+        } else if system.types[ty].states.indices().any(is_end) {
+            return None;
+        } else if protocol.states[ty].is_some() {
+            others.insert(format!("`{}`", system.state_name(ty, marking[id])));
+        } else {
+            stateless.insert(system.types[ty].name.clone());
+        }
+    }
+
+    let mut actors = marking.indices().filter(|&id| !instance.is_value_sort(id));
+    let has_finished = !sinks.is_empty() || actors.any(|id| is_final(instance, id, marking[id]));
+    if stuck.is_empty() || !has_finished {
+        return None;
+    }
+
+    let reason = match sinks.is_empty() {
+        true => "all components have terminated, except those whose type has no final state".to_owned(),
+        false => format!("no transition leaves {}", listed(&Vec::from_iter(&sinks))),
+    };
+    let remedy = match stateless.first() {
+        Some(name) => format!("add `final when CONDITION;`, since {name} has no `states` to declare `final`"),
+        None => format!("declare {} as `final`", listed(&sinks.iter().chain(&others).collect_vec())),
+    };
+    Some(format!("{reason}; if this is termination and not a deadlock, {remedy}"))
+}

@@ -1,0 +1,357 @@
+//! Explains what stuck components wait for, and why steps are disabled.
+//!
+//! The interpreter lists the [disabled steps](Disabled) of a state. Few of them explain anything. For each stuck component,
+//! [`Explainer::stuck`] keeps those that it is ready for, and that would change it. Each such step is a [`Way`].
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paramcheck_base::limits::Stop;
+use paramcheck_interface::{Stuck, Wait};
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_protocol::semantics::{
+    Cause, Disabled, Interpreter, Involved, Need, Obstacle, Origin, Readiness,
+};
+use paramcheck_rewriting_rules::component::PortId;
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::counts::grouped;
+use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
+
+use super::termination::is_sink;
+use crate::model::words::{alternatives, listed};
+
+/// The maximum number of steps that [`Explainer::why`] explains.
+const MAX_EXPLAINED: usize = 20;
+
+/// A step as one of its components sees it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Move {
+    Action(ActionId),
+    Port(PortId),
+}
+
+/// A disabled step that could end the wait of a component. The order is that of the lines.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Way {
+    /// Whether the step does not test the component, which thus has no part in it but to be assigned.
+    is_passive: bool,
+    step: Move,
+    needs: Vec<Need>,
+    /// The cause of the unmet `needs`, without the component itself.
+    awaited: Cause,
+}
+
+impl Way {
+    /// Whether the step stays disabled until `component` changes.
+    fn requires(&self, component: ComponentId) -> bool {
+        let Cause { components, is_choice, .. } = &self.awaited;
+        components.contains(&component) && (!is_choice || components.len() == 1)
+    }
+}
+
+/// A way, with the criteria by which the best ones are selected.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Candidate {
+    way: Way,
+    /// Whether the step would not change the component, or needs the component to change first.
+    is_indirect: bool,
+    /// The number of false conjuncts, if the step is an action.
+    distance: usize,
+}
+
+/// The ways of each stuck component.
+type Ways = BTreeMap<ComponentId, Vec<Way>>;
+
+/// A state of an instance, and the text of its model.
+pub(crate) struct Explainer<'a> {
+    pub(crate) interpreter: &'a Interpreter<'a>,
+    pub(crate) text: &'a str,
+    pub(crate) state: &'a State,
+}
+
+impl Explainer<'_> {
+    /// Describes the `stuck` components, given those that are still `moving`. If the budget is exhausted, only the waits are
+    /// lost.
+    pub(crate) fn stuck(&self, stuck: &[ComponentId], moving: &[ComponentId]) -> Stuck {
+        let agents = self.names(stuck);
+        let moving_agents = self.names(moving);
+        let mut text = format!("stuck forever: {}", listed(&agents));
+        if !moving.is_empty() {
+            text += &format!("; {} can still move", listed(&moving_agents));
+        }
+        Stuck { agents, moving: moving_agents, text, waits: self.waits(stuck, moving).unwrap_or_default() }
+    }
+
+    fn waits(&self, stuck: &[ComponentId], moving: &[ComponentId]) -> Result<Vec<Wait>, Stop> {
+        let instance = self.interpreter.instance;
+        let mut candidates: BTreeMap<_, _> = stuck.iter().map(|&id| (id, BTreeSet::new())).collect();
+        let mut of_shared = BTreeSet::new();
+        let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
+            for &involved in &step.involved {
+                if let Some(known) = candidates.get_mut(&involved.component) {
+                    known.extend(candidate(instance, &step, involved));
+                }
+            }
+            if let (Origin::Action(action), []) = (step.origin, &step.involved[..])
+                && step.obstacles[0].cause.is_shared
+            {
+                of_shared.insert((action, step.obstacles[0].need));
+            }
+        })?;
+
+        let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
+        let ways = without_circular(&ways);
+        let mut waiting: BTreeMap<Way, Vec<ComponentId>> = BTreeMap::new();
+        for (&id, own) in &ways {
+            for way in merged(own) {
+                waiting.entry(way).or_default().push(id);
+            }
+        }
+
+        let lines = waiting.iter().sorted_by_key(|(way, ids)| (way.is_passive, way.step, &way.needs, *ids));
+        let mut waits = lines.map(|(way, ids)| self.wait(ids, way)).collect_vec();
+        if waits.is_empty() && moving.is_empty() {
+            // The model keeps its state in shared variables.
+            for (action, need) in of_shared {
+                let awaited = Cause { is_shared: true, ..Cause::default() };
+                let way = Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited };
+                waits.push(self.wait(&[], &way));
+            }
+        }
+        if is_complete {
+            waits.extend(self.dead_ends(ways.keys().copied().filter(|id| ways[id].is_empty())));
+        }
+        Ok(waits)
+    }
+
+    /// Words the wait of some components that have the same way.
+    fn wait(&self, waiting: &[ComponentId], way: &Way) -> Wait {
+        let protocol = self.interpreter.instance.protocol;
+        let step = match way.step {
+            Move::Action(action) => &protocol.actions[action].name,
+            Move::Port(port) => &protocol.architecture.ports[port],
+        };
+        let needs = way.needs.iter().filter_map(|need| self.need(*need)).collect_vec();
+        let agents = self.names(waiting);
+
+        let mut text = subject(&agents);
+        if !way.awaited.components.is_empty() {
+            text += &format!(" for {}", self.components(&way.awaited));
+        }
+        let quoted = listed(&needs.iter().map(|need| format!("`{need}`")).collect_vec());
+        text = match way.needs[..] {
+            [Need::Source] => format!("{text} to take `{step}`"),
+            [Need::Bounds] => format!("{text}: `{step}` needs a value beyond the bounds"),
+            _ if agents.is_empty() => format!("`{step}` needs {quoted}"),
+            _ => format!("{text}: `{step}` needs {quoted}"),
+        };
+
+        let awaited = self.names(&way.awaited.components);
+        Wait { agents, awaited, awaits_shared: way.awaited.is_shared, step: Some(step.clone()), needs, text }
+    }
+
+    /// Words the waits of the components that have no way. It omits those that have no variable that could change.
+    fn dead_ends(&self, components: impl Iterator<Item = ComponentId>) -> Vec<Wait> {
+        let instance = self.interpreter.instance;
+        let marking = instance.marking(self.state);
+        let owners: BTreeSet<_> = instance.slots.iter().filter_map(|slot| slot.owner).collect();
+        let mut by_state: BTreeMap<Option<&str>, Vec<ComponentId>> = BTreeMap::new();
+        for id in components.filter(|id| owners.contains(id)) {
+            let state = &instance.protocol.architecture.types[instance.type_of(id)].states[marking[id]];
+            let name = is_sink(instance, id, marking[id]).then_some(state.name.as_str());
+            by_state.entry(name).or_default().push(id);
+        }
+
+        let mut waits = Vec::new();
+        for (state, ids) in by_state {
+            let agents = self.names(&ids);
+            let reason = match state {
+                Some(state) => format!("no transition leaves `{state}`"),
+                None if ids.len() == 1 => "no step would change it".to_owned(),
+                None => "no step would change them".to_owned(),
+            };
+            let text = format!("{} for no component: {reason}", subject(&agents));
+            waits.push(Wait { agents, text, ..Wait::default() });
+        }
+        waits
+    }
+
+    /// Explains, in one line each, the disabled steps whose names contain `pattern`. Without a pattern, it omits the steps
+    /// that no component is ready for.
+    pub(crate) fn why(&self, pattern: &str) -> Result<String, Stop> {
+        let instance = self.interpreter.instance;
+        let mut ready = Vec::new();
+        let mut unready = Vec::new();
+        let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
+            let is_in_source = step.obstacles[0].need != Need::Source;
+            let is_ready = match step.origin {
+                Origin::Action(_) => is_in_source,
+                Origin::Interaction(_) => step.involved.iter().any(|involved| is_eager(&step, involved)),
+            };
+            if is_ready || !pattern.is_empty() {
+                let state = Some(self.state).filter(|_| is_in_source);
+                let name = instance.origin_name(state, step.origin, &step.arguments);
+                let steps = if is_ready { &mut ready } else { &mut unready };
+                steps.extend(name.contains(pattern).then_some((name, step)));
+            }
+        })?;
+
+        let steps = [ready, unready].concat();
+        let mut text = String::new();
+        for (name, step) in steps.iter().take(MAX_EXPLAINED) {
+            let shown = if step.origin.action().is_some() { &step.obstacles[..1] } else { &step.obstacles };
+            let reasons = shown.iter().map(|obstacle| self.reason(obstacle)).collect_vec();
+            text += &format!("  {name} needs {}\n", listed(&reasons));
+        }
+        if steps.len() > MAX_EXPLAINED {
+            let count = grouped(steps.len() - MAX_EXPLAINED);
+            text +=
+                &format!("  … and {count} more; `why TEXT` selects the steps whose label contains TEXT\n");
+        }
+
+        if !is_complete {
+            text += "  the instance has too many steps to examine them all\n";
+        } else if steps.is_empty() && pattern.is_empty() {
+            text += "  every step that a component is ready for is enabled\n";
+        } else if steps.is_empty() {
+            text += "  no disabled step has this text in its label\n";
+        }
+        Ok(text)
+    }
+
+    /// Words an obstacle as the object of "needs".
+    fn reason(&self, Obstacle { need, cause }: &Obstacle) -> String {
+        let components = self.components(cause);
+        let quoted = self.need(*need).unwrap_or_default();
+        match need {
+            Need::Source => format!("{components} to be in its source state"),
+            Need::Bounds => "a value beyond the bounds".to_owned(),
+            Need::Conjunct(_) if cause.components.is_empty() => format!("`{quoted}`"),
+            Need::Conjunct(_) => format!("`{quoted}`, which depends on {components}"),
+            Need::Port(_) | Need::GuardedPort(..) => format!("{components} to offer `{quoted}`"),
+        }
+    }
+
+    /// Returns the model's text for a requirement, if it has one.
+    fn need(&self, need: Need) -> Option<String> {
+        let ports = &self.interpreter.instance.protocol.architecture.ports;
+        match need {
+            Need::Source | Need::Bounds => None,
+            Need::Conjunct(span) => Some(self.excerpt(span)),
+            Need::Port(port) => Some(ports[port].clone()),
+            Need::GuardedPort(port, guard) => Some(format!("{} when {}", ports[port], self.excerpt(guard))),
+        }
+    }
+
+    fn excerpt(&self, span: Span) -> String {
+        // A span begins and ends with a token, so the rest of a long text need not be read.
+        let text = self.text.get(span.start..span.end).unwrap_or_default();
+        excerpt(Rewriting, text, Span::new(0, text.len()))
+    }
+
+    fn components(&self, cause: &Cause) -> String {
+        let names = self.names(&cause.components);
+        if cause.is_choice { alternatives(&names) } else { listed(&names) }
+    }
+
+    fn names<'c>(&self, components: impl IntoIterator<Item = &'c ComponentId>) -> Vec<String> {
+        let all = self.interpreter.instance.net.components();
+        components.into_iter().map(|id| all[*id].name.clone()).collect()
+    }
+}
+
+/// Begins a line, as in `Row#1 and Row#2 wait`.
+fn subject(agents: &[String]) -> String {
+    format!("{} {}", listed(agents), if agents.len() == 1 { "waits" } else { "wait" })
+}
+
+/// Whether a participant has the port of an interaction, and does not merely allow the others to move.
+fn is_eager(step: &Disabled, involved: &Involved) -> bool {
+    let is_guarded = step.obstacles.iter().any(|obstacle| obstacle.cause.is_only(involved.component));
+    involved.readiness == Readiness::Ready && (involved.is_changed || is_guarded)
+}
+
+/// Returns `step` as a candidate for the component that is `involved`, unless that is not ready for it.
+fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Option<Candidate> {
+    let Involved { component, readiness, is_changed } = involved;
+    if readiness == Readiness::NotReady {
+        return None;
+    }
+
+    let own = step.obstacles.iter().find(|obstacle| obstacle.cause.is_only(component));
+    let (seen, obstacles, distance) = match step.origin {
+        Origin::Action(action) => (Move::Action(action), &step.obstacles[..1], step.obstacles.len()),
+        Origin::Interaction(id) => {
+            let participants = &instance.interactions[id].participants;
+            let participant = participants.iter().find(|participant| participant.component == component)?;
+            (Move::Port(participant.port), own.map_or(&step.obstacles[..], std::slice::from_ref), 0)
+        }
+    };
+
+    let mut awaited = obstacles[0].cause.clone();
+    awaited.components.extend(obstacles.iter().flat_map(|obstacle| &obstacle.cause.components));
+    awaited.components.remove(&component);
+    let needs = obstacles.iter().map(|obstacle| obstacle.need).sorted().dedup().collect();
+    let way = Way { is_passive: readiness == Readiness::Untested, step: seen, needs, awaited };
+    Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance })
+}
+
+/// Selects the ways of one component: the direct ones, if it has a part in any, and for each action the arguments with which
+/// that is closest to being enabled.
+fn best(candidates: &BTreeSet<Candidate>) -> Vec<Way> {
+    let has_direct = candidates.iter().any(|candidate| !candidate.is_indirect && !candidate.way.is_passive);
+    let kept = candidates.iter().filter(|candidate| !has_direct || !candidate.is_indirect).collect_vec();
+
+    let least =
+        kept.iter().map(|candidate| (candidate.way.step, candidate.distance)).into_grouping_map().min();
+    let closest = kept.into_iter().filter(|candidate| candidate.distance == least[&candidate.way.step]);
+    closest.map(|candidate| candidate.way.clone()).dedup().collect()
+}
+
+/// Removes the ways that make a resource seem to wait for a component that only wants it.
+///
+/// That component would release the resource later, but first needs it to change. Two components that do wait for each other
+/// keep their ways, since each has a part in its step, and no better one.
+fn without_circular(ways: &Ways) -> Ways {
+    let ways_of = |id: &ComponentId| ways.get(id).map_or(&[][..], Vec::as_slice);
+    let mut kept = Ways::new();
+    for (&id, own) in ways {
+        let only_wants = |other: &ComponentId| {
+            let theirs = ways_of(other);
+            theirs.iter().any(|way| !way.is_passive) && theirs.iter().all(|way| way.requires(id))
+        };
+        let is_circular =
+            |way: &Way| way.awaited.components.iter().any(|other| way.requires(*other) && only_wants(other));
+        let leads_on = |way: &Way| way.awaited.components.iter().any(|other| !ways_of(other).is_empty());
+
+        let has_better = own.iter().any(|way| !is_circular(way) && leads_on(way));
+        let is_misleading = |way: &Way| is_circular(way) && (way.is_passive || has_better);
+        kept.insert(id, own.iter().filter(|way| !is_misleading(way)).cloned().collect());
+    }
+    kept
+}
+
+/// Merges the sorted ways that differ only in the component that they wait for.
+fn merged(ways: &[Way]) -> Vec<Way> {
+    let is_choice = |way: &Way| way.awaited.is_choice || way.awaited.components.len() <= 1;
+    let mut merged: Vec<Way> = Vec::new();
+    for way in ways {
+        let is_alike =
+            |other: &&mut Way| other.step == way.step && other.needs == way.needs && is_choice(other);
+        match merged.iter_mut().find(is_alike).filter(|_| is_choice(way)) {
+            Some(other) => {
+                other.awaited.components.extend(&way.awaited.components);
+                other.awaited.is_shared |= way.awaited.is_shared;
+                other.awaited.is_choice = true;
+            }
+            None => merged.push(Way {
+                awaited: Cause { is_choice: is_choice(way), ..way.awaited.clone() },
+                ..way.clone()
+            }),
+        }
+    }
+    merged
+}
