@@ -20,7 +20,7 @@ use super::instance::Selected;
 use super::words::no_component;
 
 impl RewritingModel {
-    fn definitions(&self) -> Definitions<'_> {
+    pub(crate) fn definitions(&self) -> Definitions<'_> {
         Definitions { protocol: &self.protocol }
     }
 

@@ -36,8 +36,7 @@ pub(super) fn quoted(names: &[String]) -> String {
 /// Explains a proof that assumes the `stated` invariants of the model, and some `inferred` formulas.
 pub(crate) fn explanation(model: &RewritingModel, stated: &[String], inferred: &[String]) -> Vec<String> {
     let names = (1..).map(|number| format!("lemma{number}")).filter(|name| model.find(name).is_none());
-    let mut lines =
-        Vec::from_iter(names.zip(inferred).map(|(name, formula)| format!("invariant {name} = {formula};")));
+    let mut lines = Vec::from_iter(names.zip(inferred).map(|(name, formula)| lemma(model, &name, formula)));
     let premises = match (stated.is_empty(), inferred.is_empty()) {
         (true, true) => "as it is written".to_owned(),
         (true, false) => "from these lemmas".to_owned(),
@@ -46,6 +45,16 @@ pub(crate) fn explanation(model: &RewritingModel, stated: &[String], inferred: &
     };
     lines.push(format!("// Z3 has proved the property {premises}; there is no certificate"));
     lines
+}
+
+/// Returns the declaration of an inferred lemma, or a comment if the model would reject it. Z3 knows only one type of
+/// numbers, so a lemma may combine types that the language keeps apart.
+fn lemma(model: &RewritingModel, name: &str, formula: &str) -> String {
+    let declaration = format!("invariant {name} = {formula};");
+    match model.definitions().define(&declaration, None) {
+        Ok(_) => declaration,
+        Err(_) => format!("// the language cannot express this lemma: {formula}"),
+    }
 }
 
 /// Adds to `result` why Z3 has not proved it, and what the user can do.
