@@ -76,7 +76,7 @@ pub(crate) mod long_attempts {
 }
 
 /// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
-/// `variables/ewd840.rws`; and at deadlocks, for `examples/variables/sense-barrier.rws`.
+/// `examples/variables/ewd840.rws`; and at deadlocks, for `examples/variables/sense-barrier.rws`.
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
@@ -142,7 +142,7 @@ pub(crate) mod swarm {
 
 /// Further walks of the backward search, when its candidates are refuted.
 ///
-/// Without them, `variables/ewd840.rws` is not proved with one of five seeds.
+/// At 20a13a27e, the model `variables/ewd840.rws` of that time was not proved without them, with one of five seeds.
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;

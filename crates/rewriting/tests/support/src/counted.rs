@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use paramcheck_expected::Outcome;
 use paramcheck_interface::CheckResult;
-use paramcheck_test_support::corpus;
+use paramcheck_test_support::corpus::{self, Entry};
 use paramcheck_text::source::SourceFile;
 
-const FOLDER: &str = "tests/cases/rewriting/variables";
+const FOLDERS: [&str; 2] = ["tests/cases/rewriting/variables", "examples/variables"];
 
 /// A model with its entries in `expected.toml`.
 pub struct Case {
@@ -24,13 +24,14 @@ pub struct Case {
 
 /// The models whose states have been counted independently.
 pub fn cases() -> Vec<Case> {
+    let all = Vec::from_iter(FOLDERS.into_iter().flat_map(corpus::entries));
     let mut cases = Vec::new();
-    for entries in corpus::entries(FOLDER).chunk_by(|first, second| first.case.file == second.case.file) {
+    for entries in all.chunk_by(|first, second| text(first) == text(second)) {
         let notes = &entries[0].case.configuration.notes;
         let Some(states) = notes.get("states") else { continue };
         let results = entries.iter().flat_map(|entry| &entry.case.results);
         cases.push(Case {
-            source: Arc::clone(&entries[0].source),
+            source: Arc::new(SourceFile::new(entries[0].source.name.as_str(), text(&entries[0]))),
             states: serde_json::from_value(states.clone()).unwrap(),
             is_relational: notes["fragment"] == "relational",
             properties: results.map(|result| (result.property.clone(), result.outcome.clone())).collect(),
@@ -38,6 +39,15 @@ pub fn cases() -> Vec<Case> {
     }
     assert!(cases.len() >= 46);
     cases
+}
+
+/// Returns the text of a model, in which the constants that are 0 by default have their values for this entry.
+fn text(entry: &Entry) -> String {
+    let mut text = entry.source.text.clone();
+    for (name, value) in &entry.case.configuration.settings.parameters {
+        text = text.replace(&format!("const {name} = 0;"), &format!("const {name} = {value};"));
+    }
+    text
 }
 
 impl Case {

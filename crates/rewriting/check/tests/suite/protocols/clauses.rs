@@ -28,7 +28,7 @@ pub(super) fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> 
 }
 
 pub(super) fn case(name: &str) -> String {
-    corpus::read(&format!("tests/cases/rewriting/variables/{name}.rws")).text
+    corpus::read_case(&format!("rewriting/variables/{name}.rws")).text
 }
 
 /// The properties whose names begin with `prefix`.

@@ -328,7 +328,12 @@ fn expansions_of_the_cases_have_the_expected_states_and_verdicts() {
                 "{name}, size {size}"
             );
         }
-        for goal in goals(&protocol)
+
+        // The expected verdict of `deadlock` is about the states that are not final.
+        let deadlock = protocol.deadlock();
+        let mut goals = goals(&protocol);
+        goals[0].1 = SafetyGoal::Condition(&deadlock);
+        for goal in goals
             .into_iter()
             .filter(|(property, _)| !is_relational && expected.properties.contains_key(*property))
         {

@@ -170,7 +170,7 @@ fn a_counterexample_to_induction_comes_early_and_survives_an_interrupt() {
 
     // Inference proves all of these in the end.
     for name in ["quorums/paxos-no-lemma", "relational/shard-pull", "variables/ewd840"] {
-        let mut model = load(&Arc::new(corpus::read(&format!("tests/cases/rewriting/{name}.rws"))));
+        let mut model = load(&Arc::new(corpus::read_case(&format!("rewriting/{name}.rws"))));
         let properties = paramcheck_driver::select(&mut *model, &[]).properties;
         let budget = Budget::unlimited();
         let mut early = None;

@@ -319,8 +319,8 @@ fn conditions_are_proved_for_all_sizes_and_certified() {
 
 #[test]
 fn ewd840_detects_termination_for_all_sizes() {
-    let text = include_str!("../../../../../../tests/cases/rewriting/variables/ewd840.rws").to_owned()
-        + "unfair send, rest; live detects = (forall n in Node: !n.active) ~> (exists x in Node: detected(x));";
+    let text =
+        corpus::read("examples/variables/ewd840.rws").text + "live detects = is_quiet ~> is_announced;";
     assert_eq!(verdict_for_all_sizes(&text, "detects"), Verdict::Proved);
 }
 
