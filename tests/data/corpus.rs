@@ -159,7 +159,7 @@ fn conforms(name: &str, entry: &Entry) {
         return;
     }
     work::compare_with_record(name, &results);
-    results.iter().for_each(|result| work::check_turns(name, result));
+    work::check_turns(name, &results, case.configuration.notes["overrun"].as_u64());
 
     if scale::is_long() && case.position == 0 && corpus::tier(case) < Tier::Nightly {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());

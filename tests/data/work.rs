@@ -110,13 +110,19 @@ fn update(case: &str, mut found: Figures) {
 
 /// Fails if a turn has done more than twice the work that it was granted. The proof as written is exempt, since
 /// inductive invariants must be proved however many there are.
-pub(super) fn check_turns(case: &str, result: &CheckResult) {
-    for turn in turns(result) {
+///
+/// A case with a known `overrun` must have such a turn, and none may do more than that work.
+pub(super) fn check_turns(case: &str, results: &[CheckResult], overrun: Option<u64>) {
+    let mut has_overrun = false;
+    for turn in results.iter().flat_map(turns) {
         let limited = turn.attempts.iter().filter(|(name, _)| !name.ends_with("/as-written"));
         let done: u64 = limited.map(|(_, work)| work).sum();
-        let property = &result.property.name;
-        assert!(done <= FLOOR.max(2 * turn.paid), "{case}: a turn on `{property}` ends too late: {turn:?}");
+        if done > FLOOR.max(2 * turn.paid) {
+            assert!(overrun.is_some_and(|known| done <= known), "{case}: a turn ends too late: {turn:?}");
+            has_overrun = true;
+        }
     }
+    assert!(has_overrun || overrun.is_none(), "{case}: no turn ends too late, so remove the note `overrun`");
 }
 
 /// Fails if the record has a case that is not among `cases`.
