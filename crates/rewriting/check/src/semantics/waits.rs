@@ -123,6 +123,9 @@ impl Explainer<'_> {
         }
         if is_complete {
             waits.extend(self.dead_ends(ways.keys().copied().filter(|id| ways[id].is_empty())));
+        } else {
+            let text = "the instance has too many steps to list every wait".to_owned();
+            waits.push(Wait { text, ..Wait::default() });
         }
         Ok(waits)
     }
