@@ -9,6 +9,7 @@ use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_automata::direct::live::RecurrentSet;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_explanation::live;
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::live::NamedLiveness;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -33,7 +34,7 @@ pub(crate) fn explain(
     let system = model.shown_system();
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| SelectedInstance::select(system, shown, budget)).transpose()?;
-    let explainer = Explainer { system, with_pictures, budget };
+    let explainer = Explainer { protocol: &model.protocol, system, with_pictures, budget };
     let Some(evidence) = Evidence::of(result) else { return Ok(Explanation::default()) };
 
     if let Some(unresolved) = &evidence.unresolved {
@@ -61,6 +62,7 @@ pub(crate) fn explain(
 }
 
 struct Explainer<'a> {
+    protocol: &'a Protocol,
     system: &'a System,
     with_pictures: bool,
     budget: &'a Budget,

@@ -4,10 +4,13 @@ use itertools::Itertools;
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_explanation::{Explained, ShownSet, Subject};
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::term::print_term;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::{Explainer, SetProof, with_list};
 use crate::model::instance::SelectedInstance;
@@ -38,6 +41,7 @@ impl Explainer<'_> {
 
         let example = proof.project(&explained.net);
         let mut remarks = vec![conclusion(&sizes::of_tree(self.system, &example), &explained, proof)];
+        remarks.extend(self.excluded(&example));
         remarks.extend(notation(proof.subject(), &explained.sets));
         remarks.extend(limits(self.system, &example, &explained));
         remarks.extend(unused_kinds(&proof.proved.invariants, &explained.sets));
@@ -55,6 +59,19 @@ impl Explainer<'_> {
             });
         }
         Ok(result)
+    }
+
+    /// A note on an `example` that the model's assumptions exclude.
+    fn excluded(&self, example: &RewritingTree) -> Option<String> {
+        let protocol = self.protocol;
+        if protocol.parameters.assumptions.is_empty() {
+            return None;
+        }
+
+        let net = unfold(&protocol.architecture, &Expansion::project(protocol, example));
+        let instance = Instance::new(protocol, &net, &signature(protocol, []), self.budget).ok()?;
+        let note = "note: `assume` excludes that instance; it only illustrates the invariants";
+        instance.parameter_values().is_empty().then(|| note.to_owned())
     }
 
     /// Returns the first members in `net` of the invariant with this `number`.
