@@ -11,7 +11,7 @@ use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_program::evolution::{Evolution, State};
 use paramcheck_program::query::{Demand, Moment};
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::foreign::{query, run_verifier};
@@ -27,7 +27,6 @@ use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_test_support::dialogue::{Function, ask};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
-use paramcheck_text::source::Span;
 
 /// The maximum number of initial states of an instance that is compared.
 const MAX_INITIAL: usize = 500;
@@ -46,7 +45,7 @@ impl<'a> Subject<'a> {
         let errors = protocol.properties.iter().map(|it| &it.error);
         let instance = Instance::new(protocol, net, &signature(protocol, errors.clone()), &budget).unwrap();
         let system = ProtocolSystem::new(&instance, MAX_INITIAL, &budget).ok()?;
-        let deadlock = Violation::Condition(Expr::condition(ExprKind::Deadlock, Span::default()));
+        let deadlock = Violation::Condition(protocol.deadlock());
         let declared = errors.cloned().map(Violation::Condition);
         let violations = [deadlock, Violation::Fault].into_iter().chain(declared).collect();
         Some(Subject { instance, system, violations })
