@@ -185,6 +185,8 @@ impl Arguments {
         let options = Options {
             cluster,
             uses_all_time,
+            has_named_properties: !self.properties.errors.is_empty()
+                || !self.properties.properties.is_empty(),
             ..self.random.added_to(self.search.options(Some(&self.engines)))
         };
         // A cluster uses no time slices, because each process would end a slice at a different point of the

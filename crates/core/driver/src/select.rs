@@ -101,6 +101,13 @@ pub(crate) fn find(properties: &[Property], name: &str) -> Option<PropertyId> {
 fn no_such_property(properties: &[Property], text: &str) -> Diagnostic {
     let names = properties.iter().map(|property| property.name.as_str());
     let help = match nearest(text.trim(), names.clone()) {
+        _ if text.trim() == "local_deadlock" => {
+            let instead = match find(properties, "deadlock") {
+                Some(_) => "use `--error deadlock` for a state in which no step is enabled",
+                None => "`--list` lists the properties of this model",
+            };
+            format!("it exists only in rewriting systems in which some step changes a component; {instead}")
+        }
         Some(near) => suggestion(near),
         None if properties.len() > MAX_LISTED => "`--list` lists the properties of the model".to_owned(),
         None => format!("the model has {}", names.map(|name| format!("`{name}`")).join(", ")),

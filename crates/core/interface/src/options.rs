@@ -45,6 +45,8 @@ pub struct Options<'a> {
     pub skip: Option<&'a str>,
     /// Whether the provers for all sizes go on beyond their default work limits, until the budget's deadline.
     pub uses_all_time: bool,
+    /// Whether the user has named the properties, rather than taken the default ones. Some notes are only for that case.
+    pub has_named_properties: bool,
     /// The state-space reduction, one of [`Info::reductions`](crate::Info::reductions); by default the engine
     /// chooses.
     pub reduction: Option<&'a str>,
@@ -76,6 +78,7 @@ impl Default for Options<'_> {
             invariants: None,
             skip: None,
             uses_all_time: false,
+            has_named_properties: false,
             reduction: None,
             cluster: None,
             host: None,

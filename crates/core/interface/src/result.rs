@@ -404,7 +404,7 @@ pub enum Reason {
     RuntimeError,
     /// The engine does not support this model or property.
     Unsupported,
-    /// An external verifier failed.
+    /// An external verifier or solver is missing or has failed.
     EngineFailed,
 }
 

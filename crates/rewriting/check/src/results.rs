@@ -5,7 +5,7 @@
 //! | proved | only `conclusion` gives this verdict; `proofs`, `certificate`, `explain`, `default_bounds`, `warnings` |
 //! | violated | `counterexample`, `temporal` |
 //! | unknown | `unknown`, `advice`, `clauses`, `induction` |
-//! | several | `counters`, `smt`, `fairness` |
+//! | several | `counters`, `smt`, `fairness`, `local_deadlock` |
 
 pub(crate) mod advice;
 pub(crate) mod certificate;
@@ -17,6 +17,7 @@ pub(crate) mod default_bounds;
 pub(crate) mod explain;
 mod fairness;
 pub(crate) mod induction;
+mod local_deadlock;
 pub(crate) mod proofs;
 pub(crate) mod smt;
 pub(crate) mod temporal;

@@ -31,7 +31,7 @@ use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::instances::bounds::is_doubtful;
 use paramcheck_rewriting_strategy::instances::numbers::realize;
 use paramcheck_rewriting_strategy::instances::safety::{Counterexample, Violation, violates};
-use paramcheck_rewriting_strategy::instances::temporal::{Lasso, judge};
+use paramcheck_rewriting_strategy::instances::temporal::{Lasso, Prospects, judge, prospects};
 use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -685,6 +685,10 @@ impl Semantics for Reference<'_> {
         let id = property.and_then(|property| self.model.find(&property.name));
         let is_relevant = match id.map(|id| &self.model.goals[id.index()]) {
             Some(Goal::Safety(violation)) => violation.condition().is_some_and(Expr::reads_guards),
+            Some(Goal::Temporal(Temporal::LocalDeadlock(local))) => {
+                let Prospects { stuck, moving } = prospects(&self.interpreter, local, &last.values).ok()?;
+                return (!stuck.is_empty()).then(|| self.explainer(&last.values).stuck(&stuck, &moving));
+            }
             Some(Goal::Temporal(_)) | None => true,
         };
         if !is_relevant || *end != End::Deadlock {

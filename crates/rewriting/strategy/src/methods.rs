@@ -29,13 +29,14 @@ pub(crate) mod z3;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 14] = [
+pub(crate) const TABLE: [Row; 15] = [
     Row { name: "search",         share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
     Row { name: "bounds",         share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
     Row { name: "mona",           share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
     Row { name: "clauses",        share: Some(15), role: Prover,     properties: Safety,   start: Joint(clauses::start) },
     Row { name: "sets",           share: Some(8),  role: SetProver,  properties: Safety,   start: Each(sets::start) },
     Row { name: "recurrent-sets", share: Some(6),  role: Prover,     properties: Liveness, start: Each(recurrent_sets::start) },
+    Row { name: "ranking",        share: Some(15), role: Prover,     properties: Liveness, start: Each(ranking::drain) },
     Row { name: "ranking",        share: Some(15), role: Prover,     properties: Liveness, start: Each(ranking::start) },
     Row { name: "equations",      share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
     Row { name: "relaxed",        share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
@@ -47,7 +48,7 @@ pub(crate) const TABLE: [Row; 14] = [
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
-pub(crate) const PARTS: [&str; 10] = [
+pub(crate) const PARTS: [&str; 11] = [
     "search/exhaustive",
     "probe/ic3",
     "clauses/orders",
@@ -55,6 +56,7 @@ pub(crate) const PARTS: [&str; 10] = [
     "sets/cone",
     "recurrent-sets/control",
     "recurrent-sets/cone",
+    "ranking/draining",
     "ranking/lemmas",
     "ranking/orders",
     "ranking/plain",

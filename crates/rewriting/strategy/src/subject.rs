@@ -158,7 +158,7 @@ impl<'a> Subject<'a> {
     /// Returns the fairness assumption of a property, from the declarations and the settings.
     pub fn assumption(self, temporal: &Temporal) -> Assumption {
         match temporal {
-            Temporal::Liveness(_) | Temporal::Response(_) => {
+            Temporal::Liveness(_) | Temporal::Response(_) | Temporal::LocalDeadlock(_) => {
                 Assumption::PerAction(granted(self.fairness, &self.protocol.fairness))
             }
             Temporal::Ltl(_) => ltl_assumption(self.fairness, &self.protocol.fairness),
@@ -192,6 +192,7 @@ pub fn obligations(
     match temporal {
         Temporal::Liveness(live) => Ok(Ok(instance.obligations(&live.form))),
         Temporal::Response(response) => Ok(instance.responses(response)),
+        Temporal::LocalDeadlock(local) => Ok(Ok(instance.local_obligations(local))),
         Temporal::Ltl(ltl) => match instance.obligation(ltl) {
             Ok(obligation) => Ok(Ok(vec![obligation])),
             Err(missing) => Err(Invalid::NoComponent(instance.net.tree().clone(), missing)),

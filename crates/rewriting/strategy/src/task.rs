@@ -51,6 +51,8 @@ pub struct Task<'a> {
     pub obstacles: Vec<Obstacle>,
     /// Whether a prover still had work to do when its last allowance ended.
     pub is_cut_short: bool,
+    /// Whether the attempt that drops actions is such a prover.
+    pub(crate) is_draining: bool,
     /// Whether Z3 might have helped to decide the property, but is not installed or has failed.
     pub lacks_solver: bool,
     /// The sizes at which no instance has a counterexample.
@@ -121,6 +123,8 @@ pub enum Proof {
     GivenSmt(Vec<String>, Box<Proof>),
     /// A liveness proof by the recurrent sets of fair runs.
     Recurrence(RecurrenceProof),
+    /// A proof of `local_deadlock`, with one such proof for each of its cases.
+    Cases(Vec<RecurrenceProof>),
     /// A liveness proof by rankings.
     Ranking {
         /// The weakest fairness with a proof.
@@ -154,7 +158,11 @@ impl Proof {
             Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) | Proof::GivenSmt(_, proof) => {
                 proof.strength()
             }
-            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) | Proof::Smt { .. } => None,
+            Proof::Types
+            | Proof::Exhaustive(_)
+            | Proof::Invariant(..)
+            | Proof::Smt { .. }
+            | Proof::Cases(_) => None,
         }
     }
 
@@ -202,6 +210,17 @@ impl Proof {
                 let proof = AnyProof::Liveness(certificate.clone());
                 let is_coarse = expansion.as_ref().is_some_and(|expansion| expansion.is_coarse);
                 Some(if is_coarse { AnyProof::Expansion { is_coarse, proof: proof.into() } } else { proof })
+            }
+            Proof::Cases(cases) => {
+                let mut proofs = Vec::new();
+                for RecurrenceProof { certificate, expansion, .. } in cases {
+                    let proof = AnyProof::Liveness(certificate.clone());
+                    proofs.push(match expansion {
+                        Some(it) => AnyProof::Expansion { is_coarse: it.is_coarse, proof: proof.into() },
+                        None => proof,
+                    });
+                }
+                Some(AnyProof::Cases { proofs })
             }
             Proof::Ranking { certificate, extension, .. } => {
                 Some(extension.around(AnyProof::Ranking(certificate.clone())))
@@ -323,6 +342,7 @@ impl<'a> Task<'a> {
             held_back: None,
             obstacles: Vec::new(),
             is_cut_short: false,
+            is_draining: false,
             lacks_solver: false,
             explored: Explored::default(),
             gap: None,

@@ -8,6 +8,7 @@ use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_interface::{
     Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Reason, Unknown,
 };
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::schedule::solve;
@@ -45,6 +46,14 @@ impl Engine for AllSizes<'_> {
         report: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let model = self.model;
+        let has_local = model.find(LOCAL_DEADLOCK).is_some_and(|id| properties.contains(&id));
+        if has_local && self.tuning.engine != EngineChoice::Direct {
+            return Err(Failure::unsupported(
+                "MONA cannot check `local_deadlock`, which depends on the future of a state",
+                "omit `--engine`, or check `--error deadlock` instead",
+            ));
+        }
+
         let max_grace_period = model.trivial.as_ref().map(|_| EVIDENCE_TIME).or(budget.max_grace_period);
         let budget = &Budget { max_grace_period, ..budget.clone() };
         let begin = Instant::now();

@@ -10,7 +10,7 @@ use paramcheck_checker::verdict::simulation::simulate;
 use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_runs};
 use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation};
-use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Finder, Violated, search_limits};
 use paramcheck_rewriting_strategy::instances::ground::{Ground, Task};
@@ -58,7 +58,7 @@ impl Engine for Bounded<'_> {
         let mut progress = Vec::new();
         for &id in properties {
             let goal = model.get(id)?.1;
-            let is_liveness = matches!(goal, Goal::Temporal(Temporal::Liveness(_) | Temporal::Response(_)));
+            let is_liveness = matches!(goal, Goal::Temporal(temporal) if temporal.goal().is_some());
             progress.push(Progress {
                 id,
                 goal,

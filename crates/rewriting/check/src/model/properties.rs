@@ -4,6 +4,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_protocol::codes::HIDDEN_NAME;
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
@@ -45,6 +46,8 @@ impl RewritingModel {
                 property.inclusion = fault;
             } else if property.name == DEADLOCK {
                 property.inclusion = self.dialect.deadlock;
+            } else if property.name == LOCAL_DEADLOCK {
+                property.inclusion = Inclusion::OnRequest;
             }
             self.add(property, goal);
         }

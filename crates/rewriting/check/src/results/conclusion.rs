@@ -16,14 +16,16 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
-use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::property::{DEADLOCK, Goal};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::ranges_beyond_bounds;
 use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashMap;
 
 use super::default_bounds;
+use super::local_deadlock::{refer_to_local_deadlock, stuck_component};
 use super::warnings::vacuous_proof;
 use crate::evidence::{Evidence, Premises};
 use crate::model::RewritingModel;
@@ -443,14 +445,22 @@ impl Call<'_> {
             progress.record(&result.property.name, Outcome::Proved);
         }
         let begin = Instant::now();
-        let (warnings, time) = self
-            .warnings
-            .entry(id)
-            .or_insert_with(|| (vacuous_proof(model, id, &result, self.budget), begin.elapsed()));
+        let is_local_checked = model.find(LOCAL_DEADLOCK).is_some_and(|id| self.properties.contains(&id));
+        let is_only_global = result.property.name == DEADLOCK && !is_local_checked;
+        let (warnings, time) = self.warnings.entry(id).or_insert_with(|| {
+            let mut warnings = vacuous_proof(model, id, &result, self.budget);
+            if is_only_global {
+                warnings.extend(stuck_component(model, self.budget));
+            }
+            (warnings, begin.elapsed())
+        });
         if model.selected.is_none() {
             result.elapsed += *time;
         }
         result.warnings.extend_from_slice(warnings);
+        if is_only_global {
+            refer_to_local_deadlock(model, &mut result, options.has_named_properties);
+        }
         Ok(result)
     }
 }

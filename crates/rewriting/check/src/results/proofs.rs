@@ -33,6 +33,9 @@ const MAX_AUTOMATA: usize = 8;
 /// The method of a proof of `fault` that needs no invariant.
 const BY_TYPES: &str = "by the types";
 
+/// The method of a proof that no state at all violates the property.
+pub(crate) const NO_INVARIANT: &str = "no invariant needed";
+
 /// Returns the result for a proof for all sizes, and completes its `evidence`.
 pub(crate) fn result(
     model: &RewritingModel,
@@ -105,7 +108,14 @@ pub(crate) fn result(
                 details.push(words::expansion_size(&expansion.system));
                 details.extend(projection);
             }
-            CheckResult { details, ..new(by_recurrent_sets(certificate)) }
+            CheckResult { details, ..new(by_recurrent_sets([&**certificate])) }
+        }
+
+        task::Proof::Cases(cases) => {
+            let heading = "A stuck component would keep its values forever. Recurrent sets show that in every instance:";
+            evidence.explanation.push(heading.to_owned());
+            evidence.explanation.extend(cases.iter().map(|case| format!("- {}", case.certificate.property)));
+            new(by_recurrent_sets(cases.iter().map(|case| &*case.certificate)))
         }
 
         task::Proof::Ranking { certificate, argument, .. } => {
@@ -189,10 +199,9 @@ pub(crate) fn certified(proof: &AnyProof) -> Proof {
             let kinds = sets.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
             with_invariants(kind_names(&InvariantChoice::only(kinds).kinds(), false), "certificate")
         }
-        AnyProof::Clauses(clauses) => {
-            with_invariants(kind_names(&[], clauses.size() > 0), "no invariant needed")
-        }
-        AnyProof::Liveness(certificate) => by_recurrent_sets(certificate),
+        AnyProof::Clauses(clauses) => with_invariants(kind_names(&[], clauses.size() > 0), NO_INVARIANT),
+        AnyProof::Liveness(certificate) => by_recurrent_sets([&**certificate]),
+        AnyProof::Cases { proofs } => by_recurrent_sets(proofs.iter().filter_map(recurrence_in)),
         AnyProof::Ranking(certificate) => {
             let mut proofs = certificate.rankings.iter().flat_map(|ranking| &ranking.proofs);
             let invariants = kind_names(&[], proofs.any(|proof| proof.size() > 0));
@@ -220,7 +229,7 @@ fn by_invariant(proved: &Proved) -> Proof {
     let has_clauses = proved.clauses.as_ref().is_some_and(|clauses| clauses.size > 0);
     let invariants = kind_names(&proved.invariants, has_clauses);
 
-    let proof = with_lemmas(with_invariants(invariants, "no invariant needed"), &proved.lemmas);
+    let proof = with_lemmas(with_invariants(invariants, NO_INVARIANT), &proved.lemmas);
     if proved.certificate.is_some() || proved.clauses.is_some() {
         return proof;
     }
@@ -228,14 +237,27 @@ fn by_invariant(proved: &Proved) -> Proof {
 }
 
 /// Describes a proof by recurrent sets, with the kinds of invariants that it uses.
-fn by_recurrent_sets(certificate: &LivenessCertificate) -> Proof {
-    let proofs = safety_proofs(certificate).flat_map(Certificate::proofs);
-    let mut names: BTreeSet<_> = proofs.flat_map(|proof| &proof.sets).map(|set| &set.kind).collect();
-    names.extend(certificate.sets.iter().map(|set| &set.kind));
+fn by_recurrent_sets<'a>(certificates: impl IntoIterator<Item = &'a LivenessCertificate>) -> Proof {
+    let mut names = BTreeSet::new();
+    for certificate in certificates {
+        let proofs = safety_proofs(certificate).flat_map(Certificate::proofs);
+        names.extend(proofs.flat_map(|proof| &proof.sets).map(|set| &set.kind));
+        names.extend(certificate.sets.iter().map(|set| &set.kind));
+    }
+
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
     let invariants = kind_names(&kinds, false);
     let method = ["recurrent sets".to_owned()].into_iter().chain(invariants_phrase(&invariants)).join(", ");
     Proof { method, invariants, checked_by: CheckedBy::Certificate }
+}
+
+/// Returns the certificate of a proof by recurrent sets.
+fn recurrence_in(proof: &AnyProof) -> Option<&LivenessCertificate> {
+    match proof {
+        AnyProof::Liveness(certificate) => Some(certificate),
+        AnyProof::Expansion { proof, .. } => recurrence_in(proof),
+        _ => None,
+    }
 }
 
 /// Returns the proofs of the safety properties that a certificate relies on.

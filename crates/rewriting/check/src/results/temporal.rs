@@ -17,7 +17,7 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::counts::plural;
 
 use crate::model::{RewritingModel, words};
-use crate::semantics::Reference;
+use crate::semantics::{Reference, termination};
 
 /// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
 pub(crate) fn refuted(
@@ -59,10 +59,18 @@ pub(crate) fn refuted(
 
     let mut reference = Reference::new(model, interpreter);
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
-    let witnesses = Vec::from_iter(component.map(|component| reference.name(component)));
+    // The trace of a local deadlock lists all stuck components instead.
+    let witness = component.filter(|_| !matches!(temporal, Temporal::LocalDeadlock(_)));
+    let witnesses = Vec::from_iter(witness.map(|component| reference.name(component)));
     let mut scope = reference.scope(property, &lasso.run.initial);
     let details = reference.confirm(property, &lasso.run)?;
+    let last = lasso.run.last().clone();
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
+    if let (Temporal::LocalDeadlock(_), Some(stuck)) = (temporal, &trace.stuck) {
+        let components = instance.net.components();
+        let stuck = components.indices().filter(|id| stuck.agents.contains(&components[*id].name));
+        remarks.extend(termination::suggestion(instance, &last, &stuck.collect_vec()));
+    }
     scope.settings.fairness = model.stated_fairness(temporal);
     let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };
     Ok(Refuted { result, blames_declaration })
@@ -121,6 +129,8 @@ fn starvation(instance: &Instance<'_>, temporal: &Temporal, refutation: &Refutat
     let name = refutation.component.map(|id| &instance.net.components()[id].name);
     let live = match (temporal, name) {
         (Temporal::Liveness(live), _) => live,
+        // The trace lists the stuck components.
+        (Temporal::LocalDeadlock(_), _) => return None,
         (_, Some(name)) if temporal.is_possibility() => {
             return Some(format!("{name} cannot reach the goal from the last state"));
         }

@@ -25,6 +25,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use serde_json::json;
 
 use super::induction::liveness::add_gap;
+use super::local_deadlock::idle_advice;
 use super::proofs::kind_names;
 use super::{clauses, counters, fairness, smt, warnings};
 use crate::evidence::Evidence;
@@ -349,6 +350,7 @@ fn add_obstacle(
             result.details.push(recurrent_set(
                 model,
                 found,
+                if fairness::matters(task.goal) { "starves" } else { "cannot reach the goal" },
                 task.is_cleared(&Expansion::project(&model.protocol, &found.tree)),
             ));
             if let Goal::Temporal(Temporal::Liveness(live)) = task.goal {
@@ -366,7 +368,15 @@ fn add_obstacle(
         Obstacle::NoMonitor(reason) => {
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }
-        Obstacle::Ranking(monitor, gap) => add_gap(model, monitor, gap, result, budget),
+        Obstacle::Ranking(monitor, gap) => {
+            add_gap(model, monitor, gap, result, budget);
+            if let Goal::Temporal(Temporal::LocalDeadlock(local)) = task.goal
+                && let Some(watched) = monitor.subjects()[0].ty.component().and_then(|ty| local.watched(ty))
+                && let Some(advice) = idle_advice(model, watched, budget)
+            {
+                result.advice = vec![advice];
+            }
+        }
     }
 }
 
@@ -410,12 +420,18 @@ fn potential_counterexample(
     }))
 }
 
-/// Describes a potential counterexample: long-run behavior that no invariant excludes.
-fn recurrent_set(model: &RewritingModel, recurrent_set: &RecurrentSet, is_spurious: bool) -> Detail {
+/// Describes a potential counterexample: long-run behavior that no invariant excludes. `fate` is the predicate
+/// for the component that waits.
+fn recurrent_set(
+    model: &RewritingModel,
+    recurrent_set: &RecurrentSet,
+    fate: &str,
+    is_spurious: bool,
+) -> Detail {
     let system = model.shown_system();
     let net = unfold(system, &recurrent_set.tree);
     let starving = recurrent_set.waiting.map(|id| &net.components()[id].name);
-    let mut lines = Vec::from_iter(starving.map(|name| format!("{name} starves")));
+    let mut lines = Vec::from_iter(starving.map(|name| format!("{name} {fate}")));
     let state = words::marking(system, &net, &recurrent_set.marking);
     lines.push(match recurrent_set.recurring.len() {
         0 => format!("the run ends in {state}"),

@@ -145,7 +145,7 @@ fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
             };
             Some(is_occupied(from))
         }
-        Temporal::Ltl(_) => None,
+        Temporal::Ltl(_) | Temporal::LocalDeadlock(_) => None,
     }
 }
 

@@ -1,11 +1,12 @@
 //! Relates the components of a state to the declarations with `final`, and suggests those that seem to be missing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_rules::component::StateId;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use crate::model::words::listed;
@@ -24,10 +25,8 @@ fn is_final(instance: &Instance<'_>, component: ComponentId, state: StateId) -> 
     instance.protocol.architecture.types[instance.type_of(component)].states[state].is_final
 }
 
-/// Whether the type of `component` has states, and no transition or action leaves this one.
-pub(super) fn is_sink(instance: &Instance<'_>, component: ComponentId, state: StateId) -> bool {
-    let protocol = instance.protocol;
-    let ty = instance.type_of(component);
+/// Whether a type has states, and no transition or action leaves this one.
+pub(crate) fn is_sink(protocol: &Protocol, ty: TypeId, state: StateId) -> bool {
     let Some(states) = &protocol.states[ty] else { return false };
 
     let internal = protocol.actions.iter().filter_map(|action| action.arrow.as_ref());
@@ -47,20 +46,19 @@ pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[Compon
     let marking = instance.marking(state);
 
     let mut sinks = BTreeSet::new();
-    let mut others = BTreeSet::new();
+    let mut missing: BTreeMap<TypeId, BTreeSet<StateId>> = BTreeMap::new();
     let mut stateless = BTreeSet::new();
     for &id in stuck.iter().unique_by(|&&id| (instance.type_of(id), marking[id])) {
         let ty = instance.type_of(id);
-        let is_end = |state| is_final(instance, id, state) || is_sink(instance, id, state);
-        if is_sink(instance, id, marking[id]) {
+        let is_end = |state| is_final(instance, id, state) || is_sink(protocol, ty, state);
+        if is_sink(protocol, ty, marking[id]) {
             sinks.insert(format!("`{}`", system.state_name(ty, marking[id])));
         } else if system.types[ty].states.indices().any(is_end) {
             return None;
-        } else if protocol.states[ty].is_some() {
-            others.insert(format!("`{}`", system.state_name(ty, marking[id])));
-        } else {
+        } else if protocol.states[ty].is_none() {
             stateless.insert(system.types[ty].name.clone());
         }
+        missing.entry(ty).or_default().insert(marking[id]);
     }
 
     let mut actors = marking.indices().filter(|&id| !instance.is_value_sort(id));
@@ -75,7 +73,14 @@ pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[Compon
     };
     let remedy = match stateless.first() {
         Some(name) => format!("add `final when CONDITION;`, since {name} has no `states` to declare `final`"),
-        None => format!("declare {} as `final`", listed(&sinks.iter().chain(&others).collect_vec())),
+        None => {
+            let mut lines = Vec::new();
+            for (&ty, states) in &missing {
+                let mut names = states.iter().map(|state| &system.types[ty].states[*state].name);
+                lines.push(format!("`final {};` to {}", names.join(", "), system.types[ty].name));
+            }
+            format!("add {}", listed(&lines))
+        }
     };
     Some(format!("{reason}; if this is termination and not a deadlock, {remedy}"))
 }

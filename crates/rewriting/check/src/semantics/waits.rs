@@ -164,7 +164,8 @@ impl Explainer<'_> {
         let mut by_state: BTreeMap<Option<&str>, Vec<ComponentId>> = BTreeMap::new();
         for id in components.filter(|id| owners.contains(id)) {
             let state = &instance.protocol.architecture.types[instance.type_of(id)].states[marking[id]];
-            let name = is_sink(instance, id, marking[id]).then_some(state.name.as_str());
+            let name =
+                is_sink(instance.protocol, instance.type_of(id), marking[id]).then_some(state.name.as_str());
             by_state.entry(name).or_default().push(id);
         }
 

@@ -226,7 +226,7 @@ impl Subject<'_> {
 
             AnyProof::Relaxed { without, proof } => Subject { protocol: &without.apply(protocol), ..*self }
                 .check_safety(name, violation, proof, budget),
-            AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
+            AnyProof::Liveness(_) | AnyProof::Ranking(_) | AnyProof::Cases { .. } => Err(wrong_kind(name)),
         }
     }
 
@@ -353,6 +353,15 @@ impl Subject<'_> {
             AnyProof::Relaxed { without, proof } => {
                 let relaxed = Subject { protocol: &without.apply(protocol), ..*self };
                 return relaxed.check_liveness(name, temporal, proof, budget);
+            }
+            AnyProof::Cases { proofs } => {
+                let Temporal::LocalDeadlock(local) = temporal else { return Err(wrong_kind(name)) };
+                let cases = local.cases(protocol);
+                check::compare([("number of cases", proofs.len().to_string(), cases.len().to_string())])?;
+                for (case, proof) in cases.iter().zip(proofs) {
+                    self.check_liveness(name, case, proof, budget)?;
+                }
+                return Ok(());
             }
             AnyProof::Liveness(recurrence) => (LiveExpansion::new(protocol, goal, budget), recurrence),
             AnyProof::Expansion { is_coarse, proof } => {

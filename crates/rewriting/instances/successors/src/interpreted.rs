@@ -258,6 +258,12 @@ impl Labeled for Runs<'_> {
                         .map_err(|stop| self.halt(stop))?
                         .is_some()
                 }
+                Atom::Target(target) => {
+                    self.satisfies(&target.condition, state)? || {
+                        let steps = steps(interpreter, state).map_err(|stop| self.halt(stop))?;
+                        target.is_changed(&unpack(interpreter, state), &steps)
+                    }
+                }
                 Atom::Step(..) => false,
                 Atom::State(..) => unreachable!("an obligation has resolved its components"),
             };

@@ -1,17 +1,20 @@
 //! Grounds the atoms and the fairness of one temporal property.
 
+use std::ops::ControlFlow;
+
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::interpreter::Fired;
 use paramcheck_explicit::interpreter::runs::{Runs, Test};
 use paramcheck_explicit::result::Run;
-use paramcheck_explicit::system::Action;
+use paramcheck_explicit::system::{Action, Halt, Packed, State, TransitionSystem};
 use paramcheck_program::expression::terms::{FALSE, TRUE};
 use paramcheck_program::goal::{self, Assumptions, Unit};
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
-use paramcheck_rewriting_protocol::semantics::Origin;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Label};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
+use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Label, Target};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
 use paramcheck_temporal::formula::Atom as AtomId;
@@ -38,6 +41,9 @@ pub fn runs<'a>(
     let mut ground = Vec::new();
     let mut tests = Vec::<(_, Test<'a>)>::new();
     for (id, written) in (0..).map(AtomId).zip(atoms) {
+        if let Atom::Target(target) = written {
+            tests.push((id, changes(instance, system, target.clone(), budget)));
+        }
         match (atom(instance, &system.commands, written, budget), written) {
             (
                 Err(NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_)),
@@ -64,7 +70,38 @@ pub fn runs<'a>(
     Ok(runs)
 }
 
-/// Grounds an atom for the commands with these labels.
+/// Returns the test whether a step from a state changes a slot of `target`.
+fn changes<'a>(
+    instance: &'a Instance<'a>,
+    system: &'a ProtocolSystem,
+    target: Target,
+    budget: &Budget,
+) -> Test<'a> {
+    // A packed state has only the ranks of opaque and ordered values, so those of two states cannot be compared.
+    if target.slots.iter().any(|slot| instance.slot_type(*slot).sort().is_some()) {
+        let budget = budget.clone();
+        return Box::new(move |packed| {
+            let interpreter = Interpreter::new(instance, &budget);
+            let state = system.unpack(packed);
+            let steps = interpreter.steps(&state, &interpreter.known(&state)).ok()?;
+            Some(target.is_changed(&state, &steps))
+        });
+    }
+
+    Box::new(move |packed| {
+        let value =
+            |state: &Packed, slot: &SlotId| system.layout.value(state.words(), Idx::new(slot.index()));
+        let mut is_changed = false;
+        let expanded = system.successors(packed, None, &mut Default::default(), &mut |_, next| {
+            is_changed |= target.slots.iter().any(|slot| value(&next, slot) != value(packed, slot));
+            if is_changed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        let is_complete = matches!(expanded.halt, None | Some(Halt::Fault(..)));
+        (is_changed || is_complete).then_some(is_changed)
+    })
+}
+
+/// Grounds an atom for the commands with these labels. Of an [`Atom::Target`], that is only its condition.
 ///
 /// # Errors
 /// Its condition is too large, or the budget is exhausted.
@@ -75,7 +112,7 @@ pub fn atom(
     budget: &Budget,
 ) -> Result<goal::Atom, NotBuilt> {
     let (kind, selector) = match atom {
-        Atom::Condition(condition) => {
+        Atom::Condition(condition) | Atom::Target(Target { condition, .. }) => {
             return error_condition(instance, condition, budget).map(goal::Atom::State);
         }
         Atom::Step(kind, selector) => (kind, selector),

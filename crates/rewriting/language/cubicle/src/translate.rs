@@ -28,7 +28,7 @@ use crate::syntax::{Condition, Declaration, DeclarationKind, Formula, FormulaKin
 use crate::{Abstraction, Section, invalid, unsupported};
 
 /// The words of rewriting systems that are not reserved, but that would be confusing or ambiguous as names.
-const WORDS: [&str; 22] = [
+const WORDS: [&str; 23] = [
     "above",
     "all",
     "always",
@@ -37,6 +37,7 @@ const WORDS: [&str; 22] = [
     "below",
     "bool",
     "deadlock",
+    "local_deadlock",
     "eventually",
     "fault",
     "for",

@@ -31,4 +31,5 @@ paramcheck_text::codes! {
     UNCLEAR_OTHER = "W1107";
     CARRIED_DEPENDENCE = "W1108";
     UNLINKED_TYPE = "W1109";
+    STUCK_COMPONENT = "W1110";
 }

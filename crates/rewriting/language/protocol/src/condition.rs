@@ -2,6 +2,7 @@
 //!
 //! History variables and the obligations of proof rules are built from these, so they are part of the trusted base.
 
+mod changes;
 mod faults;
 mod precondition;
 
@@ -137,10 +138,21 @@ impl StepKind {
     /// # Errors
     /// The result is too large.
     pub fn can_fire(&self, rewriter: &mut Rewriter<'_>, components: &[Local]) -> Result<Expr, Inexpressible> {
+        self.uncut.holds_for_some(rewriter, components)
+    }
+}
+
+impl Condition {
+    /// Returns a sufficient condition for this one to hold for some values whose first components are `components`.
+    fn holds_for_some(
+        &self,
+        rewriter: &mut Rewriter<'_>,
+        components: &[Local],
+    ) -> Result<Expr, Inexpressible> {
         let mut bindings = Bindings::default();
         let mut components = components.iter();
         let mut chosen = Vec::new();
-        for name in &self.uncut.names {
+        for name in &self.names {
             if name.ty.sort().is_some() {
                 bindings.insert(name.id, Binding::Fresh(name.id.index()));
             } else if rewriter.protocol.is_actor(&name.ty)
@@ -151,10 +163,10 @@ impl StepKind {
                 chosen.push(rewriter.rename(name, &mut bindings));
             }
         }
-        let body = match rewriter.copy(&self.uncut.body, &mut bindings, Time::Now) {
+        let body = match rewriter.copy(&self.body, &mut bindings, Time::Now) {
             Ok(exact) => exact,
             Err(Inexpressible) => {
-                let may_fail = rewriter.weakened(false, &self.uncut.body, &mut bindings, Time::Now);
+                let may_fail = rewriter.weakened(false, &self.body, &mut bindings, Time::Now);
                 rewriter.holds(&not(may_fail))?
             }
         };

@@ -2,6 +2,7 @@
 
 use paramcheck_rewriting_rules::live::Liveness;
 
+use crate::local_deadlock::LocalDeadlock;
 use crate::model::{Expr, Response};
 
 /// A safety property, as its error condition.
@@ -20,6 +21,8 @@ pub enum LiveGoal<'a> {
     States(&'a Liveness),
     /// A property about conditions.
     Response(&'a Response),
+    /// The property that no component is stuck.
+    LocalDeadlock(&'a LocalDeadlock),
 }
 
 impl<'a> LiveGoal<'a> {
@@ -28,6 +31,7 @@ impl<'a> LiveGoal<'a> {
         match self {
             LiveGoal::States(_) => Vec::new(),
             LiveGoal::Response(response) => response.from.iter().chain([&response.to]).collect(),
+            LiveGoal::LocalDeadlock(local) => local.types.iter().map(|watched| &watched.may_stop).collect(),
         }
     }
 
@@ -36,6 +40,7 @@ impl<'a> LiveGoal<'a> {
         match self {
             LiveGoal::States(live) => live.is_possibility(),
             LiveGoal::Response(response) => response.is_possibility,
+            LiveGoal::LocalDeadlock(_) => true,
         }
     }
 }

@@ -12,6 +12,7 @@ pub mod condition;
 pub mod goal;
 pub mod instance;
 mod lint;
+pub mod local_deadlock;
 pub mod lower;
 pub mod model;
 pub mod numbers;

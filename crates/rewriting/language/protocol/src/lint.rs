@@ -7,33 +7,13 @@ pub(crate) mod binders;
 pub(crate) mod loops;
 mod shapes;
 
-use paramcheck_rewriting_rules::codes::warnings;
 use paramcheck_rewriting_rules::lint::unused_fairness;
 use paramcheck_rewriting_syntax::ast::Model;
 use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashSet;
 
 use crate::codes;
-use crate::lower::declarations::architecture::states;
-use crate::lower::items;
 use crate::model::{Expr, FLAG, Initial, Protocol, Statement};
-
-/// Adapts the warnings about the architecture of `model` to the protocol, which also has actions and `final when`.
-pub(crate) fn architecture(model: &Model, mut report: Vec<Diagnostic>) -> Vec<Diagnostic> {
-    let has_final_condition = items!(model, Final).next().is_some();
-    report.retain(|warning| *warning.code != warnings::NEVER_FINAL || !has_final_condition);
-
-    let stateless = items!(model, Component).filter(|component| states(component).next().is_none());
-    let stateless: FxHashSet<_> = stateless.map(|component| component.name.span).collect();
-    for warning in &mut report {
-        if *warning.code == warnings::NEVER_FINAL && stateless.contains(&warning.span()) {
-            *warning = warning
-                .clone()
-                .help("a type without `states` is never final; describe the end with `final when …;`");
-        }
-    }
-    report
-}
 
 /// Calls `each` on every expression of the steps, the constraints and the properties.
 fn visit_all(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {

@@ -129,7 +129,7 @@ fn passes(
     let extension = or_report(value_sorts::Extension::new(&written), report)?;
     let model = extension.model();
     let architecture = extension.architecture(&model);
-    let about_rules = lint::architecture(&model, architecture.diagnostics);
+    let about_rules = architecture.diagnostics;
     let Some(system) = architecture.system else {
         report.extend(about_rules);
         return Err(Reported);

@@ -16,6 +16,7 @@ use rustc_hash::FxHashMap;
 
 use crate::goal;
 use crate::goal::LiveGoal;
+use crate::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
 use crate::lower::steps::hints::check_absent;
 use crate::lower::{FAULT, items, lower_ltl, lower_response, lower_safety};
 use crate::model::Response;
@@ -84,6 +85,8 @@ pub enum Temporal {
     Response(Box<Response>),
     /// An LTL property.
     Ltl(Ltl),
+    /// The built-in property that no component is stuck.
+    LocalDeadlock(LocalDeadlock),
 }
 
 impl Goal {
@@ -95,6 +98,7 @@ impl Goal {
             Goal::Temporal(Temporal::Response(response)) => {
                 response.from.iter().chain([&response.to]).collect()
             }
+            Goal::Temporal(Temporal::LocalDeadlock(local)) => LiveGoal::LocalDeadlock(local).conditions(),
             Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
         }
     }
@@ -137,6 +141,7 @@ impl Temporal {
         match self {
             Temporal::Liveness(live) => Some(LiveGoal::States(&live.form)),
             Temporal::Response(response) => Some(LiveGoal::Response(response)),
+            Temporal::LocalDeadlock(local) => Some(LiveGoal::LocalDeadlock(local)),
             Temporal::Ltl(_) => None,
         }
     }
@@ -152,6 +157,7 @@ impl Temporal {
             Temporal::Liveness(live) => &live.text,
             Temporal::Response(response) => &response.text,
             Temporal::Ltl(ltl) => &ltl.text,
+            Temporal::LocalDeadlock(_) => LOCAL_DEADLOCK,
         }
     }
 }
@@ -167,7 +173,8 @@ pub struct Definitions<'a> {
 }
 
 impl Definitions<'_> {
-    /// Returns the built-in properties, and then those in `syntax`, which is the model's syntax tree.
+    /// Returns `deadlock` and `fault`, the properties in `syntax`, which is the model's syntax tree, and then
+    /// `local_deadlock`, if some component can change.
     pub fn declared(&self, syntax: &ast::Model) -> Vec<Definition> {
         let protocol = self.protocol;
         let system = &protocol.architecture;
@@ -185,6 +192,13 @@ impl Definitions<'_> {
             definitions.push(Definition { span: spans.get(&live.name).copied(), ..live.clone().into() });
         }
         definitions.extend(protocol.responses.iter().cloned().map(Definition::from));
+
+        if !protocol.names.omitted.contains(LOCAL_DEADLOCK)
+            && let Some(local) = LocalDeadlock::new(protocol)
+        {
+            let temporal = Temporal::LocalDeadlock(local);
+            definitions.push(Definition::temporal(LOCAL_DEADLOCK.to_owned(), Kind::Error, None, temporal));
+        }
         definitions
     }
 

@@ -16,10 +16,13 @@ use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
 
-use crate::instance::{Instance, NotBuilt, Participant, component, reference};
+use crate::instance::{Instance, NotBuilt, Participant, SlotId, State, component, reference};
+use crate::local_deadlock::LocalDeadlock;
 use crate::model::build::{any, constant, equal, read, truth};
-use crate::model::{ActionId, Domain, Expr, PortTransitionId, Protocol, Quantifier, Response, is_same};
-use crate::semantics::Origin;
+use crate::model::{
+    ActionId, Domain, Expr, Local, PortTransitionId, Protocol, Quantifier, Response, is_same,
+};
+use crate::semantics::{Origin, Step};
 
 /// The maximum number of obligations of one response in one instance.
 const MAX_RESPONSES: usize = 1 << 16;
@@ -54,6 +57,40 @@ pub enum Atom {
     State(Component, StateId),
     /// A selected step is enabled ([`Kind::State`]), is taken now, or was the last to be taken.
     Step(Kind, Selector),
+    /// A target with slots is reached. Only a [`Demand::Possible`] has this atom.
+    Target(Target),
+}
+
+/// The goal of a `possible` property in one instance.
+#[derive(Clone, Debug)]
+pub struct Target {
+    /// A state reaches the goal if this condition holds or has a fault.
+    pub condition: Expr,
+    /// A state also reaches it if a step from there changes one of these slots.
+    pub slots: Vec<SlotId>,
+}
+
+impl From<Expr> for Target {
+    fn from(condition: Expr) -> Self {
+        Target { condition, slots: Vec::new() }
+    }
+}
+
+impl Target {
+    /// Returns the atom that is true in the states that reach the goal.
+    pub fn atom(&self) -> Atom {
+        if self.slots.is_empty() {
+            Atom::Condition(self.condition.clone())
+        } else {
+            Atom::Target(self.clone())
+        }
+    }
+
+    /// Whether one of the `steps` from `state` changes one of the slots.
+    pub fn is_changed(&self, state: &State, steps: &[Step]) -> bool {
+        let mut targets = steps.iter().flat_map(|step| &step.target);
+        targets.any(|target| self.slots.iter().any(|slot| target[*slot] != state[*slot]))
+    }
 }
 
 /// A set of steps.
@@ -101,8 +138,8 @@ pub struct Obligation {
 pub enum Demand {
     /// Every fair run satisfies the formula.
     Formula(Formula<Atom>),
-    /// A state that satisfies the condition is reachable from every reachable state.
-    Possible(Expr),
+    /// The target can be reached from every reachable state.
+    Possible(Target),
 }
 
 /// A fairness assumption.
@@ -279,9 +316,9 @@ impl Instance<'_> {
             Liveness::ResponseBySome { from, to } => {
                 each(from, &|component| leads_to(is_in(component, from), is_in(None, to)))
             }
-            Liveness::PossibleSome(goal) => whole(Demand::Possible(self.is_in(None, goal))),
+            Liveness::PossibleSome(goal) => whole(Demand::Possible(self.is_in(None, goal).into())),
             Liveness::PossibleEach(goal) => {
-                each(goal, &|component| Demand::Possible(self.is_in(component, goal)))
+                each(goal, &|component| Demand::Possible(self.is_in(component, goal).into()))
             }
         }
     }
@@ -298,15 +335,7 @@ impl Instance<'_> {
         }
 
         let obligation = |values: Vec<i64>| {
-            let bound = |mut body: Expr| {
-                let span = body.span;
-                for (local, value) in response.locals.iter().zip(&values).rev() {
-                    let is_chosen = equal(Expr::local(local, span), constant(*value, &local.ty));
-                    let both = Expr::all(vec![is_chosen, body], span);
-                    body = Expr::quantified(Quantifier::Exists, local.clone(), both, span);
-                }
-                body
-            };
+            let bound = |body| with_values(&response.locals, &values, body);
             let atom = |condition| Formula::Atom(Atom::Condition(bound(condition)));
             let to = atom(response.to.clone().negated()).negated();
             let first = response.locals.first().filter(|local| self.protocol.is_actor(&local.ty));
@@ -316,10 +345,8 @@ impl Instance<'_> {
                     _ if response.is_possibility => {
                         // A state in which the goal has a fault does not reach it.
                         let Ok(is_defined) = self.protocol.is_defined(&response.to, &mut Ok::<_, Infallible>);
-                        Demand::Possible(bound(Expr::all(
-                            vec![is_defined, response.to.clone()],
-                            response.to.span,
-                        )))
+                        let goal = Expr::all(vec![is_defined, response.to.clone()], response.to.span);
+                        Demand::Possible(bound(goal).into())
                     }
                     Some(from) => leads_to(atom(from.clone()), to),
                     None => Demand::Formula(to.finally()),
@@ -327,6 +354,44 @@ impl Instance<'_> {
             }
         };
         Ok(choices.into_iter().map(obligation).collect())
+    }
+
+    /// Returns the obligations of `local_deadlock`: one for each component that can be stuck. It omits the types that
+    /// have a [frozen](crate::model::value_sorts::ValueSorts::frozen) variable.
+    pub fn local_obligations(&self, local: &LocalDeadlock) -> Vec<Obligation> {
+        let protocol = self.protocol;
+        let mut obligations = Vec::new();
+        for watched in &local.types {
+            if watched.variables.iter().any(|id| protocol.value_sorts.frozen.contains(id)) {
+                continue;
+            }
+
+            let own =
+                self.slots.indices().filter(|slot| watched.variables.contains(&self.slots[*slot].variable));
+            let mut by_holder = own.into_group_map_by(|slot| self.holder(*slot));
+            for holder in self.values(&watched.component.ty) {
+                let names = std::slice::from_ref(&watched.component);
+                let condition = with_values(names, &[holder], watched.may_stop.clone());
+
+                // An array may have no elements in this instance. Then there is nothing that could change.
+                let Some(slots) = by_holder.remove(&component(holder)) else { continue };
+                let demand = Demand::Possible(Target { condition, slots });
+                obligations.push(Obligation { component: component(holder), demand });
+            }
+        }
+
+        // A component that acts is the better witness.
+        obligations.sort_by_key(|obligation| {
+            let watched = obligation.component.and_then(|id| local.watched(self.type_of(id)));
+            watched.is_some_and(|watched| watched.is_resource)
+        });
+        obligations
+    }
+
+    /// Returns the component to which a slot [belongs](Protocol::holder), if there is one.
+    fn holder(&self, id: SlotId) -> Option<ComponentId> {
+        let slot = &self.slots[id];
+        slot.owner.or_else(|| component(slot.indices[self.protocol.holder(slot.variable)?.operand]))
     }
 
     /// Returns the obligation of an LTL property, which has no [`Atom::State`].
@@ -350,6 +415,17 @@ impl Instance<'_> {
             ltl.formula.try_map(&mut |atom| resolve(atom).map(Formula::Atom), &mut |atom| resolve(atom))?;
         Ok(Obligation { component: None, demand: Demand::Formula(formula) })
     }
+}
+
+/// Returns the condition that `body` holds for these values of its free names.
+fn with_values(names: &[Local], values: &[i64], mut body: Expr) -> Expr {
+    let span = body.span;
+    for (local, value) in names.iter().zip(values).rev() {
+        let is_chosen = equal(Expr::local(local, span), constant(*value, &local.ty));
+        let both = Expr::all(vec![is_chosen, body], span);
+        body = Expr::quantified(Quantifier::Exists, local.clone(), both, span);
+    }
+    body
 }
 
 fn leads_to(from: Formula<Atom>, to: Formula<Atom>) -> Demand {
@@ -387,6 +463,7 @@ impl Atom {
         match self {
             Atom::Condition(condition) => condition.reads_guards(),
             Atom::Step(kind, _) => *kind == Kind::State,
+            Atom::Target(_) => true,
             Atom::State(..) => false,
         }
     }

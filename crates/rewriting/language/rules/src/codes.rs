@@ -55,7 +55,6 @@ pub mod warnings {
         TYPE_NEVER_CREATED = "W0205";
         PORT_NEVER_USED = "W0206";
         LINK_NEVER_USED = "W0207";
-        NEVER_FINAL = "W0208";
         UNUSED_PARAMETER = "W0209";
         REPEATED_STATE = "W0211";
         UNUSED_VARIABLE = "W0212";

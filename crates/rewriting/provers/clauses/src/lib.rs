@@ -173,10 +173,30 @@ pub struct Options {
     pub skipped: Vec<String>,
     /// A limit on all turns together, in budget checks. Unlike the end of a turn, it also interrupts an attempt.
     pub max_work: Option<u64>,
+    /// The multiple of the usual work that inference gets at [`Depth::Broad`].
+    pub inference_factor: u64,
+    /// The components that count as not stuck when a case split for a deadlock is chosen.
+    pub movers: Movers,
+}
+
+/// The parameters of an enabled step that count as not stuck.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Movers {
+    /// Those of which it assigns a variable.
+    Assigned,
+    /// All of them. That suits the obligations of a ranking, whose enabled steps assign nothing.
+    AllParameters,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Options { depth: Depth::Full, seed: 0, skipped: Vec::new(), max_work: None }
+        Options {
+            depth: Depth::Full,
+            seed: 0,
+            skipped: Vec::new(),
+            max_work: None,
+            inference_factor: 1,
+            movers: Movers::Assigned,
+        }
     }
 }

@@ -209,6 +209,8 @@ pub(crate) struct Search<'a> {
     reliability: Reliability,
     /// The step whose guard was ignored, for each abstract sample of the attempt that comes from a reachable sample.
     pub(crate) forced: Vec<StepId>,
+    /// See [`Options::movers`](crate::Options::movers).
+    pub(crate) movers: crate::Movers,
 }
 
 impl<'a> Search<'a> {
@@ -217,6 +219,7 @@ impl<'a> Search<'a> {
         properties: Vec<Property<'a>>,
         direct_engine: Box<dyn DirectEngine + 'a>,
         effort: Effort,
+        movers: crate::Movers,
     ) -> Self {
         Search {
             theory: samples.translation.theory.clone(),
@@ -238,6 +241,7 @@ impl<'a> Search<'a> {
             wrong_candidates: 0,
             reliability: Reliability::default(),
             forced: Vec::new(),
+            movers,
         }
     }
 

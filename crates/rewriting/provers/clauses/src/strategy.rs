@@ -36,6 +36,8 @@ enum Method {
 pub struct Prover<'a> {
     search: Search<'a>,
     depth: Depth,
+    /// See [`Options::inference_factor`].
+    inference_factor: u64,
     /// The result of each property so far. A failure is the first one, which is the most informative.
     endings: Vec<Option<Ending>>,
     diagnoses: Vec<Option<Diagnosis>>,
@@ -71,8 +73,15 @@ impl<'a> Prover<'a> {
         Prover {
             endings: vec![None; properties.len()],
             diagnoses: vec![None; properties.len()],
-            search: Search::new(samples, properties, direct_engine, Effort::up_to(options.max_work)),
+            search: Search::new(
+                samples,
+                properties,
+                direct_engine,
+                Effort::up_to(options.max_work),
+                options.movers,
+            ),
             depth: options.depth,
+            inference_factor: options.inference_factor,
             journal: Journal::new(options.skipped),
             has_begun: false,
             written: None,
@@ -189,9 +198,9 @@ impl<'a> Prover<'a> {
         let has_work = match self.depth {
             Depth::Written => false,
             Depth::Broad if protocol.histories.is_empty() && protocol.hinted_sets.is_empty() => {
-                self.inference_work < BROAD_WORK
+                self.inference_work < self.inference_factor * BROAD_WORK
             }
-            Depth::Broad => self.inference_work < HISTORY_WORK,
+            Depth::Broad => self.inference_work < HISTORY_WORK.max(self.inference_factor * BROAD_WORK),
             Depth::Full => true,
         };
         let is_finished = self.inferrer.as_ref().is_some_and(|inferrer| inferrer.is_finished(&self.endings));

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, Measure, Rank, Set};
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::model::{ActionId, Topology};
 use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
@@ -157,6 +158,45 @@ fn helpful(monitor: &Monitor, argument: &Argument) -> String {
 
 /// Returns the lines of a proof.
 pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
+    let Some(restriction) = restriction(monitor) else { return by_contradiction(monitor, argument) };
+    let reasons = by_termination(monitor, argument).unwrap_or_else(|| by_contradiction(monitor, argument));
+    [vec![restriction], reasons].concat()
+}
+
+/// Says which steps a proof keeps, if it drops any.
+fn restriction(monitor: &Monitor) -> Option<String> {
+    if monitor.dropped.is_empty() || monitor.kept_steps().next().is_none() {
+        return None;
+    }
+    let kept = listed(monitor.kept_steps().map(|step| monitor.step_name(step)), "and");
+    Some(format!("From any reachable state, let only {kept} fire."))
+}
+
+/// Returns the sentences of a proof, if it shows that all steps stop, and that the goal holds then.
+fn by_termination(monitor: &Monitor, argument: &Argument) -> Option<Vec<String>> {
+    let mut ranks = Vec::new();
+    for lemma in &argument.lemmas {
+        match &lemma.claim {
+            EventualClaim::Disabled { by: Assumed::Progress, .. } => continue,
+            _ if lemma.unconditional.len() < monitor.kept_steps().count() => return None,
+            EventualClaim::Stops(_) => {}
+            EventualClaim::Settles { .. } => ranks.push(format!("- {}", statement(monitor, &lemma.claim))),
+            EventualClaim::Disabled { .. } => return None,
+        }
+    }
+    if ranks.is_empty() {
+        return None;
+    }
+
+    let reason =
+        "That can happen only finitely often, since each of these holds once the earlier ones have settled:";
+    let conclusion =
+        "Once none of these steps is enabled, the goal holds, as an invariant of all steps shows.";
+    Some([vec![reason.to_owned()], ranks, vec![conclusion.to_owned()]].concat())
+}
+
+/// Returns the numbered lemmas of a proof, and its conclusion.
+fn by_contradiction(monitor: &Monitor, argument: &Argument) -> Vec<String> {
     let waiters = (0..monitor.waiters().len()).map(|number| format!("`{}`", name(&monitor.protocol, number)));
     let supposition = match listed(waiters, "and") {
         _ if monitor.is_termination => "a fair run is infinite".to_owned(),
@@ -200,6 +240,9 @@ pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
 
     lines.push(match helpful(monitor, argument) {
         _ if monitor.is_termination => "So no step fires forever.".to_owned(),
+        actions if actions.is_empty() && monitor.is_possibility && lines.is_empty() => {
+            "The goal holds in every reachable state.".to_owned()
+        }
         actions if actions.is_empty() => "No wait lasts beyond the state in which it begins.".to_owned(),
         actions => format!("But in every state of the wait, {actions} is enabled."),
     });
@@ -214,7 +257,7 @@ pub fn gap(monitor: &Monitor, gap: &Gap) -> String {
             format!("{steps} may repeat forever, since no ranking was found that bounds this cycle")
         }
         Gap::Blocked(_) => {
-            let steps = listed((0..monitor.steps.len()).map(|step| monitor.step_name(step)), "and");
+            let steps = listed(monitor.kept_steps().map(|step| monitor.step_name(step)), "and");
             format!("a wait may never end, because {steps} may be disabled or unfair")
         }
         Gap::Lemma(argument, position) => format!(
@@ -331,6 +374,10 @@ pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, examples: &Examples)
         }
         (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
             "change the set after `by`, so that no step of a wait adds a member"
+        }
+        (Gap::Cycle(..) | Gap::Blocked(_), _) if property == LOCAL_DEADLOCK => {
+            "say with `possible` what each component can always reach, such as its idle state; or declare as `final` \
+             the states in which it may stay forever"
         }
         (Gap::Cycle(..), _) if has_induction && protocol.hinted_sets.is_empty() => {
             "specify which components the induction applies to: define `def blocks(x, y: …)` to hold if `x` waits for \

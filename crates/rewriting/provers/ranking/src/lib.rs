@@ -7,8 +7,10 @@
 //! `samples` explores instances, `waits` evaluates sets on their waits, `candidates` proposes sets in the model's
 //! language, `search` selects lemmas, and [`explain`] puts them into words.
 //! [`invariants`] proposes lemmas for the obligations, and [`orders`] proposes orders from history.
+//! `draining` chooses the steps that a proof of `possible` drops.
 
 mod candidates;
+mod draining;
 pub mod explain;
 pub mod invariants;
 pub mod orders;
@@ -17,5 +19,6 @@ mod search;
 pub mod tuning;
 mod waits;
 
+pub use draining::needless_steps;
 pub use samples::{Graph, Samples};
-pub use search::{Gap, Hints, conjecture, examples};
+pub use search::{Gap, Hints, conjecture, conjecture_draining, examples};

@@ -18,7 +18,7 @@ use paramcheck_rewriting_unfolding::enumerate::{Trees, small_instances};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::try_unfold;
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 use std::ops::Range;
 
 use crate::invariants;
@@ -50,6 +50,8 @@ pub struct Graph {
     pub(crate) steps: Vec<Step>,
     /// For each state, the start from which it was first reached.
     origins: Vec<usize>,
+    /// The states whose steps have been sampled.
+    expanded: FxHashSet<usize>,
     /// Whether a step has a runtime error.
     has_fault: bool,
 }
@@ -69,6 +71,11 @@ impl Graph {
             chosen.extend(spread.map(|step| [&self.states[step.source], &self.states[step.target]]));
         }
         chosen
+    }
+
+    /// Whether the steps from a state have been sampled.
+    pub(crate) fn is_expanded(&self, state: usize) -> bool {
+        self.expanded.contains(&state)
     }
 
     /// Adds random walks from the known states, beginning with the last.
@@ -94,6 +101,7 @@ impl Graph {
                     target: self.states.insert_full(interpreter.spread(target)).0,
                 });
             }
+            self.expanded.insert(source);
             self.origins.resize(self.states.len(), self.origins[source]);
             open.extend(known..self.states.len());
 

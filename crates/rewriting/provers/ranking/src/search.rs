@@ -20,6 +20,7 @@ use paramcheck_rewriting_certificate::check::ranking::read_set;
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, EventualClaim, Measure, Premise, RankingLemma, Set,
 };
+use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
@@ -87,6 +88,46 @@ pub fn conjecture(
         search.prune()?;
         Ok(search.argument())
     })
+}
+
+/// Like [`conjecture`], for a monitor of `possible`. It first tries to show that all kept steps stop, inside and outside of
+/// waits. Then the goal occurs in only one obligation: that it holds once no kept action is enabled.
+///
+/// # Errors
+/// No argument was found, or the budget is exhausted.
+pub fn conjecture_draining(
+    monitor: &Monitor,
+    samples: &Samples<'_>,
+    granted: &Fairness,
+    hints: &Hints,
+    budget: &Budget,
+) -> Result<Argument, Gap> {
+    // Such an argument has had all actions already.
+    if hints.needs_all_actions {
+        return conjecture(monitor, samples, granted, hints, budget);
+    }
+
+    let mut terminating = monitor.clone();
+    terminating.is_termination = true;
+    terminating.has_begun.body = truth(true);
+    terminating.goes_on.body = truth(true);
+    let mut argument = match conjecture(&terminating, samples, granted, hints, budget) {
+        Ok(argument) => argument,
+        Err(Gap::Stopped(stop)) => return Err(stop.into()),
+        Err(_) => return conjecture(monitor, samples, granted, hints, budget),
+    };
+
+    for lemma in &mut argument.lemmas {
+        lemma.unconditional = monitor.kept_steps().collect();
+    }
+    let candidates = Candidates::new(monitor);
+    for (action, fair) in monitor.actions.iter().enumerate() {
+        let claim =
+            EventualClaim::Disabled { action, set: candidates.all_choices(fair), by: Assumed::Progress };
+        argument.helpful.push(argument.lemmas.len());
+        argument.lemmas.push(RankingLemma { claim, premises: Vec::new(), unconditional: Vec::new() });
+    }
+    Ok(argument)
 }
 
 /// Calls `run` on a search without lemmas.
@@ -197,8 +238,7 @@ impl Search<'_> {
 
         // If all steps stop, all fair actions are helpful. A step that no sampled wait has may still need a rank.
         if self.hints.needs_all_actions {
-            self.deferred =
-                (0..self.waits.monitor.steps.len()).filter(|kind| !self.is_sampled(*kind)).collect();
+            self.deferred = self.waits.monitor.kept_steps().filter(|kind| !self.is_sampled(*kind)).collect();
             while self.add_ranks(&mut simple, usize::MAX)? {}
             self.deferred.clear();
         }
@@ -271,7 +311,9 @@ impl Search<'_> {
         let waits = self.waits;
         let read = || {
             let table = waits.table(read_set(waits.monitor, set).ok()?, waits.monitor.waiters().len());
-            Some(Rc::new(Sampled { set: set.clone(), table }))
+            // That all steps stop does not depend on which component waits.
+            let is_useful = !(waits.monitor.is_termination && table.depends_on_subjects);
+            is_useful.then(|| Rc::new(Sampled { set: set.clone(), table }))
         };
         Ok(self.sets.entry(set.clone()).or_insert_with(read).clone())
     }
@@ -306,7 +348,7 @@ impl Search<'_> {
     }
 
     fn all_steps_stop(&self) -> bool {
-        (0..self.waits.monitor.steps.len()).all(|kind| self.stop_of(kind).is_some())
+        self.waits.monitor.kept_steps().all(|kind| self.stop_of(kind).is_some())
     }
 
     /// Returns the members of `set` for which an action is enabled.
@@ -377,7 +419,7 @@ impl Search<'_> {
     }
 
     fn add_stops(&mut self) {
-        for kind in 0..self.waits.monitor.steps.len() {
+        for kind in self.waits.monitor.kept_steps() {
             if self.stop_of(kind).is_none()
                 && !self.deferred.contains(&kind)
                 && self.is_plausible(&EventualClaim::Stops(kind))
@@ -476,7 +518,7 @@ impl Search<'_> {
     fn premises(&self, position: usize, needed: &mut BTreeSet<usize>) -> Vec<Premise> {
         let lemma = &self.lemmas[position];
         let mut premises = Vec::new();
-        for step in 0..self.waits.monitor.steps.len() {
+        for step in self.waits.monitor.kept_steps() {
             let mut offenders =
                 self.waits.moves.iter().filter(|edge| edge.kind == step && self.refutes(edge, lemma));
             if let Some(stop) = self.stop_of(step).filter(|stop| *stop < position) {
@@ -541,7 +583,7 @@ impl Search<'_> {
         let mut helpful = BTreeSet::new();
         let mut needed = BTreeSet::new();
         if monitor.is_termination {
-            needed.extend((0..monitor.steps.len()).filter_map(|kind| self.stop_of(kind)));
+            needed.extend(monitor.kept_steps().filter_map(|kind| self.stop_of(kind)));
         } else {
             helpful = self.contradicted();
             needed.clone_from(&helpful);
@@ -556,7 +598,7 @@ impl Search<'_> {
     /// Returns the kinds of steps that respect the lemma at `position` outside of waits too, given its premises.
     fn unconditional(&self, position: usize, premises: &[Premise]) -> Vec<usize> {
         let lemma = &self.lemmas[position];
-        let mut kinds = (0..self.waits.monitor.steps.len()).collect_vec();
+        let mut kinds = self.waits.monitor.kept_steps().collect_vec();
         kinds.retain(|kind| self.is_sampled(*kind));
         for step in self.waits.outside.iter().rev() {
             if kinds.contains(&step.kind) && self.refutes(step, lemma) && self.respects(premises, step) {

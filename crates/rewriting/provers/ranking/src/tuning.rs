@@ -101,3 +101,12 @@ pub mod restarts {
     /// The number of restarts for all arguments together.
     pub const MAX_RESTARTS: u64 = 6;
 }
+
+/// Proofs of `possible` that drop actions.
+///
+/// Without them, `local_deadlock` of `local/readers.rws` is not proved.
+pub mod draining {
+    /// The multiple of the usual work that inference gets. With 1, it ends for `deadlocks/up-down.rws` after the right
+    /// split has been found.
+    pub const INFERENCE_FACTOR: u64 = 4;
+}

@@ -160,11 +160,12 @@ impl<'a> Waits<'a> {
             }
 
             let count = waits.subjects[instance].len();
-            for subjects in (0..count).step_by(count.div_ceil(MAX_SUBJECTS).max(1)) {
+            let wanted = if monitor.is_termination { 1 } else { MAX_SUBJECTS };
+            for subjects in (0..count).step_by(count.div_ceil(wanted).max(1)) {
                 let point = |state| Point { instance, state, subjects };
                 let is_on = (0..graph.states.len()).map(|state| waits.is_on(point(state))).collect_vec();
                 waits.points.extend(is_on.iter().positions(|is_on| *is_on).map(point));
-                for step in &graph.steps {
+                for step in graph.steps.iter().filter(|step| !monitor.dropped.contains(&step.kind)) {
                     let is_inside = is_on[step.source] && is_on[step.target];
                     let moves = if is_inside { &mut waits.moves } else { &mut waits.outside };
                     moves.push(Move {

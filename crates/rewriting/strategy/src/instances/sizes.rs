@@ -65,7 +65,7 @@ fn max_total(system: &System) -> usize {
 }
 
 /// Returns the totals that are searched in order. The assumptions exclude all smaller instances.
-pub(crate) fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
+pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
     let system = &protocol.architecture;
     let limit = max_total(system);
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(limit).min(limit);

@@ -375,9 +375,17 @@ impl Sweep<'_> {
         for query in
             queries.iter_mut().filter(|query| query.is_open() && matches!(query.goal, Goal::Temporal(_)))
         {
-            match Frozen::new(*self, query.goal) {
-                Some(frozen) => frozen.check(net, query, limits, totals, seen)?,
-                None => temporal.push(query),
+            let searches = Frozen::searches(*self, query.goal);
+            let instances = query.tally.instances;
+            for frozen in searches.iter().flatten() {
+                if query.is_open() {
+                    query.tally.instances = instances;
+                    frozen.check(net, query, limits, totals, seen)?;
+                }
+            }
+            if query.is_open() && searches.iter().any(Option::is_none) {
+                query.tally.instances = instances;
+                temporal.push(query);
             }
         }
         let reachable = self.check_temporal(encoded, searched.as_ref(), temporal, limits, totals)?;

@@ -10,9 +10,11 @@ use paramcheck_explicit::result::{Limits, Order, SearchResult};
 use paramcheck_interface::{Bug, Reason, Truth, Unknown};
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::Expr;
+use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligation, numbered_atoms};
+use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligation, Target, numbered_atoms};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_temporal::formula::Formula;
@@ -124,7 +126,10 @@ fn check_obligation(
 
     // The weaker demand is met by every run that `judge` leaves undecided.
     let demand = match &obligation.demand {
-        Demand::Possible(goal) => Demand::Possible(Expr::any(vec![open, goal.clone()], goal.span)),
+        Demand::Possible(Target { condition, slots }) => {
+            let condition = Expr::any(vec![open, condition.clone()], condition.span);
+            Demand::Possible(Target { condition, slots: slots.clone() })
+        }
         Demand::Formula(formula) => {
             let reaches = Formula::Atom(Atom::Condition(open)).finally();
             let excuse = if formula.atoms().into_iter().any(Atom::reads_guards) {
@@ -150,7 +155,7 @@ fn search_obligation(
     let limits = &Limits { order: Order::NearestFirst, job: None, ..*limits };
     let (formula, atoms) = match &obligation.demand {
         Demand::Formula(formula) => numbered_atoms(formula),
-        Demand::Possible(goal) => numbered_atoms(&Formula::Atom(Atom::Condition(goal.clone()))),
+        Demand::Possible(goal) => numbered_atoms(&Formula::Atom(goal.atom())),
     };
     let is_possibility = matches!(obligation.demand, Demand::Possible(_));
     // A goal remains possible even where a run may end.
@@ -259,6 +264,7 @@ pub fn judge(
                 Ok(*kind == Kind::State && enabled[at].iter().any(|step| selects(*selector, step)))
             }
             Atom::State(..) => unreachable!("an obligation has resolved its components"),
+            Atom::Target(_) => unreachable!("no formula has this atom"),
         };
         let values: Vec<bool> = atoms.iter().map(in_state).try_collect()?;
         let of_step = |step| {
@@ -281,7 +287,7 @@ fn is_closed(interpreter: &Interpreter<'_>, Lasso { run, loop_from }: &Lasso, at
     let Some(first) = loop_from.and_then(|from| run.states().nth(from)) else { return true };
     let conditions = atoms.iter().filter_map(|atom| match atom {
         Atom::Condition(condition) => Some(condition),
-        Atom::State(..) | Atom::Step(..) => None,
+        Atom::State(..) | Atom::Step(..) | Atom::Target(_) => None,
     });
     let unobserved = interpreter.instance.protocol.unobserved(conditions);
     interpreter.observation(first, &unobserved) == interpreter.observation(run.last(), &unobserved)
@@ -327,21 +333,29 @@ pub(crate) fn unfair_cycle(
         .map(|(state, step)| instance.step_name(state, step))
 }
 
-/// Checks that no state in `goal` is reachable from `last`.
-fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> Result<Truth, Stop> {
+/// Checks that `goal` cannot be reached from `last`.
+fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Target) -> Result<Truth, Stop> {
     let instance = interpreter.instance;
-    let unobserved = &instance.protocol.unobserved([goal]);
+    let watched = goal.slots.iter().map(|slot| instance.slots[*slot].variable).dedup().collect_vec();
+    let unobserved = &instance.protocol.unobserved_besides(&goal.condition, &watched);
+    let is_reached = || Truth::NotViolated("the goal is still reachable from the last state".to_owned());
+
     let mut seen = FxHashSet::from_iter([interpreter.observation(last, unobserved)]);
     let mut open = vec![last.clone()];
     while let Some(state) = open.pop() {
-        if interpreter.holds(goal, &state)? != Ok(false) {
-            return Ok(Truth::NotViolated("the goal is still reachable from the last state".to_owned()));
+        if interpreter.holds(&goal.condition, &state)? != Ok(false) {
+            return Ok(is_reached());
         } else if interpreter.is_open(&state)? {
             return Ok(undecided());
         }
+
         // Spreading the values out again leaves room for new ones between them.
         let state = interpreter.spread(&state);
-        for step in interpreter.steps(&state, &interpreter.known(&state))? {
+        let steps = interpreter.steps(&state, &interpreter.known(&state))?;
+        if goal.is_changed(&state, &steps) {
+            return Ok(is_reached());
+        }
+        for step in steps {
             if let Ok(target) = step.target
                 && seen.insert(interpreter.observation(&target, unobserved))
             {
@@ -350,4 +364,40 @@ fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> R
         }
     }
     Ok(Truth::Violated)
+}
+
+/// The future of the components in one state. It omits those that may stop, and those about which the bounds leave a doubt.
+#[derive(Clone, Debug, Default)]
+pub struct Prospects {
+    /// The components that never change again, and may not stop.
+    pub stuck: Vec<ComponentId>,
+    /// The components that can still change.
+    pub moving: Vec<ComponentId>,
+}
+
+/// Classifies the components in `state` by the definition of `local_deadlock`.
+///
+/// # Errors
+/// The interpreter's budget is exhausted.
+pub fn prospects(
+    interpreter: &Interpreter<'_>,
+    local: &LocalDeadlock,
+    state: &State,
+) -> Result<Prospects, Stop> {
+    let mut obligations = interpreter.instance.local_obligations(local);
+    obligations.sort_by_key(|obligation| obligation.component);
+
+    let mut prospects = Prospects::default();
+    for obligation in obligations {
+        let Obligation { component: Some(component), demand: Demand::Possible(goal) } = obligation else {
+            unreachable!("each component has a target")
+        };
+        let change = Target { condition: truth(false), slots: goal.slots.clone() };
+        if judge_possible(interpreter, state, &goal)? == Truth::Violated {
+            prospects.stuck.push(component);
+        } else if matches!(judge_possible(interpreter, state, &change)?, Truth::NotViolated(_)) {
+            prospects.moving.push(component);
+        }
+    }
+    Ok(prospects)
 }

@@ -159,7 +159,8 @@ impl<'p, 's> Search<'p, 's> {
         let skipped = skipped.map(str::to_owned).collect();
         let depth = if view.guide.is_some() { Depth::Broad } else { Depth::Full };
         let max_work = problem.tuning.has_conjectures.then(|| problem.tuning.budget.work.left());
-        let options = clauses::Options { seed: problem.tuning.seed, skipped, depth, max_work };
+        let options =
+            clauses::Options { seed: problem.tuning.seed, skipped, depth, max_work, ..Default::default() };
         let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
         for claim in wanted.iter().flat_map(|id| view.position(*id)) {
             prover.want(claim);

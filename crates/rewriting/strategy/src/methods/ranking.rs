@@ -13,8 +13,10 @@ use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_rewriting_certificate::check::ranking::check_monitors;
 use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate};
 use paramcheck_rewriting_clauses::Depth;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_translation::monitor::Monitor;
 
 use self::prover::{NoRanking, RankingProver};
 use crate::fairness::{below, granted, strongest};
@@ -30,13 +32,38 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let lemmas = Input { name: "ranking/lemmas", method: start_with(problem, Guides::Lemmas) };
     let orders = Input { name: "ranking/orders", method: start_with(problem, Guides::Orders) };
     let plain = Input { name: "ranking/plain", method: start_with(problem, Guides::Plain) };
-    over_inputs(problem, vec![lemmas, orders, plain])
+    let mut method = over_inputs(problem, vec![lemmas, orders, plain]);
+
+    Box::new(move |task, turn| {
+        // With all actions, a component that is stuck must be told from one that starves. That rarely succeeds.
+        if let LiveGoal::LocalDeadlock(_) = task.live_goal() {
+            require(!problem.subject.protocol.actions.is_empty())?;
+            if task.is_draining && !turn.is_last() {
+                return Err(Ending::Postponed);
+            }
+        }
+        method(task, turn)
+    })
+}
+
+/// Starts the attempt that drops actions. It has a share of its own, since it often needs most of one.
+pub(super) fn drain<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let draining = Input { name: "ranking/draining", method: start_with(problem, Guides::Draining) };
+    let mut method = over_inputs(problem, vec![draining]);
+
+    Box::new(move |task, turn| {
+        let attempt = method(task, turn);
+        task.is_draining = matches!(attempt, Err(Ending::Paused));
+        attempt
+    })
 }
 
 /// The additions to the model, besides the sets after `by`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Guides {
     Plain,
+    /// None, but the proof may drop actions.
+    Draining,
     /// The liveness properties after `by`.
     Lemmas,
     /// The orders from history that the samples suggest.
@@ -51,13 +78,17 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
         require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
         let guides = match kind {
             Guides::Plain => std::slice::from_ref(problem.with_sets(task)?),
+            Guides::Draining => {
+                require(task.live_goal().is_possibility() && !problem.subject.protocol.actions.is_empty())?;
+                std::slice::from_ref(problem.with_sets(task)?)
+            }
             Guides::Lemmas => problem.with_lemmas(task)?,
             Guides::Orders if turn.round < ORDERS_ROUND => return Err(Ending::Postponed),
             Guides::Orders => problem.with_orders(task, turn.budget)?,
         };
 
         while let Some(guide) = guides.get(failed) {
-            match search.get_or_insert_with(|| Search::new(problem.subject, guide, task)).resume(
+            match search.get_or_insert_with(|| Search::new(problem.subject, guide, kind, task)).resume(
                 problem,
                 task,
                 turn.budget,
@@ -74,10 +105,13 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
 /// The search for a proof with one guide.
 struct Search<'s> {
     guide: &'s Guide,
+    kind: Guides,
     /// The fairness levels that remain. They ascend, so the proofs for earlier monitors remain valid.
     levels: VecDeque<Fairness>,
     /// The proofs for the first monitors.
     rankings: Vec<Ranking>,
+    /// The argument of each, as lines of text.
+    arguments: Vec<Vec<String>>,
     /// The names of the invariants that they establish.
     invariants: Vec<String>,
     /// The search for the next one.
@@ -85,12 +119,20 @@ struct Search<'s> {
 }
 
 impl<'s> Search<'s> {
-    fn new(subject: Subject<'s>, guide: &'s Guide, task: &Task<'_>) -> Self {
+    fn new(subject: Subject<'s>, guide: &'s Guide, kind: Guides, task: &Task<'_>) -> Self {
         let protocol = subject.protocol;
         let mut levels = below(subject.fairness, &protocol.fairness);
         levels.retain(|level| !task.live_goal().is_possibility() && strongest(level) >= guide.strength);
         levels.push(granted(subject.fairness, &protocol.fairness));
-        Search { guide, levels: levels.into(), rankings: Vec::new(), invariants: Vec::new(), prover: None }
+        Search {
+            guide,
+            kind,
+            levels: levels.into(),
+            rankings: Vec::new(),
+            arguments: Vec::new(),
+            invariants: Vec::new(),
+            prover: None,
+        }
     }
 
     fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
@@ -98,10 +140,15 @@ impl<'s> Search<'s> {
             self.levels.pop_front();
         }
 
-        let is_explained = self.guide.is_written;
+        // The gap that remains after dropping actions says more.
+        let is_drained = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Ranking(monitor, _) if !monitor.dropped.is_empty());
+        let is_explained = self.guide.is_written
+            && (self.kind == Guides::Draining || !task.obstacles.iter().any(is_drained));
+
+        let start = if self.kind == Guides::Draining { RankingProver::draining } else { RankingProver::new };
         budget.progress.enter(Phase::Proving);
         while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
-            let prover = self.prover.get_or_insert_with(|| RankingProver::new(monitor, problem.tuning.seed));
+            let prover = self.prover.get_or_insert_with(|| start(monitor, problem.tuning.seed));
             let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
             if let Some(tree) = prover.samples.faulty() {
                 problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());
@@ -109,21 +156,29 @@ impl<'s> Search<'s> {
 
             match proved {
                 Ok(ranking) => {
+                    self.arguments.push(explain::argument(&prover.monitor, &ranking.argument));
                     self.rankings.push(ranking);
                     self.invariants.append(&mut prover.invariants);
-                    self.prover = None;
+
+                    // The monitors of `local_deadlock` have the same protocol, so they can share their samples.
+                    let finished = self.prover.take().expect("the prover has run");
+                    if let LiveGoal::LocalDeadlock(_) = task.live_goal()
+                        && let Some(next) = self.guide.monitors.get(self.rankings.len())
+                    {
+                        self.prover.insert(start(next, problem.tuning.seed)).samples = finished.samples;
+                    }
                 }
                 Err(NoRanking::Bug(bug)) => return Err(bug.into()),
                 Err(NoRanking::Gap(Gap::Stopped(stop))) => {
                     if let Some(gap) = prover.closest().filter(|_| is_explained) {
-                        task.note(Obstacle::Ranking(monitor.clone().into(), gap.clone().into()));
+                        task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.clone().into()));
                     }
                     return Err(stop.into());
                 }
                 Err(NoRanking::Gap(_)) if self.levels.len() > 1 => _ = self.levels.pop_front(),
                 Err(NoRanking::Gap(gap)) => {
                     if is_explained {
-                        task.note(Obstacle::Ranking(monitor.clone().into(), gap.into()));
+                        task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.into()));
                     }
                     return Err(Ending::Exhausted);
                 }
@@ -137,9 +192,10 @@ impl<'s> Search<'s> {
         accepted(&task.property.name, checked)?.map_err(|_| Ending::Exhausted)?;
 
         let mut argument = self.guide.lines(&task.property.name, &self.invariants);
-        for (monitor, ranking) in self.guide.monitors.iter().zip_eq(&self.rankings) {
-            argument.extend(explain::argument(monitor, &ranking.argument));
-        }
+        argument.extend(match task.live_goal() {
+            LiveGoal::LocalDeadlock(_) => by_types(&self.guide.monitors, &self.arguments),
+            LiveGoal::States(_) | LiveGoal::Response(_) => self.arguments.concat(),
+        });
         Ok(Proof::Ranking {
             strength: strongest(assumed),
             certificate,
@@ -148,4 +204,20 @@ impl<'s> Search<'s> {
         }
         .into())
     }
+}
+
+/// Joins the `arguments` for the monitors of `local_deadlock`. Each is written once, after the types that it serves.
+fn by_types(monitors: &[Monitor], arguments: &[Vec<String>]) -> Vec<String> {
+    let name = explain::subject(&monitors[0], 0);
+    let mut lines = Vec::new();
+    for argument in arguments.iter().unique() {
+        let served = monitors.iter().zip_eq(arguments).filter(|(_, own)| *own == argument);
+        let mut types = served.map(|(monitor, _)| monitor.protocol.type_name(&monitor.subjects()[0].ty));
+        lines.push(format!(
+            "Goal for each {} `{name}`: a step can change it, or it may stop.",
+            types.join(" or ")
+        ));
+        lines.extend_from_slice(argument);
+    }
+    lines
 }

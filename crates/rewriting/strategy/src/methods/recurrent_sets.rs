@@ -7,10 +7,10 @@ pub mod prover;
 use std::collections::VecDeque;
 
 use paramcheck_base::limits::{Budget, Phase};
-use paramcheck_interface::Property;
 use paramcheck_rewriting_automata::direct::live::{LivenessOutcome, RecurrentSet};
 use paramcheck_rewriting_automata::tuning::fairness_levels::{STATES_PER_RECURRENT_SET, WORK_BELOW};
 use paramcheck_rewriting_certificate::check::live::LivenessClaim;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -23,7 +23,7 @@ use crate::Status;
 use crate::fairness::{below, granted, strongest};
 use crate::instances::encoded::Violated;
 use crate::methods::{Input, Method, over_inputs};
-use crate::task::{Attempt, Ending, Obstacle, Proof, RecurrenceProof, Task};
+use crate::task::{Ending, Obstacle, Proof, RecurrenceProof, Task};
 use crate::views::{LiveView, Probe, Problem};
 use crate::work::{EXPANSION, RECURRENT_SETS, metered, translating};
 
@@ -40,14 +40,50 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 
 fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<'p, 's> {
     let mut search = None;
-    Box::new(move |task, turn| match &mut search {
-        Some(search) => Search::resume(search, task, turn.budget),
-        None => search.insert(Search::new(problem, task, variables, turn.budget)?).resume(task, turn.budget),
+    let mut proved = Vec::new();
+    Box::new(move |task, turn| {
+        let Goal::Temporal(temporal) = task.goal else {
+            unreachable!("the method is for liveness properties")
+        };
+        let mut resume = |property: &Temporal, task: &mut Task<'_>| {
+            let current = match &mut search {
+                Some(current) => current,
+                none => none.insert(Search::new(problem, property, variables, turn.budget)?),
+            };
+            let outcome = current.resume(task, turn.budget)?;
+            search = None;
+            Ok::<_, Ending>(outcome)
+        };
+
+        let Temporal::LocalDeadlock(local) = temporal else {
+            return Ok(match resume(temporal, task)? {
+                Outcome::Proved(proof) => Proof::Recurrence(proof).into(),
+                Outcome::Violated(found) => (*found).into(),
+            });
+        };
+
+        for case in &local.cases(problem.subject.protocol)[proved.len()..] {
+            match resume(case, task)? {
+                Outcome::Proved(proof) => proved.push(proof),
+                Outcome::Violated(found) => return Ok((*found).into()),
+            }
+        }
+        Ok(Proof::Cases(std::mem::take(&mut proved)).into())
     })
 }
 
+/// The result of a search that has ended.
+enum Outcome {
+    Proved(RecurrenceProof),
+    /// The task's property has this counterexample.
+    Violated(Box<Violated>),
+}
+
+/// The search for a proof of a property, or of one of its cases.
 struct Search<'p, 's> {
     problem: &'p Problem<'s>,
+    /// The formula of that property or case.
+    text: String,
     view: LiveView<'s>,
     /// The fairness levels below the granted one that remain to be tried, the weakest first.
     weaker: VecDeque<Fairness>,
@@ -58,21 +94,28 @@ struct Search<'p, 's> {
 impl<'p, 's> Search<'p, 's> {
     fn new(
         problem: &'p Problem<'s>,
-        task: &Task<'_>,
+        property: &Temporal,
         variables: Variables,
         budget: &Budget,
     ) -> Result<Self, Ending> {
-        let view = translating(budget, EXPANSION, |budget| problem.live_system(task, variables, budget))?;
+        let goal = property.goal().expect("the method is for liveness properties");
+        let view = translating(budget, EXPANSION, |budget| problem.live_system(goal, variables, budget))?;
         let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
-        weaker.retain(|_| !task.live_goal().is_possibility());
-        Ok(Search { problem, view, weaker: weaker.into(), searched: FxHashSet::default() })
+        weaker.retain(|_| !goal.is_possibility());
+        Ok(Search {
+            problem,
+            text: property.text().to_owned(),
+            view,
+            weaker: weaker.into(),
+            searched: FxHashSet::default(),
+        })
     }
 
-    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Result<Outcome, Ending> {
         while let Some(level) = self.weaker.front().cloned() {
             if !task.refuted_levels.contains_key(&strongest(&level)) {
                 match budget.bounded(WORK_BELOW, |budget| self.attempt(task, &level, budget))? {
-                    Status::Proved(proof) => return Ok(Proof::Recurrence(proof).into()),
+                    Status::Proved(proof) => return Ok(Outcome::Proved(proof)),
                     Status::Violated(found) => {
                         _ = task.refuted_levels.insert(strongest(&level), found.net.tree().clone())
                     }
@@ -84,8 +127,10 @@ impl<'p, 's> Search<'p, 's> {
 
         let granted = granted(self.problem.subject.fairness, &self.problem.subject.protocol.fairness);
         match self.attempt(task, &granted, budget)? {
-            Status::Proved(proof) => Ok(Proof::Recurrence(proof).into()),
-            Status::Violated(found) => Ok(self.problem.shortened(task, found, budget)?.into()),
+            Status::Proved(proof) => Ok(Outcome::Proved(proof)),
+            Status::Violated(found) => {
+                Ok(Outcome::Violated(self.problem.shortened(task, found, budget)?.into()))
+            }
             Status::Unknown(recurrent_set) => {
                 // The recurrent sets of a coarse expansion are mostly spurious.
                 if self.view.expansion.as_ref().is_none_or(|expansion| !expansion.is_coarse) {
@@ -110,8 +155,8 @@ impl<'p, 's> Search<'p, 's> {
         level: &Fairness,
         budget: &Budget,
     ) -> Result<Status<RecurrenceProof, Violated, Option<RecurrentSet>>, Ending> {
-        let Search { problem, view, searched, weaker } = self;
-        let Property { name, formula, .. } = task.property;
+        let Search { problem, text, view, searched, weaker } = self;
+        let name = &task.property.name;
 
         let mut lasso = None;
         let is_real = &mut |recurrent_set: &RecurrentSet| {
@@ -136,7 +181,7 @@ impl<'p, 's> Search<'p, 's> {
         let claim = LivenessClaim {
             system: view.system(),
             name,
-            text: formula,
+            text,
             violation: &view.violation,
             granted: &fairness,
         };

@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::lower::steps::hints::hinted_set;
 use paramcheck_rewriting_protocol::lower::steps::history::{unrecorded, with_definitions};
 use paramcheck_rewriting_protocol::model::hints::Hints;
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind, is_same};
-use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_rules::live::Strength;
@@ -76,13 +76,17 @@ impl Guide {
 
 impl<'s> Problem<'s> {
     /// Returns the hints of a property, or else those of one with the same error condition. That is how the built-in
-    /// `deadlock` gets hints.
+    /// `deadlock` gets hints, which also serve `local_deadlock`.
     pub(crate) fn hints(&self, id: PropertyId) -> Option<&'s Hints> {
         let Subject { protocol, properties, goals, .. } = self.subject;
         let mut names = vec![&properties[id.index()].name];
-        if let Goal::Safety(Violation::Condition(error)) = &goals[id.index()]
-            && !protocol.hints.is_empty()
-        {
+        let error = match &goals[id.index()] {
+            _ if protocol.hints.is_empty() => None,
+            Goal::Safety(violation) => violation.condition().cloned(),
+            Goal::Temporal(Temporal::LocalDeadlock(_)) => Some(protocol.deadlock()),
+            Goal::Temporal(_) => None,
+        };
+        if let Some(error) = &error {
             let repeated = protocol.properties.iter().filter(|other| is_same(&other.error, error, &[]));
             names.extend(repeated.map(|other| &other.name));
         }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::instance::Representation;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::error::NamedError;
@@ -187,22 +188,22 @@ impl<'s> Problem<'s> {
     /// Returns a liveness property on a system without variables. [`Variables::Control`] is declined if it omits none.
     pub(crate) fn live_system(
         &self,
-        task: &Task<'_>,
+        goal: LiveGoal<'_>,
         variables: Variables,
         budget: &Budget,
     ) -> Result<LiveView<'s>, Ending> {
         let subject = self.subject;
-        if let Some(violation) = subject.trivial.and_then(|expansion| expansion.violation(task.live_goal())) {
+        if let Some(violation) = subject.trivial.and_then(|expansion| expansion.violation(goal)) {
             require(variables != Variables::Control)?;
             return Ok(LiveView { subject, violation, expansion: None });
         }
 
         let expansion = if variables == Variables::Control {
-            let control = LiveExpansion::control(subject.protocol, task.live_goal(), budget);
+            let control = LiveExpansion::control(subject.protocol, goal, budget);
             budget.check()?;
             control.map_err(|_| Ending::Declined(None))?
         } else {
-            LiveExpansion::new(subject.protocol, task.live_goal(), budget)?
+            LiveExpansion::new(subject.protocol, goal, budget)?
         };
         Ok(LiveView { subject, violation: expansion.violation.clone(), expansion: Some(Arc::new(expansion)) })
     }

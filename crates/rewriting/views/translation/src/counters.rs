@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 
 pub use equation::Equation;
 use itertools::Itertools;
+use paramcheck_rewriting_protocol::local_deadlock::Watched;
 use paramcheck_rewriting_protocol::model::build::{
     all, equal, exists, integer, is, not, read, truth, values,
 };
@@ -142,6 +143,15 @@ impl Reduction {
         let mut temporal = temporal.clone();
         match &mut temporal {
             Temporal::Response(response) => self.definitions.response(&self.protocol, response)?,
+            Temporal::LocalDeadlock(local) => {
+                // Every model has this property, so it must not prevent a reduction. Without `may_stop`, it is stronger.
+                for Watched { component, may_stop, .. } in &mut local.types {
+                    let names = std::slice::from_ref(component);
+                    if self.definitions.condition(&self.protocol, names, may_stop).is_err() {
+                        *may_stop = truth(false);
+                    }
+                }
+            }
             Temporal::Liveness(_) | Temporal::Ltl(_) => {}
         }
         Ok(temporal)

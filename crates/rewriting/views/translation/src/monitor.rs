@@ -19,6 +19,7 @@ use paramcheck_text::source::Span;
 
 pub use self::lemma::LivenessLemma;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::local_deadlock::{LocalDeadlock, Watched};
 use paramcheck_rewriting_protocol::model::build::{all, any, is, not, place, read, truth, values};
 use paramcheck_rewriting_protocol::model::{
     ActionId, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable, VariableId,
@@ -39,11 +40,16 @@ pub struct FairAction {
     pub lemma: Option<LivenessLemma>,
 }
 
-fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairAction>, Inexpressible> {
+/// Returns the actions, and the unions that `declared` forms of them.
+fn fair_actions(
+    protocol: &Protocol,
+    steps: &[StepKind],
+    declared: &Fairness,
+) -> Result<Vec<FairAction>, Inexpressible> {
     // The members of a union have only their first component parameter in common.
     let union = |id: ActionId| {
         let first = steps[id.index()].components(protocol).next()?;
-        Some((protocol.fairness.union_of(Subject::Action(id.index()))?, &first.ty))
+        Some((declared.union_of(Subject::Action(id.index()))?, &first.ty))
     };
     let mut actions = Vec::new();
     for id in protocol.actions.indices() {
@@ -123,6 +129,15 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
             subjects.sort_by_key(|subject| subject.ty.component().is_none());
             return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
         }
+        LiveGoal::LocalDeadlock(local) => {
+            // The monitor adds the other end of such a wait: that a step can change the component.
+            let wait = |watched: &Watched| Wait {
+                subjects: vec![watched.component.clone()],
+                from: Some(truth(true)),
+                to: watched.may_stop.clone(),
+            };
+            return local.types.iter().map(wait).collect();
+        }
     };
 
     // A property of states has one wait for each type that can wait, or else one without subjects.
@@ -158,9 +173,12 @@ pub struct Monitor {
     pub steps: Vec<StepKind>,
     /// The fair actions, and then the liveness lemmas.
     pub actions: Vec<FairAction>,
+    /// The positions of the kinds of steps that never fire during a wait. See [`Monitor::dropping`].
+    pub dropped: Vec<usize>,
     /// Whether only infinite runs violate the property.
     pub is_termination: bool,
-    is_possibility: bool,
+    /// Whether the property is of the form `possible`.
+    pub is_possibility: bool,
 }
 
 impl Monitor {
@@ -199,11 +217,15 @@ impl Monitor {
             history: None,
             has_begun: Condition::new(protocol, subjects, &truth(true))?,
             goes_on: Condition::new(protocol, subjects, to)?.negated(),
-            actions: fair_actions(protocol, &steps)?,
+            actions: fair_actions(protocol, &steps, &protocol.fairness)?,
             steps,
+            dropped: Vec::new(),
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),
             is_possibility: goal.is_possibility(),
         };
+        if let LiveGoal::LocalDeadlock(local) = goal {
+            monitor.end_waits_at_changes(local);
+        }
 
         // A fault on the left of `~>` counts as true.
         let begins = Condition::new(protocol, subjects, &from.clone().map_or(truth(true), not))?.negated();
@@ -215,6 +237,46 @@ impl Monitor {
             monitor.record_history(begins, from.is_none())?;
         }
         Ok(monitor)
+    }
+
+    /// Lets the wait of a component also end where a step can change it.
+    fn end_waits_at_changes(&mut self, local: &LocalDeadlock) {
+        let component = &self.subjects()[0];
+        let watched = component.ty.component().and_then(|ty| local.watched(ty));
+        let watched = watched.expect("the subject is a component of a watched type");
+
+        let mut rewriter = Rewriter::avoiding(&self.protocol, self.subjects());
+        let can_change =
+            any(self.steps.iter().map(|step| step.can_change(&mut rewriter, watched, component)));
+        self.goes_on.body = all([self.goes_on.body.clone(), not(can_change)]);
+    }
+
+    /// Returns the monitor in which some kinds of steps neither fire during a wait nor get fairness.
+    ///
+    /// That suffices for `possible`, which asks for only one path: every reachable state has a maximal run of the other
+    /// steps that is strongly fair to each of them. The protocol keeps all steps, so its invariants cover them.
+    ///
+    /// # Errors
+    /// The rule does not apply. The text is a clause that gives the reason.
+    pub fn dropping(&self, dropped: &[usize]) -> Result<Monitor, String> {
+        if dropped.is_empty() {
+            return Ok(self.clone());
+        } else if !self.is_possibility {
+            return Err("only a proof of `possible` may drop actions".to_owned());
+        } else if let Some(step) = dropped.iter().find(|step| **step >= self.steps.len()) {
+            return Err(format!("there is no step {step} to drop"));
+        }
+
+        // Without unions, no fair action has a dropped member.
+        let single = fair_actions(&self.protocol, &self.steps, &Fairness::default());
+        let mut actions = single.map_err(|reason| reason.to_string())?;
+        actions.retain(|action| action.members.iter().all(|id| !dropped.contains(&id.index())));
+        Ok(Monitor { actions, dropped: dropped.to_vec(), ..self.clone() })
+    }
+
+    /// Returns the positions of the kinds of steps that are not dropped.
+    pub fn kept_steps(&self) -> impl Iterator<Item = usize> + Clone {
+        (0..self.steps.len()).filter(|step| !self.dropped.contains(step))
     }
 
     /// Adds the history variable, and appends its update to every action.

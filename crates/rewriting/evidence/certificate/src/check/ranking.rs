@@ -73,7 +73,8 @@ pub fn check_monitors(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     compare([("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string())])?;
-    for (monitor, Ranking { argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
+    for (monitor, Ranking { dropped, argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
+        let monitor = &monitor.dropping(dropped).map_err(Rejection::Ranking)?;
         Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
     }
     Ok(())
@@ -248,7 +249,7 @@ impl Established<'_> {
         let stops = |step| {
             self.claims.iter().any(|claim| matches!(claim, EventualClaim::Stops(stopped) if *stopped == step))
         };
-        (0..self.monitor.steps.len()).filter(|step| !stops(*step)).collect()
+        self.monitor.kept_steps().filter(|step| !stops(*step)).collect()
     }
 
     fn check_that_all_steps_stop(&self) -> Result<(), Rejection> {

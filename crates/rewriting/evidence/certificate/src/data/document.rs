@@ -79,6 +79,11 @@ pub enum AnyProof {
     Liveness(Box<LivenessCertificate>),
     /// A liveness proof by rankings.
     Ranking(RankingCertificate),
+    /// A proof of `local_deadlock` by `possible` properties that imply it.
+    Cases {
+        /// One liveness proof for each case, in their order.
+        proofs: Vec<AnyProof>,
+    },
     /// A proof by clauses or by rankings that uses further definitions or liveness lemmas.
     Extended {
         /// The additions to the model.

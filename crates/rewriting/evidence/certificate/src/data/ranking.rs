@@ -19,7 +19,10 @@ pub struct RankingCertificate {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Ranking {
-    /// The argument.
+    /// The kinds of steps that the argument drops. Only a proof of `possible` may have any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dropped: Vec<usize>,
+    /// The argument. Its fair actions are those of the monitor without the dropped steps.
     pub argument: Argument,
     /// A proof of each obligation. They share their witness variables, clauses and start cubes, which only the first
     /// one lists.

@@ -55,7 +55,7 @@ pub(crate) fn argue(items: &str, lemmas: &[RankingLemma]) -> Result<(), String> 
             if has_probes { json!({ "induction": { "lemmas": [], "error": [[]] } }) } else { json!({}) };
         proofs.push(certificate(&fields));
     }
-    check_rankings(&protocol, vec![Ranking { argument, proofs }])
+    check_rankings(&protocol, vec![Ranking { dropped: Vec::new(), argument, proofs }])
 }
 
 pub(crate) fn set(names: &[&str], condition: &str) -> Set {
@@ -141,8 +141,11 @@ fn a_set_is_about_the_waiting_component() {
 
 #[test]
 fn every_monitor_and_obligation_needs_a_proof() {
-    let unproved =
-        Ranking { argument: Argument { lemmas: Vec::new(), helpful: Vec::new() }, proofs: Vec::new() };
+    let unproved = Ranking {
+        dropped: Vec::new(),
+        argument: Argument { lemmas: Vec::new(), helpful: Vec::new() },
+        proofs: Vec::new(),
+    };
     assert_rejected(check_rankings(&model(BLINK), Vec::new()), "number of rankings");
     assert_rejected(check_rankings(&model(BLINK), vec![unproved]), "number of proofs");
 }

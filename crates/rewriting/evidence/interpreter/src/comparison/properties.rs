@@ -22,6 +22,8 @@ impl<'a> Pair<'a> {
         let agrees = match property {
             // Runtime errors are compared with the steps.
             Goal::Safety(Violation::Fault) => true,
+            // It has no text, and depends only on the steps.
+            Goal::Temporal(Temporal::LocalDeadlock(_)) => true,
             Goal::Temporal(Temporal::Ltl(ltl)) => self.agrees_on_atoms(ltl, &mut scope, state)?,
             Goal::Safety(Violation::Condition(error)) => {
                 self.agrees_on_error(name, error, &mut scope, state)?

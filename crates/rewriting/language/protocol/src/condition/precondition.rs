@@ -66,21 +66,21 @@ pub(super) fn bounded(expression: Expr) -> Rewritten {
 
 /// A statement that affects the statements after it or inside it.
 #[derive(Clone, Copy)]
-enum Frame<'a> {
+pub(super) enum Frame<'a> {
     Let(&'a Local, &'a Expr),
     If(&'a Expr, bool),
     For(&'a Local),
 }
 
 /// An assignment, with the statements that lead to it.
-struct Assignment<'a> {
-    frames: Vec<Frame<'a>>,
-    place: &'a Place,
-    value: Option<&'a Expr>,
+pub(super) struct Assignment<'a> {
+    pub(super) frames: Vec<Frame<'a>>,
+    pub(super) place: &'a Place,
+    pub(super) value: Option<&'a Expr>,
 }
 
 /// Lists the assignments to `variable` in `block`, which is inside `frames`, in source order.
-fn assignments<'a>(
+pub(super) fn assignments<'a>(
     block: &'a [Statement],
     variable: VariableId,
     mut frames: Vec<Frame<'a>>,
@@ -304,7 +304,12 @@ impl<'a> Rewriter<'a> {
 
     /// Returns the condition that an assignment is executed for the place with these operands. Binds the names of its
     /// frames.
-    fn hits(&mut self, assignment: &Assignment<'_>, operands: &[Expr], bindings: &mut Bindings) -> Rewritten {
+    pub(super) fn hits(
+        &mut self,
+        assignment: &Assignment<'_>,
+        operands: &[Expr],
+        bindings: &mut Bindings,
+    ) -> Rewritten {
         let mut conditions = Vec::new();
         for frame in &assignment.frames {
             match *frame {

@@ -26,6 +26,7 @@ use self::types::{check_elements, nat, resolve, resolve_index, resolve_record};
 use self::value_sorts::Extension;
 use super::{BUILT_IN, FAULT, did_you_mean, items};
 use crate::codes;
+use crate::local_deadlock::LOCAL_DEADLOCK;
 use crate::lower::values::expression::Lowering;
 use crate::lower::values::optional::with_unused;
 use crate::model::names::{Global, NamedCondition, Names};
@@ -34,7 +35,7 @@ use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Var
 use crate::numbers::Numbers;
 
 /// The built-in names that are conditions, and so cannot name a property.
-const BUILT_IN_CONDITIONS: [&str; 5] = ["deadlock", FAULT, "false", "forbidden", "true"];
+const BUILT_IN_CONDITIONS: [&str; 6] = ["deadlock", FAULT, "false", "forbidden", LOCAL_DEADLOCK, "true"];
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
 pub(crate) fn declare(

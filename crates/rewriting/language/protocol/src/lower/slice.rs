@@ -16,6 +16,7 @@ use paramcheck_rewriting_syntax::print::print;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{items, lower};
+use crate::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
 use crate::lower::declarations::architecture::{atoms, states};
 use crate::lower::declarations::assumptions::{allow_all_sizes, always_occurs};
 use crate::lower::declarations::value_sorts::variables;
@@ -70,6 +71,13 @@ impl Slice {
 
         let globals = whole.names.globals.keys();
         protocol.names.omitted = globals.filter(|name| omitted.occur_in(name)).cloned().collect();
+
+        // A step that only updates a statistic of a component changes that component.
+        let watched = LocalDeadlock::new(whole).into_iter().flat_map(|local| local.types);
+        if watched.flat_map(|watched| watched.variables).any(|id| omitted.occur_in(&whole.variables[id].name))
+        {
+            protocol.names.omitted.insert(LOCAL_DEADLOCK.to_owned());
+        }
         (has_steps && keeps_values).then_some(Slice { syntax, protocol, omitted })
     }
 }

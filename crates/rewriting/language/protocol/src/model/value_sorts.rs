@@ -65,6 +65,8 @@ pub struct ValueSorts {
     /// The ideal initial value of each number that is computed from sizes and parameters. It always exists. The variable
     /// starts with `any`, and has an initial condition with the span of this value.
     pub computed_starts: BTreeMap<VariableId, Expr>,
+    /// The variables whose assignments have been removed, because [nothing observes them](Protocol::freezing).
+    pub frozen: Vec<VariableId>,
     /// A shared reference to each large constant of the model. It is `none` beyond the bound, and no step assigns it.
     pub numerals: BTreeMap<Numeral, VariableId>,
 }

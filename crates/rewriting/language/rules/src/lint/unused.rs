@@ -14,7 +14,6 @@ use crate::lower::link::Links;
 use crate::lower::productive::Derivable;
 use crate::lower::types::Types;
 use crate::rule::PredicateId;
-use paramcheck_rewriting_syntax::ast;
 
 /// The maximum number of labels for one port.
 const SHOWN_LABELS: usize = 4;
@@ -30,7 +29,6 @@ pub(super) fn warn(
 ) {
     unreachable_predicates(draft, derivable, report);
     types_never_created(draft, report);
-    types_never_final(draft, derivable, report);
     ports_never_used(draft, derivable, types, report);
     links_never_used(draft, links, report);
 }
@@ -77,31 +75,6 @@ fn types_never_created(draft: &Draft, report: &mut Vec<Diagnostic>) {
                 name.span,
                 format!("no rule has an atom `{}(x)`", name.text),
             ));
-        }
-    }
-}
-
-/// Warns about types without `final` if another type has it. Types that do not occur in the system are
-/// skipped, because they have already been reported.
-fn types_never_final(draft: &Draft, derivable: &Derivable, report: &mut Vec<Diagnostic>) {
-    let declarations = &draft.components.declarations;
-    let is_final = |declaration: &ast::Component| {
-        declaration.items.iter().any(|item| matches!(item, ast::ComponentItem::Final(_)))
-    };
-    let Some(example) = declarations.iter().find(|declaration| is_final(declaration)) else { return };
-    let created = created_types(draft, |head| derivable.is_reachable[head]);
-    for (_, declaration) in declarations.enumerate().filter(|(id, _)| created.contains(id)) {
-        if !is_final(declaration) {
-            report.push(
-                Diagnostic::new(
-                    &warnings::NEVER_FINAL,
-                    format!("`{}` has no final states", declaration.name.text),
-                    declaration.name.span,
-                    "a run that ends with such a component always counts as a deadlock",
-                )
-                .label(example.name.span, "this type has final states")
-                .help("declare its valid end states with `final …;`, or use `final *;` for all states"),
-            );
         }
     }
 }

@@ -82,6 +82,12 @@ impl<'a> Builder<'a> {
             return Err(invalid(message, shape.span, "use `many`, or describe this architecture with rules"));
         }
         if let Some(part) = shape.parts.iter().find(|part| !types.contains(&part.name.text)) {
+            if declared.iter().any(|link| link.name.text == part.name.text) {
+                let message = format!("`{}` is a link, not a component type", part.name.text);
+                let help = "list all links directly after `by`, as in `system ring many Node by next, each, Client;`";
+                return Err(invalid(message, part.name.span, help));
+            }
+
             let help = match nearest(&part.name.text, types.iter().map(String::as_str)) {
                 Some(near) => suggestion(near),
                 None => format!("declare it: `component {} {{ … }}`", part.name.text),

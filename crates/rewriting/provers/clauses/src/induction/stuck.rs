@@ -3,7 +3,7 @@
 //! "Locks are taken in order" is an argument about the last lock that is held: its holder can move. So a good set has
 //! members that are often stuck, but a least member that is not.
 //!
-//! A *mover* is a parameter of an enabled step that assigns one of its variables. A component is *stuck* unless it is a
+//! A *mover* is a parameter of an enabled step; see [`Movers`]. A component is *stuck* unless it is a
 //! mover, or a reference connects it, in either direction, with a mover of another type.
 
 use std::cmp::Reverse;
@@ -12,10 +12,11 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, Update};
 use paramcheck_rewriting_logic::least::Least;
-use paramcheck_rewriting_logic::theory::{Meaning, SortId, Step, Theory};
+use paramcheck_rewriting_logic::theory::{Meaning, SortId, Step};
 
 use super::guards::{Set, hiding, is_actor};
 use super::least;
+use crate::Movers;
 use crate::cube::{Element, bits};
 use crate::samples::Sampled;
 use crate::search::Search;
@@ -61,7 +62,7 @@ pub(super) fn ranked_splits(search: &Search<'_>, empty: &[Least]) -> Vec<Least> 
     for sort in sets.iter().map(|set| set.sort).unique() {
         let sets = sets.iter().filter(|set| set.sort == sort).collect_vec();
         let orders = least::split_orders(search, sort);
-        let is_stuck = Formula::all([context.clone(), can_move(&search.theory, sort).negated()]);
+        let is_stuck = Formula::all([context.clone(), can_move(search, sort).negated()]);
 
         let mut tallies = vec![Tally::default(); sets.len() * orders.len()];
         for instance in instances.iter().take(MAX_INSTANCES).filter(|_| !orders.is_empty()) {
@@ -136,9 +137,10 @@ fn add_samples(members: &[Column], stuck: &[Column], predecessors: &[Vec<Column>
 }
 
 /// Returns the formula that element 0 is not stuck.
-fn can_move(theory: &Theory, sort: SortId) -> Formula {
+fn can_move(search: &Search<'_>, sort: SortId) -> Formula {
+    let theory = &search.theory;
     let [own, other] = [0, 1].map(element);
-    let mut ways = vec![is_mover(theory, sort, own)];
+    let mut ways = vec![is_mover(search, sort, own)];
     for (id, field) in theory.fields.enumerate() {
         let (Meaning::Variable { .. }, &[Some(owner)], Some(target)) =
             (&field.meaning, &field.arguments[..], field.range.sort())
@@ -150,20 +152,21 @@ fn can_move(theory: &Theory, sort: SortId) -> Formula {
         }
 
         if owner == sort {
-            ways.push(Formula::target(other, Atom::new(id, [own]), is_mover(theory, target, other)));
+            ways.push(Formula::target(other, Atom::new(id, [own]), is_mover(search, target, other)));
         } else if target == sort {
             let refers = Atom::new(id, [other]).points_to(own);
-            ways.push(Formula::exists(other, owner, Formula::all([refers, is_mover(theory, owner, other)])));
+            ways.push(Formula::exists(other, owner, Formula::all([refers, is_mover(search, owner, other)])));
         }
     }
     Formula::any(ways)
 }
 
 /// Returns the formula that `component` is a mover.
-fn is_mover(theory: &Theory, sort: SortId, component: Name) -> Formula {
+fn is_mover(search: &Search<'_>, sort: SortId, component: Name) -> Formula {
     let mut ways = Vec::new();
-    for step in &theory.steps {
-        for &(name, _) in step.parameters.iter().filter(|(name, own)| *own == sort && assigns(step, *name)) {
+    for step in &search.theory.steps {
+        let counts = |name| search.movers == Movers::AllParameters || assigns(step, name);
+        for &(name, _) in step.parameters.iter().filter(|(name, own)| *own == sort && counts(*name)) {
             let enabled = step.enabled.renamed(&|other| if other == name { component } else { other });
             ways.push(hiding(&step.parameters, enabled));
         }

@@ -35,12 +35,27 @@ pub(super) struct Frozen<'a> {
 }
 
 impl<'a> Frozen<'a> {
-    /// Returns `None` if there is nothing to ignore.
-    pub(super) fn new(whole: Sweep<'a>, goal: &'a Goal) -> Option<Self> {
-        let Goal::Temporal(temporal) = goal else { return None };
-        let unobserved = whole.subject.protocol.unobserved(goal.conditions());
-        let protocol = whole.subject.protocol.freezing(&unobserved)?;
-        Some(Frozen { whole, temporal, unobserved, protocol })
+    /// Returns the searches that together decide a temporal property. `None` stands for that of the whole model.
+    ///
+    /// For `local_deadlock`, each type observes its own variables, but not the statistics of the others.
+    pub(super) fn searches(whole: Sweep<'a>, goal: &'a Goal) -> Vec<Option<Self>> {
+        let protocol = whole.subject.protocol;
+        let Goal::Temporal(temporal) = goal else { unreachable!("the property is temporal") };
+        let mut sets = Vec::new();
+        if let Temporal::LocalDeadlock(local) = temporal {
+            for watched in &local.types {
+                sets.push(protocol.unobserved_besides(&watched.may_stop, &watched.variables));
+            }
+        } else {
+            sets.push(protocol.unobserved(goal.conditions()));
+        }
+
+        let mut searches = Vec::new();
+        for unobserved in sets.into_iter().unique() {
+            let frozen = protocol.freezing(&unobserved);
+            searches.push(frozen.map(|protocol| Frozen { whole, temporal, unobserved, protocol }));
+        }
+        searches
     }
 
     fn subject(&self) -> Subject<'_> {

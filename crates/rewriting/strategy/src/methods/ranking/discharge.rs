@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
-use paramcheck_rewriting_clauses::{Depth, Options, Outcome, Property, smt};
+use paramcheck_rewriting_clauses::{Options, Outcome, Property, smt};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::build::{all, not};
@@ -54,7 +54,7 @@ self_cell!(
 /// The search for the proofs of some obligations.
 pub(super) struct Discharge {
     running: Running,
-    depth: Depth,
+    options: Options,
     /// The work so far, without that of the restarts.
     spent: u64,
     /// The value of `spent` at which a restart is due.
@@ -93,14 +93,13 @@ impl Discharge {
             deadlocks.push(all([Expr::condition(ExprKind::Deadlock, error.span), error]));
         }
 
-        let depth = options.depth;
         let sources = Sources { obligations, deadlocks, protocol: protocol.clone(), generated };
         let translated = Translated::try_new(sources, |sources| sources.translate(budget))?;
         let running = Running::new(translated, |translated| {
             let Input { translation, skeleton, claims } = translated.borrow_dependent();
-            ClauseProver::new(translation, skeleton, claims, options)
+            ClauseProver::new(translation, skeleton, claims, options.clone())
         });
-        Ok(Discharge { running, depth, spent: 0, next_restart: LONG_WORK })
+        Ok(Discharge { running, options, spent: 0, next_restart: LONG_WORK })
     }
 
     pub(super) fn obligations(&self) -> &Obligations {
@@ -159,7 +158,7 @@ impl Discharge {
                 return Ok(searched);
             }
 
-            let restarted = restarts.run(translation, claims, self.depth, budget)?;
+            let restarted = restarts.run(translation, claims, &self.options, budget)?;
             if is_decided(claims, &restarted) {
                 return Ok(restarted);
             }

@@ -2,14 +2,19 @@
 //!
 //! A counterexample to an obligation adds samples, and a lemma that stays unknown is avoided in the next argument.
 
+use std::borrow::Cow;
+
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
-use paramcheck_rewriting_clauses::{Depth, Options, Outcome};
+use paramcheck_rewriting_clauses::{Depth, Movers, Options, Outcome};
 use paramcheck_rewriting_ranking::tuning::arguments::{MAX_ARGUMENTS, MAX_BLOCKED};
-use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture, explain, invariants};
+use paramcheck_rewriting_ranking::tuning::draining::INFERENCE_FACTOR;
+use paramcheck_rewriting_ranking::{
+    Gap, Hints, Samples, conjecture, conjecture_draining, explain, invariants, needless_steps,
+};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_translation::monitor::Monitor;
@@ -46,7 +51,10 @@ impl From<NoTheory> for NoRanking {
 
 /// The search for the proof of one monitor. What it learns carries over to later calls, under any fairness.
 pub struct RankingProver<'a> {
-    monitor: &'a Monitor,
+    /// The monitor, with the steps that are dropped for now.
+    pub(crate) monitor: Cow<'a, Monitor>,
+    /// The choice of those steps, if the prover may drop any.
+    draining: Option<Draining<'a>>,
     pub(crate) samples: Samples<'a>,
     /// The names of the invariants that the proof establishes, once there is one.
     pub(crate) invariants: Vec<String>,
@@ -60,6 +68,14 @@ pub struct RankingProver<'a> {
     blocked: usize,
     /// The progress under the fairness of the last call.
     level: Option<Level>,
+}
+
+/// The state of a prover that may drop steps.
+struct Draining<'a> {
+    /// The monitor with all steps.
+    whole: &'a Monitor,
+    /// Whether the dropped steps have been chosen for the current samples.
+    has_chosen: bool,
 }
 
 /// The progress under one fairness assumption.
@@ -78,7 +94,8 @@ impl<'a> RankingProver<'a> {
     pub fn new(monitor: &'a Monitor, seed: u64) -> Self {
         let samples = Samples::new(&monitor.protocol, monitor.signature());
         RankingProver {
-            monitor,
+            monitor: Cow::Borrowed(monitor),
+            draining: None,
             samples,
             invariants: Vec::new(),
             hints: Hints::default(),
@@ -88,6 +105,12 @@ impl<'a> RankingProver<'a> {
             blocked: 0,
             level: None,
         }
+    }
+
+    /// Like [`RankingProver::new`], for a monitor of `possible`. The prover drops the steps that its samples do not need.
+    pub fn draining(monitor: &'a Monitor, seed: u64) -> Self {
+        let draining = Some(Draining { whole: monitor, has_chosen: false });
+        RankingProver { draining, restarts: Restarts::none(seed), ..RankingProver::new(monitor, seed) }
     }
 
     /// Searches for a proof under the `granted` fairness. `depth` is the effort for the obligations of one argument.
@@ -119,7 +142,9 @@ impl<'a> RankingProver<'a> {
             let next = match level.pending.take() {
                 Some(argument) => Ok(argument),
                 None => metered(budget, SAMPLES, |budget| {
-                    conjecture(self.monitor, &self.samples, &level.granted, &self.hints, budget)
+                    self.choose_dropped(budget)?;
+                    let propose = if self.draining.is_some() { conjecture_draining } else { conjecture };
+                    propose(&self.monitor, &self.samples, &level.granted, &self.hints, budget)
                 }),
             };
             let argument = match next {
@@ -155,6 +180,25 @@ impl<'a> RankingProver<'a> {
         }
 
         Err(NoRanking::Gap(self.closest().expect("an argument has failed").clone()))
+    }
+
+    /// Chooses the steps to drop, unless the samples are those of the last choice.
+    fn choose_dropped(&mut self, budget: &Budget) -> Result<(), Gap> {
+        let Some(Draining { whole, has_chosen: has_chosen @ false }) = &mut self.draining else {
+            return Ok(());
+        };
+        let dropped = needless_steps(whole, &self.samples, budget)?;
+        *has_chosen = true;
+
+        // The earlier arguments refer to other fair actions.
+        if dropped != self.monitor.dropped {
+            self.monitor = Cow::Owned(whole.dropping(&dropped).map_err(Gap::Unsupported)?);
+            self.hints = Hints::default();
+            self.failed.clear();
+            self.interrupted = None;
+            self.blocked = 0;
+        }
+        Ok(())
     }
 
     /// Returns the gap of the argument that came closest to a proof, if any has been tried.
@@ -195,7 +239,7 @@ impl<'a> RankingProver<'a> {
         let searched =
             discharge.resume(&mut Restarts::new(self.restarts.seed), budget).map_err(NoRanking::Bug)?;
         budget.check()?;
-        let lines = explain::argument(self.monitor, &argument);
+        let lines = explain::argument(&self.monitor, &argument);
         let queries = discharge.script(&searched, budget)?;
         Ok(format!(
             "; This argument is valid if all its obligations hold.\n; {}\n{queries}",
@@ -229,7 +273,7 @@ impl<'a> RankingProver<'a> {
                 later.start.clear();
             }
             self.invariants = discharge.proved_invariants(&outcomes.outcomes);
-            return Ok(Ranking { argument: argument.clone(), proofs });
+            return Ok(Ranking { dropped: self.monitor.dropped.clone(), argument: argument.clone(), proofs });
         };
 
         let gap = match first {
@@ -264,15 +308,23 @@ impl<'a> RankingProver<'a> {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Discharge, NoRanking> {
-        let obligations = match Obligations::new(self.monitor, granted, argument, budget) {
+        let obligations = match Obligations::new(&self.monitor, granted, argument, budget) {
             Ok(obligations) => obligations,
             Err(Rejection::Stopped(stop)) => return Err(stop.into()),
             Err(other) => return Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
         };
         let generated = metered(budget, SAMPLES, |budget| {
-            invariants::conjecture(self.monitor, &self.samples, argument, budget)
+            invariants::conjecture(&self.monitor, &self.samples, argument, budget)
         })?;
-        let options = Options { depth, seed: self.restarts.seed, ..Options::default() };
+
+        let mut options = Options { depth, seed: self.restarts.seed, ..Options::default() };
+        if self.draining.is_some() {
+            options.inference_factor = INFERENCE_FACTOR;
+        }
+        // A split that is not needed makes the proof of `progress/mcs-lemmas.rws` five times as long.
+        if self.draining.is_some() || !self.failed.is_empty() {
+            options.movers = Movers::AllParameters;
+        }
         Ok(Discharge::new(obligations, &self.monitor.protocol, generated, options, budget)?)
     }
 
@@ -282,6 +334,9 @@ impl<'a> RankingProver<'a> {
         for outcome in outcomes {
             let Outcome::Violated { tree, run } = outcome else { continue };
             is_refuted = true;
+            if let Some(draining) = &mut self.draining {
+                draining.has_chosen = false;
+            }
             self.samples.add(tree, budget, |interpreter| {
                 let system = ProtocolSystem::without_initial_states(interpreter.instance, budget);
                 system.iter().zip(run.last()).map(|(system, (_, state))| system.unpack(state)).collect()

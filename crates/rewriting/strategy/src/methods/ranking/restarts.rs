@@ -6,7 +6,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_clauses::{Depth, Options, Outcome};
+use paramcheck_rewriting_clauses::{Options, Outcome};
 use paramcheck_rewriting_ranking::tuning::restarts::{MAX_RESTARTS, RESTART_WORK};
 use paramcheck_rewriting_translation::theory::Translation;
 
@@ -34,6 +34,11 @@ impl Restarts {
         Restarts { count: 0, seed }
     }
 
+    /// Returns the restarts of a prover that makes none.
+    pub(super) fn none(seed: u64) -> Self {
+        Restarts { count: MAX_RESTARTS, seed }
+    }
+
     pub(super) fn are_exhausted(&self) -> bool {
         self.count == MAX_RESTARTS
     }
@@ -43,10 +48,10 @@ impl Restarts {
         &mut self,
         translation: &Translation<'_>,
         claims: &[Claim<'_>],
-        depth: Depth,
+        options: &Options,
         budget: &Budget,
     ) -> Result<Searched, Bug> {
-        let options = Options { depth, seed: self.seed.wrapping_add(self.count + 1), ..Options::default() };
+        let options = Options { seed: self.seed.wrapping_add(self.count + 1), ..options.clone() };
         self.count += u64::from(budget.work.left() >= RESTART_WORK);
         budget.bounded(RESTART_WORK, |budget| search_with(translation, claims, options, budget))
     }

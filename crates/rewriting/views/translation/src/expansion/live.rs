@@ -170,6 +170,9 @@ impl LiveExpansion {
         let (mut violation, is_partial) = match goal {
             LiveGoal::States(live) => (builder.of_states(live.violation(&protocol.architecture)), false),
             LiveGoal::Response(response) => builder.of_response(response)?,
+            LiveGoal::LocalDeadlock(_) => {
+                return unsupported("only the cases of the property have expansions");
+            }
         };
 
         violation.is_exhaustive = goal.is_possibility();

@@ -122,7 +122,7 @@ impl TrivialExpansion {
     pub fn violation(&self, goal: LiveGoal<'_>) -> Option<Violation> {
         match goal {
             LiveGoal::States(live) if !self.has_overlap => Some(live.violation(&self.system)),
-            LiveGoal::States(_) | LiveGoal::Response(_) => None,
+            LiveGoal::States(_) | LiveGoal::Response(_) | LiveGoal::LocalDeadlock(_) => None,
         }
     }
 

@@ -14,6 +14,7 @@ use super::sample::{Sample, Samples, Source};
 use super::{Compared, Projected};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::instance::{State, component, reference};
+use paramcheck_rewriting_protocol::temporal::Demand;
 use paramcheck_rewriting_protocol::temporal::{Unit, action_of};
 
 /// Compares the expansion for a liveness property with the samples of one instance.
@@ -205,6 +206,7 @@ fn wait_in_model(
             response.locals.first().and_then(|local| local.ty.component())
                 == component.map(|id| instance.type_of(id))
         }
+        LiveGoal::LocalDeadlock(_) => unreachable!("the property has no expansion"),
     };
     applies.then(|| wait_of(goal, samples, state, source, component.map(reference).as_slice())).transpose()
 }
@@ -233,5 +235,19 @@ pub(super) fn wait_of(
             },
             ends: interpreter.holds_for(&response.to, arguments, state)? == Ok(true),
         },
+        LiveGoal::LocalDeadlock(local) => {
+            // A step that the bounds cut may change the component.
+            let mut ends = interpreter.is_open(state)?;
+            let steps = interpreter.steps(state, &interpreter.known(state))?;
+            for obligation in instance.local_obligations(local) {
+                if let Demand::Possible(goal) = &obligation.demand
+                    && obligation.component == component(arguments[0])
+                {
+                    ends |= goal.is_changed(state, &steps)
+                        || interpreter.holds(&goal.condition, state)? != Ok(false);
+                }
+            }
+            Wait { begins: true, ends }
+        }
     })
 }

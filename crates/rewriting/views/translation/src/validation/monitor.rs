@@ -52,15 +52,22 @@ pub(super) fn compare(
         }
     }
     // Each type whose components can wait needs a monitor.
-    if let (LiveGoal::States(live), Some(sample)) = (monitored.goal, samples.all.first()) {
+    if let Some(sample) = samples.all.first() {
         let subjects = monitored
             .monitors
             .iter()
             .flat_map(Monitor::subjects)
             .filter_map(|subject| subject.ty.component())
             .collect_vec();
-        let waiting = live.violation(&original.protocol.architecture).waiting;
-        if waiting.iter().flatten().any(|(ty, _)| !subjects.contains(ty)) {
+        let waiting = match monitored.goal {
+            LiveGoal::States(live) => {
+                let places = live.violation(&original.protocol.architecture).waiting;
+                places.into_iter().flatten().map(|(ty, _)| ty).collect()
+            }
+            LiveGoal::LocalDeadlock(local) => local.types.iter().map(|watched| watched.ty).collect(),
+            LiveGoal::Response(_) => Vec::new(),
+        };
+        if waiting.iter().any(|ty| !subjects.contains(ty)) {
             return samples.mismatch(sample, "lacks the waits of a type");
         }
     }

@@ -9,6 +9,7 @@ use itertools::Itertools;
 
 use super::beyond::{may_fault, unsafe_operands};
 use super::steps;
+use crate::model::build::{read, values};
 use crate::model::{Evaluation, Expr, OwnFault, Place, Protocol, Statement, VariableId};
 
 impl Protocol {
@@ -43,6 +44,13 @@ impl Protocol {
         if unobserved.iter().any(|id| self.may_exceed_bounds(*id)) { unobserved } else { Vec::new() }
     }
 
+    /// Like [`Protocol::unobserved`], for a property that also observes the changes of some `variables`.
+    pub fn unobserved_besides(&self, condition: &Expr, variables: &[VariableId]) -> Vec<VariableId> {
+        let element = |id: &VariableId| read(self, *id, values(&self.operand_names(*id)));
+        let elements = variables.iter().map(element).collect_vec();
+        self.unobserved(elements.iter().chain([condition]))
+    }
+
     /// Whether the values or the indices of a variable have a type that instances bound.
     fn may_exceed_bounds(&self, id: VariableId) -> bool {
         let variable = &self.variables[id];
@@ -66,6 +74,7 @@ impl Protocol {
         }
 
         steps::encode(&mut frozen, unobserved).ok()?;
+        frozen.value_sorts.frozen = unobserved.to_vec();
         Some(frozen)
     }
 }

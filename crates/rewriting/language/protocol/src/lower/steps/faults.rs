@@ -57,7 +57,9 @@ fn fault(protocol: &Protocol, formula: &Formula<Atom>) -> Formula<Atom> {
             let never = vec![condition.clone(), Expr::constant(0, Type::BOOL, condition.span)];
             Formula::Atom(Atom::Condition(Expr::all(never, condition.span)))
         }
-        Formula::True | Formula::False | Formula::Atom(Atom::State(..) | Atom::Step(..)) => Formula::False,
+        Formula::True
+        | Formula::False
+        | Formula::Atom(Atom::State(..) | Atom::Step(..) | Atom::Target(_)) => Formula::False,
         Formula::Not(inner) => fault(inner),
         Formula::And(parts) => {
             parts.iter().rfold(Formula::False, |later, part| sequence(part, part.clone(), later))

@@ -16,6 +16,7 @@ use super::functions::Function;
 use super::places::declared_name;
 use super::value::{Measure, Value};
 use crate::codes;
+use crate::local_deadlock::LOCAL_DEADLOCK;
 use crate::lower::declarations::types::resolve;
 use crate::lower::declarations::{check_unreserved, field, hidden};
 use crate::lower::did_you_mean;
@@ -418,6 +419,11 @@ impl<'a> Scope<'a> {
                 "use a parameter, and constrain it in the guard",
             )),
             ("deadlock", _) => self.only_in_properties(span).and_then(|()| self.deadlock(span)),
+            (LOCAL_DEADLOCK, _) => Err(misplaced(
+                "`local_deadlock` cannot be part of a condition",
+                "it depends on the future of a state; check it alone with `--error local_deadlock`, or name a goal \
+                 with `possible`",
+            )),
             (_, Some(named)) => {
                 self.only_in_properties(span)?;
                 self.named_condition(name, named)

@@ -1,0 +1,304 @@
+//! The built-in property `local_deadlock`: no component is ever stuck.
+//!
+//! For each component `c`, it is `possible (some enabled step changes c | c may stop)`. [`LocalDeadlock`] says which
+//! variables belong to `c`, and where it may stop. The searches, the provers and the checker all take the meaning from
+//! here. `docs/reference/properties.md` has the definition for users.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_rules::component::{StateId, TypeId};
+use paramcheck_rewriting_rules::live::{Liveness, NamedLiveness};
+
+use crate::model::build::{all, any, constant, equal, forall, not, read, truth, value};
+use crate::model::{
+    Arrow, Domain, Expr, ExprKind, Initial, Local, LocalId, Place, Protocol, Response, Statement, Type,
+    UNBOUNDED, VariableId,
+};
+use crate::property::Temporal;
+
+/// The name of the property.
+pub const LOCAL_DEADLOCK: &str = "local_deadlock";
+
+/// The maximum number of [cases](LocalDeadlock::cases) for one type, unless it has more states.
+const MAX_CASES: usize = 64;
+
+/// The meaning of `local_deadlock` in one protocol.
+#[derive(Clone, Debug)]
+pub struct LocalDeadlock {
+    /// The types whose components can be stuck. There is at least one.
+    pub types: Vec<Watched>,
+}
+
+/// A component type with a variable that some step assigns.
+#[derive(Clone, Debug)]
+pub struct Watched {
+    /// The type.
+    pub ty: TypeId,
+    /// The name of a component of the type. Its id is 0.
+    pub component: Local,
+    /// The assigned variables: those of the type, and the shared arrays over it.
+    pub variables: Vec<VariableId>,
+    /// Whether its components are only acted on: none is `self` or the first component parameter of a step.
+    pub is_resource: bool,
+    /// The condition that `component` may stop. It has no fault.
+    pub may_stop: Expr,
+}
+
+impl LocalDeadlock {
+    /// Returns the property of a lowered protocol, or `None` if no step assigns a variable of any component.
+    pub fn new(protocol: &Protocol) -> Option<LocalDeadlock> {
+        let system = &protocol.architecture;
+        let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
+        let created: BTreeSet<_> =
+            rules.flat_map(|rule| rule.instance_atoms()).map(|atom| atom.component).collect();
+        let assigned = assigned_variables(protocol);
+
+        let mut types = Vec::new();
+        for ty in created {
+            let is_own = |id: &VariableId| protocol.holder(*id).is_some_and(|holder| holder.ty == ty);
+            let variables = assigned.iter().copied().filter(is_own).collect_vec();
+            if !variables.is_empty() {
+                types.push(Watched::new(protocol, ty, variables));
+            }
+        }
+        (!types.is_empty()).then_some(LocalDeadlock { types })
+    }
+
+    /// Returns the description of a type, if its components can be stuck.
+    pub fn watched(&self, ty: TypeId) -> Option<&Watched> {
+        self.types.iter().find(|watched| watched.ty == ty)
+    }
+
+    /// Returns `possible` properties about single states that together imply this one.
+    ///
+    /// A stuck component keeps its values forever. So it suffices that for each valuation of some of its variables, it
+    /// can always get another one, or stop.
+    pub fn cases(&self, protocol: &Protocol) -> Vec<Temporal> {
+        let mut cases = Vec::new();
+        for watched in &self.types {
+            for valuation in watched.valuations(protocol) {
+                cases.push(watched.case(protocol, &valuation));
+            }
+        }
+        cases
+    }
+}
+
+/// The component to which the elements of a variable belong.
+#[derive(Clone, Copy, Debug)]
+pub struct Holder {
+    /// Its type.
+    pub ty: TypeId,
+    /// Its position among the [operands](Place::operands) of an element.
+    pub operand: usize,
+}
+
+impl Protocol {
+    /// Returns the owner of a variable, or the index of a shared array that has exactly one component among its indices.
+    pub fn holder(&self, id: VariableId) -> Option<Holder> {
+        let variable = &self.variables[id];
+        if let Some(ty) = variable.owner {
+            return Some(Holder { ty, operand: 0 });
+        }
+
+        let declared = &variable.indices[..self.dimensions(id)];
+        let operand = declared.iter().positions(|index| self.is_actor(index)).exactly_one().ok()?;
+        Some(Holder { ty: declared[operand].component()?, operand })
+    }
+}
+
+/// Returns the declared variables that some step assigns. The arrow of a self-loop is no assignment.
+fn assigned_variables(protocol: &Protocol) -> BTreeSet<VariableId> {
+    let of_actions = protocol.actions.iter().map(|action| action.arrow.as_ref());
+    let of_ports = protocol.port_transitions.iter().map(|transition| Some(&transition.arrow));
+
+    let mut assigned = BTreeSet::new();
+    for (arrow, body) in of_actions.chain(of_ports).zip_eq(protocol.bodies()) {
+        let is_loop = |arrow: &Arrow| arrow.from.iter().all(|from| Some(*from) == arrow.to);
+        let keeps_state = |place: &Place| {
+            let is_own = place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
+            arrow.is_some_and(is_loop) && protocol.is_state(place.variable) && is_own
+        };
+        Statement::visit(&body.block, &mut |statement| {
+            if let Statement::Assign { place, .. } = statement
+                && !keeps_state(place)
+                && !protocol.is_history(place.variable)
+            {
+                assigned.insert(place.variable);
+            }
+        });
+    }
+    assigned
+}
+
+/// Whether the components of a type are `self` or the first component parameter of some step.
+fn is_active(protocol: &Protocol, ty: TypeId) -> bool {
+    let has_port = protocol.port_transitions.iter().any(|transition| transition.arrow.owner == ty);
+    let has_action = protocol.actions.iter().any(|action| {
+        let first = action.parameters.iter().find(|parameter| protocol.is_actor(&parameter.ty));
+        first.is_some_and(|first| first.ty.component() == Some(ty))
+    });
+    has_port || has_action
+}
+
+/// One value for each of some variables of a component.
+type Valuation = Vec<(VariableId, i64)>;
+
+impl Watched {
+    fn new(protocol: &Protocol, ty: TypeId, variables: Vec<VariableId>) -> Watched {
+        let component = Local { id: LocalId::new(0), name: "x".to_owned(), ty: Domain::Component(ty).into() };
+        let is_resource = !is_active(protocol, ty);
+        let mut watched = Watched { ty, component, variables, is_resource, may_stop: truth(false) };
+
+        let mut reasons = Vec::new();
+        if let Some(states) = &protocol.states[ty] {
+            for state in watched.final_states(protocol) {
+                reasons.push(watched.has_value(protocol, states.variable, states.values[state]));
+            }
+        }
+        if is_resource {
+            reasons.push(all(watched.variables.iter().map(|id| watched.has_initial_value(protocol, *id))));
+        }
+        if let Some(mut termination) = protocol.termination.clone() {
+            termination.shift_names(1);
+            let Ok(is_defined) = protocol.is_defined(&termination, &mut Ok::<_, Infallible>);
+            reasons.push(all([is_defined, termination]));
+        }
+
+        watched.may_stop = any(reasons);
+        watched
+    }
+
+    /// Returns the states that the type declares as final.
+    fn final_states(&self, protocol: &Protocol) -> Vec<StateId> {
+        let states = &protocol.architecture.types[self.ty].states;
+        states.indices().filter(|state| states[*state].is_final).collect()
+    }
+
+    /// Returns the condition that a variable of the component has a value. The component must be its only operand.
+    pub fn has_value(&self, protocol: &Protocol, id: VariableId, wanted: i64) -> Expr {
+        let current = read(protocol, id, vec![value(&self.component)]);
+        equal(current, constant(wanted, &protocol.variables[id].ty))
+    }
+
+    /// Returns the condition that all elements of a variable of the component have a declared initial value.
+    fn has_initial_value(&self, protocol: &Protocol, id: VariableId) -> Expr {
+        // A sequence starts empty, and an absent value has no content.
+        let starts_absent = |flag: VariableId| protocol.variables[flag].initial.constant() == Some(0);
+        if protocol.length_of(id).is_some() || protocol.enclosing_flag(id).is_some_and(starts_absent) {
+            return truth(true);
+        }
+
+        let holder = protocol.holder(id).expect("the variable belongs to the component");
+        let mut names = protocol.operand_names(id);
+        for name in &mut names {
+            name.id = LocalId::new(name.id.index() + 1);
+        }
+        names[holder.operand] = self.component.clone();
+        let current = read(protocol, id, names.iter().map(value).collect());
+
+        let ty = &protocol.variables[id].ty;
+        let is_initial = match &protocol.variables[id].initial {
+            _ if let Some(count) = protocol.counters.initial.get(&id) => equal(current, count.value.clone()),
+            _ if let Some(number) = protocol.value_sorts.computed_starts.get(&id) => {
+                let integers = Type::range(-UNBOUNDED, UNBOUNDED);
+                let current =
+                    Expr { span: current.span, kind: ExprKind::Value(current.into()), ty: integers };
+                equal(current, number.clone())
+            }
+            Initial::Any => truth(true),
+            Initial::Owner => equal(current, value(&self.component)),
+            Initial::OneOf(values) => any(values.iter().map(|it| equal(current.clone(), constant(*it, ty)))),
+            Initial::Number(number) => {
+                let ideal = equal(current, constant(*number, ty));
+                protocol.encoded(&ideal, &names).expect("the comparison is small, and binds no name")
+            }
+            Initial::Neighbor(_) => unreachable!("no step assigns the successor of a number"),
+        };
+
+        names.remove(holder.operand);
+        forall(&names, is_initial)
+    }
+
+    /// Returns the valuations of as many finite variables as possible, except for those with a final state.
+    fn valuations(&self, protocol: &Protocol) -> Vec<Valuation> {
+        let mut valuations = vec![Vec::new()];
+        for &id in self.variables.iter().sorted_by_key(|id| !protocol.is_state(**id)) {
+            let Some(values) = self.unfinished_values(protocol, id) else { continue };
+            if protocol.is_state(id) || valuations.len() * values.len() <= MAX_CASES {
+                let pairs = valuations.iter().cartesian_product(values);
+                valuations = pairs.map(|(earlier, value)| [&earlier[..], &[(id, value)]].concat()).collect();
+            }
+        }
+        valuations
+    }
+
+    /// Returns all values of a variable with few values, or the states that are not final.
+    fn unfinished_values(&self, protocol: &Protocol, id: VariableId) -> Option<Vec<i64>> {
+        if let Some(states) = protocol.states[self.ty].as_ref().filter(|states| states.variable == id) {
+            let finals = self.final_states(protocol);
+            let others = states.values.enumerate().filter(|(state, _)| !finals.contains(state));
+            return Some(others.map(|(_, value)| *value).collect());
+        }
+
+        let ty = &protocol.variables[id].ty;
+        match &ty.domain {
+            _ if ty.is_optional || protocol.operand_names(id).len() > 1 => None,
+            Domain::Bool => Some(vec![0, 1]),
+            Domain::Enumeration(symbols) => Some(symbols.to_vec()),
+            Domain::Range { low, high } if high.abs_diff(*low) < MAX_CASES as u64 => {
+                Some((*low..=*high).collect())
+            }
+            Domain::Range { .. }
+            | Domain::Component(_)
+            | Domain::Sort(_)
+            | Domain::Subset(_)
+            | Domain::Empty => None,
+        }
+    }
+
+    /// Returns the property that each component can always leave a valuation, or stop.
+    fn case(&self, protocol: &Protocol, valuation: &Valuation) -> Temporal {
+        let name = LOCAL_DEADLOCK.to_owned();
+        let mut equations = valuation.iter().map(|&(id, value)| {
+            let variable = &protocol.variables[id];
+            let value = match variable.ty.domain {
+                Domain::Bool => (value != 0).to_string(),
+                Domain::Enumeration(_) => protocol.symbol(value).to_owned(),
+                _ => value.to_string(),
+            };
+            if protocol.is_state(id) { value } else { format!("{} == {value}", variable.name) }
+        });
+        let type_name = &protocol.architecture.types[self.ty].name;
+        let text = match equations.join(" & ") {
+            equations if equations.is_empty() => format!("every {type_name} can always stop"),
+            equations => format!("no {type_name} is stuck in `{equations}`"),
+        };
+
+        // A property about states needs no expansion.
+        if let ([(id, left)], Some(states)) = (&valuation[..], &protocol.states[self.ty])
+            && *id == states.variable
+            && states.values.len() > 1
+            && !self.is_resource
+            && protocol.termination.is_none()
+        {
+            let others = states.values.enumerate().filter(|(_, value)| *value != left);
+            let form = Liveness::PossibleEach(others.map(|(state, _)| (self.ty, state)).collect());
+            return Temporal::Liveness(NamedLiveness { name, text, form });
+        }
+
+        let is_there = all(valuation.iter().map(|&(id, value)| self.has_value(protocol, id, value)));
+        Temporal::Response(Box::new(Response {
+            name,
+            text,
+            locals: vec![self.component.clone()],
+            from: Some(truth(true)),
+            to: any([not(is_there), self.may_stop.clone()]),
+            is_possibility: true,
+            span: None,
+        }))
+    }
+}

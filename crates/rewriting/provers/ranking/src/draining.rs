@@ -1,0 +1,96 @@
+//! Chooses the steps that a proof of `possible` drops. Any choice is sound.
+//!
+//! The steps that remain should *drain* the system: they finish the work in progress, and begin none. So a kind of steps is
+//! dropped whenever the samples still reach the goal without it.
+
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_translation::monitor::Monitor;
+
+use crate::samples::{Graph, Samples, Step};
+use crate::waits::Waits;
+
+/// The number of steps whose traversal counts as one check of the budget.
+const STEPS_PER_CHECK: usize = 20_000;
+
+/// The sampled states of one instance in which one choice of subjects waits.
+struct Region<'a> {
+    /// The steps that lead to each state.
+    incoming: &'a [Vec<&'a Step>],
+    /// Whether the subjects wait in each state. A state whose steps have not been sampled does not count.
+    waits: Vec<bool>,
+}
+
+impl Region<'_> {
+    /// Counts the states from which no path of kept steps ends the wait.
+    fn hopeless(&self, dropped: &[usize], budget: &Budget) -> Result<usize, Stop> {
+        let mut is_hopeless = self.waits.clone();
+        let mut open: Vec<usize> = (0..is_hopeless.len()).filter(|state| !is_hopeless[*state]).collect();
+        let mut traversed = 0;
+        while let Some(state) = open.pop() {
+            traversed += self.incoming[state].len();
+            for step in &self.incoming[state] {
+                if is_hopeless[step.source] && !dropped.contains(&step.kind) {
+                    is_hopeless[step.source] = false;
+                    open.push(step.source);
+                }
+            }
+        }
+
+        if traversed >= STEPS_PER_CHECK {
+            budget.spend((traversed / STEPS_PER_CHECK) as u64)?;
+        }
+        Ok(is_hopeless.into_iter().filter(|is_hopeless| *is_hopeless).count())
+    }
+}
+
+fn incoming(graph: &Graph) -> Vec<Vec<&Step>> {
+    let mut incoming = vec![Vec::new(); graph.states.len()];
+    for step in &graph.steps {
+        incoming[step.target].push(step);
+    }
+    incoming
+}
+
+/// Returns the kinds of steps that the samples do not need in order to end the waits of `monitor`. Of two kinds that can
+/// replace each other, the first is dropped.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn needless_steps(monitor: &Monitor, samples: &Samples<'_>, budget: &Budget) -> Result<Vec<usize>, Stop> {
+    let instances = samples.graphs(budget)?;
+    let interpreters = instances.iter().map(|(instance, _)| Interpreter::new(instance, budget)).collect();
+    let waits = Waits::new(monitor, samples, interpreters, budget);
+    waits.check()?;
+
+    let incoming: Vec<_> = instances.iter().map(|(_, graph)| incoming(graph)).collect();
+    let mut regions = Vec::new();
+    for points in waits
+        .points
+        .chunk_by(|left, right| (left.instance, left.subjects) == (right.instance, right.subjects))
+    {
+        let (_, graph) = instances[points[0].instance];
+        let mut waits = vec![false; graph.states.len()];
+        for point in points {
+            waits[point.state] = graph.is_expanded(point.state);
+        }
+
+        // The bounds can make a state hopeless from the start.
+        let region = Region { incoming: &incoming[points[0].instance], waits };
+        let tolerated = region.hopeless(&[], budget)?;
+        regions.push((region, tolerated));
+    }
+
+    let mut dropped = Vec::new();
+    for kind in 0..monitor.steps.len() {
+        budget.check()?;
+        dropped.push(kind);
+        for (region, tolerated) in &regions {
+            if region.hopeless(&dropped, budget)? > *tolerated {
+                dropped.pop();
+                break;
+            }
+        }
+    }
+    Ok(dropped)
+}
