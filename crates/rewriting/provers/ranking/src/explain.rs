@@ -256,6 +256,9 @@ pub fn gap(monitor: &Monitor, gap: &Gap) -> String {
             let steps = listed(steps.iter().map(|step| monitor.step_name(*step)), "and");
             format!("{steps} may repeat forever, since no ranking was found that bounds this cycle")
         }
+        Gap::Blocked(_) if !monitor.dropped.is_empty() => {
+            "from some state, no path to the goal was found".to_owned()
+        }
         Gap::Blocked(_) => {
             let steps = listed(monitor.kept_steps().map(|step| monitor.step_name(step)), "and");
             format!("a wait may never end, because {steps} may be disabled or unfair")
