@@ -7,6 +7,7 @@
 mod arithmetic;
 mod certify;
 mod clauses;
+mod draining;
 mod extensions;
 mod induction;
 mod lemmas;
