@@ -16,6 +16,7 @@ use crate::NetModel;
 pub mod arithmetic;
 pub mod arrays;
 pub mod blocks;
+pub mod bystanders;
 pub mod combination;
 pub mod credits;
 pub mod idioms;

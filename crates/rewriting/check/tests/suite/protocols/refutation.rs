@@ -6,6 +6,7 @@ mod harness;
 mod models;
 mod oracles;
 mod provers;
+mod stuck;
 mod z3;
 
 use itertools::Itertools;
@@ -14,9 +15,9 @@ use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_rules::bounds::DEFAULT_BOUND;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::random::queues::with_abstraction;
-use paramcheck_rewriting_test_support::{counted, random};
+use paramcheck_rewriting_test_support::{Context, counted, random};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{every, seeds};
+use paramcheck_test_support::scale::{assert_enough, every, seeds};
 
 use self::harness::Minimum::{AtLeast, OneIn};
 use self::harness::{Case, Minimum, Row};
@@ -153,6 +154,51 @@ fn no_proof_of_a_possible_condition_is_refuted() {
         minimums: &[("false", OneIn(10))],
     };
     row.run();
+}
+
+/// Compares `local_deadlock` with its definition, in single instances and for all sizes. Each prover runs alone, so that
+/// no counterexample of the other hides a wrong proof.
+#[expect(clippy::print_stdout, reason = "a long run reports how many instances it has compared")]
+fn local_deadlocks(seeds: impl Iterator<Item = u64>) {
+    let cases = generate(seeds, random::bystanders::text);
+
+    let mut verdicts = Vec::new();
+    for case in &cases {
+        let _context = Context(case.seed, &case.text);
+        verdicts.extend(stuck::compare_instances(case));
+    }
+    for verdict in [Verdict::Proved, Verdict::Violated] {
+        let count = verdicts.iter().filter(|found| **found == verdict).count();
+        println!("{verdict:?}: {count} instances");
+        assert_enough!(count >= cases.len(), "{count} instances are {verdict:?}");
+    }
+
+    let rankings = Row {
+        cases,
+        prover: |case| provers::certified(case, &[stuck::NAME], &format!("{SEARCHES},recurrent-sets"), 600),
+        oracles: &[("false", |case, _| stuck::by_definition(case))],
+        confirm: oracles::replays,
+        minimums: &[("dropped actions", OneIn(10)), ("false", OneIn(5))],
+    };
+    rankings.run();
+
+    let recurrent_sets = Row {
+        prover: |case| provers::certified(case, &[stuck::NAME], &format!("{SEARCHES},ranking"), 200),
+        minimums: &[("cases", OneIn(20))],
+        ..rankings
+    };
+    recurrent_sets.run();
+}
+
+#[test]
+fn local_deadlock_agrees_with_its_definition() {
+    local_deadlocks(seeds(60, 100));
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn slow_local_deadlock_agrees_with_its_definition_on_many_models() {
+    local_deadlocks(1..=1_000);
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::suite::protocols::{SEARCHES, caps, clauses, expansion, induction, ran
 const MAX_FRESH_TIME: Duration = Duration::from_secs(30);
 
 /// The rules, each with a part of the certificates that use it, without white space.
-const RULES: [(&str, &str); 8] = [
+const RULES: [(&str, &str); 10] = [
     ("counter", r#""equations""#),
     ("history", r#""definitions":[""#),
     ("least element", r#""least""#),
@@ -33,6 +33,8 @@ const RULES: [(&str, &str); 8] = [
     ("order", r#""order":{"names""#),
     ("split", r#""split""#),
     ("set of numbers", r#"innat""#),
+    ("dropped actions", r#""dropped":["#),
+    ("cases", r#""kind":"cases""#),
 ];
 
 /// Decides the named properties, or the default ones if there is no name.

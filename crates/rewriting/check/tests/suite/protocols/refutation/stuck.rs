@@ -1,0 +1,184 @@
+//! The reference implementation of `local_deadlock`, and its comparison with the search of one instance.
+//!
+//! It is written from the definition: a component is stuck in a state if no continuation of the run changes it, or
+//! reaches a state in which it may stop. It shares only the steps with the checker, and needs the models of
+//! [`bystanders`], whose type names identify the resources.
+
+use std::collections::{BTreeSet, HashMap};
+
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{Options, Selection, Verdict};
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State, reference, signature};
+use paramcheck_rewriting_protocol::model::{Initial, Protocol};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_test_support::nets;
+use paramcheck_rewriting_test_support::random::bystanders;
+use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
+use paramcheck_rewriting_unfolding::term::print_term;
+
+use super::harness::Case;
+use super::provers::decide;
+
+/// The name of the property.
+pub(super) const NAME: &str = "local_deadlock";
+
+/// The maximum number of components of an instance.
+const MAX_SIZE: usize = 5;
+
+/// The maximum number of instances of one model.
+const MAX_INSTANCES: usize = 6;
+
+/// The maximum number of states of an instance. A larger one is omitted.
+const MAX_STATES: usize = 600;
+
+/// The reachable states of an instance.
+struct Graph {
+    states: Vec<State>,
+    /// The positions of the successors of each state.
+    successors: Vec<Vec<usize>>,
+}
+
+impl Graph {
+    /// Explores an instance, unless it has too many states.
+    fn new(interpreter: &Interpreter<'_>) -> Option<Graph> {
+        let mut states = Vec::new();
+        let add = &mut |state| {
+            states.push(state);
+            true
+        };
+        interpreter.initial_states(&interpreter.partial(), add).unwrap();
+
+        let mut positions: HashMap<State, usize> = states.iter().cloned().zip(0..).collect();
+        let mut successors = Vec::new();
+        while let Some(state) = states.get(successors.len()) {
+            let mut targets = Vec::new();
+            for step in interpreter.steps(state, &interpreter.known(state)).unwrap() {
+                let target = step.target.expect("the models have no runtime errors");
+                let position = *positions.entry(target.clone()).or_insert(states.len());
+                if position == states.len() {
+                    states.push(target);
+                }
+                targets.push(position);
+            }
+            successors.push(targets);
+
+            if states.len() > MAX_STATES {
+                return None;
+            }
+        }
+        Some(Graph { states, successors })
+    }
+
+    /// Returns the positions of the states in which a component is stuck.
+    fn where_stuck(&self, interpreter: &Interpreter<'_>, component: ComponentId) -> BTreeSet<usize> {
+        let slots = own_slots(interpreter.instance, component);
+        let mut stuck = BTreeSet::new();
+        for (position, state) in self.states.iter().enumerate() {
+            if !may_stop(interpreter, component, &slots, state) {
+                stuck.insert(position);
+            }
+        }
+
+        // A component stays stuck, with the same values, in every successor.
+        loop {
+            let earlier = stuck.clone();
+            stuck.retain(|&source| {
+                let is_same = |target: usize| {
+                    slots.iter().all(|slot| self.states[target][*slot] == self.states[source][*slot])
+                };
+                self.successors[source].iter().all(|target| earlier.contains(target) && is_same(*target))
+            });
+            if stuck == earlier {
+                return stuck;
+            }
+        }
+    }
+}
+
+/// Returns the state and the variables of a component, and its elements of the shared arrays over its type.
+fn own_slots(instance: &Instance<'_>, component: ComponentId) -> Vec<SlotId> {
+    let mut own = Vec::new();
+    for (id, slot) in instance.slots.enumerate() {
+        // Every shared array of these models has one index, which is a component.
+        let is_element = slot.owner.is_none() && slot.indices == [reference(component)];
+        if slot.owner == Some(component) || is_element {
+            own.push(id);
+        }
+    }
+    own
+}
+
+fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, slots: &[SlotId], state: &State) -> bool {
+    let instance = interpreter.instance;
+    let protocol = instance.protocol;
+    let ty = &protocol.architecture.types[instance.type_of(component)];
+
+    let is_declared = |slot: &SlotId| {
+        protocol.variables[instance.slots[*slot].variable].initial == Initial::OneOf(vec![state[*slot]])
+    };
+    let is_unused = ty.name == bystanders::RESOURCE && slots.iter().all(is_declared);
+
+    let finals = || instance.state_values(component, |id| ty.states[id].is_final);
+    let is_final = instance.state_slot(component).is_some_and(|slot| finals().contains(&state[slot]));
+
+    let holds = |condition| interpreter.holds(condition, state).unwrap().unwrap();
+    let has_ended = protocol.termination.as_ref().is_some_and(holds);
+
+    ty.name == bystanders::CONSTANT || is_unused || is_final || has_ended
+}
+
+/// Returns the names of the stuck components, for each local deadlock of an instance; `None` if it is too large.
+fn local_deadlocks(protocol: &Protocol, net: &Net) -> Option<BTreeSet<BTreeSet<String>>> {
+    let budget = &Budget::unlimited();
+    let instance = Instance::new(protocol, net, &signature(protocol, []), budget).unwrap();
+    let interpreter = Interpreter::new(&instance, budget);
+    let graph = Graph::new(&interpreter)?;
+
+    let mut stuck = vec![BTreeSet::new(); graph.states.len()];
+    for (id, component) in net.components().enumerate() {
+        for position in graph.where_stuck(&interpreter, id) {
+            stuck[position].insert(component.name.clone());
+        }
+    }
+    Some(stuck.into_iter().filter(|names| !names.is_empty()).collect())
+}
+
+fn instances(protocol: &Protocol) -> Vec<Net> {
+    (1..=MAX_SIZE).flat_map(|size| nets(&protocol.architecture, size)).take(MAX_INSTANCES).collect()
+}
+
+/// Returns the property if a small instance has a local deadlock.
+pub(super) fn by_definition(case: &Case) -> BTreeSet<String> {
+    let protocol = &case.protocol();
+    let is_stuck = |net: &Net| local_deadlocks(protocol, net).is_some_and(|found| !found.is_empty());
+    BTreeSet::from_iter(instances(protocol).iter().any(is_stuck).then(|| NAME.to_owned()))
+}
+
+/// Asserts that the search of each small instance has the verdict of the definition, and that its trace lists the stuck
+/// components of some local deadlock. Returns the verdicts.
+pub(super) fn compare_instances(case: &Case) -> Vec<Verdict> {
+    let budget = &Budget::unlimited();
+    let protocol = &case.protocol();
+    let model = case.model();
+
+    let mut verdicts = Vec::new();
+    for net in instances(protocol) {
+        let Some(expected) = local_deadlocks(protocol, &net) else { continue };
+        let term = print_term(&protocol.architecture, net.tree());
+        let mut instance =
+            model.family().unwrap().select(&Selection::Tree(term.clone()), None, budget).unwrap();
+        let result = decide(&mut *instance, &[NAME], &Options::default(), budget).unwrap().remove(0);
+
+        let verdict = if expected.is_empty() { Verdict::Proved } else { Verdict::Violated };
+        assert_eq!(result.verdict(), verdict, "in {term}, the stuck components are {expected:?}");
+        if let Some(trace) = result.trace() {
+            let listed = trace.stuck.as_ref().unwrap().agents.iter().cloned().collect();
+            assert!(
+                expected.contains(&listed),
+                "in {term}, the trace has {listed:?}, but not one of {expected:?}"
+            );
+        }
+        verdicts.push(verdict);
+    }
+    verdicts
+}
