@@ -133,7 +133,7 @@ fn both_checkers_accept_every_kind_of_certificate() {
         fair weak go; live served = forall p, q in P: true ~> p.to == p & q.to == q;";
     let models = ["examples/ring.rs", "examples/variables/fencing.rws", &file(&folder, "ranked.rws", ranked)];
     let kinds: BTreeSet<_> = models.iter().flat_map(|model| accepted_kinds(model, &folder)).collect();
-    itertools::assert_equal(kinds, ["clauses", "liveness", "ranking", "sets", "types"]);
+    itertools::assert_equal(kinds, ["cases", "clauses", "liveness", "ranking", "sets", "types"]);
 }
 
 fn both_checkers_accept_the_certificates_of_the_examples() {
