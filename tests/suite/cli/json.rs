@@ -123,7 +123,7 @@ fn a_list_of_properties_has_no_results() {
     let listed = document(&run(&["examples/ring.rs", "--list", "--json"]), 0);
     assert_eq!(
         column(&listed["files"][0]["properties"], "/property"),
-        json!(["deadlock", "fault", "two_tokens"])
+        json!(["deadlock", "fault", "two_tokens", "local_deadlock"])
     );
     assert_eq!(listed["results"], json!([]));
 }
