@@ -78,41 +78,40 @@ impl Task<'_> {
         let model = &*self.subject.model;
         let engines: Vec<&str> = self.engines.iter().map(String::as_str).collect();
         let plan = Plan { engines: &engines, with_advice: self.with_advice, ..Plan::default() };
+        let options = Options { shows_interim: session.shows_progress(), ..self.options };
         let mut in_time = BTreeSet::new();
         let mut deferred = Vec::new();
         let mut outcome = Ok(());
         let may_defer = |in_time: &BTreeSet<_>| !in_time.is_empty() && self.options.cluster.is_none();
-        let checked =
-            driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {
-                CheckEvent::Started(id) => {
-                    if budget.switch.reason() == Some(Stop::Memory) {
-                        in_time.remove(&id);
-                    } else {
-                        in_time.insert(id);
-                    }
-                    session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
+        let checked = driver::check(model, properties, &plan, &options, budget, &mut |event| match event {
+            CheckEvent::Started(id) => {
+                if budget.switch.reason() == Some(Stop::Memory) {
+                    in_time.remove(&id);
+                } else {
+                    in_time.insert(id);
                 }
-                CheckEvent::Interim(result) => progress::note(result),
-                // Only results for parameterized models have to wait for advice.
-                CheckEvent::Verdict(_, result) if model.family().is_some() => {
-                    progress::withdraw_note(&result.property.name);
-                    session.hold(&Arc::new(result.clone()))
-                }
-                CheckEvent::Verdict(_, result) => progress::withdraw_note(&result.property.name),
-                CheckEvent::Complete(id, decided) => {
-                    supervisor::notice(budget);
-                    let is_stopped =
-                        (*decided).as_ref().is_ok_and(|result| result.stop() == Some(Stop::Memory));
-                    if is_stopped && may_defer(&in_time) && !in_time.contains(&id) {
-                        deferred.push(id);
-                    } else if outcome.is_ok() {
-                        outcome = queue.push(id, decided.map(Arc::new), self.subject, session, budget);
-                        if outcome.is_err() {
-                            budget.switch.stop(Stop::Interrupted);
-                        }
+                session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
+            }
+            CheckEvent::Interim(result) => progress::note(result),
+            // Only results for parameterized models have to wait for advice.
+            CheckEvent::Verdict(_, result) if model.family().is_some() => {
+                progress::withdraw_note(&result.property.name);
+                session.hold(&Arc::new(result.clone()))
+            }
+            CheckEvent::Verdict(_, result) => progress::withdraw_note(&result.property.name),
+            CheckEvent::Complete(id, decided) => {
+                supervisor::notice(budget);
+                let is_stopped = (*decided).as_ref().is_ok_and(|result| result.stop() == Some(Stop::Memory));
+                if is_stopped && may_defer(&in_time) && !in_time.contains(&id) {
+                    deferred.push(id);
+                } else if outcome.is_ok() {
+                    outcome = queue.push(id, decided.map(Arc::new), self.subject, session, budget);
+                    if outcome.is_err() {
+                        budget.switch.stop(Stop::Interrupted);
                     }
                 }
-            });
+            }
+        });
         outcome?;
         if checked.is_err() || deferred.is_empty() {
             queue.flush(session, budget)?;

@@ -300,14 +300,17 @@ impl Session {
 
     /// Names the current model, and the property if there is one, in the progress line.
     pub(super) fn show_progress(&self, property: Option<&str>) {
-        // The progress line must not mix with JSON output on the same terminal.
-        if !self.presentation.quiet
-            && io::stderr().is_terminal()
-            && !(self.is_json() && io::stdout().is_terminal())
-        {
+        if self.shows_progress() {
             let file = self.record().file();
             progress::show(&property.map_or_else(|| file.clone(), |property| format!("{file}: {property}")));
         }
+    }
+
+    /// Whether there is a progress line. It must not mix with JSON output on the same terminal.
+    pub(super) fn shows_progress(&self) -> bool {
+        !self.presentation.quiet
+            && io::stderr().is_terminal()
+            && !(self.is_json() && io::stdout().is_terminal())
     }
 
     /// Returns the exit code for the results so far.

@@ -307,7 +307,9 @@ impl CheckJob<'_> {
             }
         };
         let has_advice = plan.with_advice && model.family().is_some();
-        driver::check(model, properties, &plan, &default_options(), &budget, &mut |event| match event {
+        let mut options = default_options();
+        options.shows_interim = self.order == Order::FastestFirst;
+        driver::check(model, properties, &plan, &options, &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
             CheckEvent::Interim(result) if result.details.is_empty() => {}
             CheckEvent::Interim(CheckResult { property, details, .. }) => {

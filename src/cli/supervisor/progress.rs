@@ -3,11 +3,12 @@
 //! It is drawn on its own thread, because a terminal may block and the supervisor must not. The total amount
 //! of work is unknown, so the line shows a phase and a count instead of a bar.
 
+use std::collections::BTreeSet;
 use std::io::{self, StderrLock, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, Once};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{slice, thread};
 
 use paramcheck_base::limits::{Phase, Progress};
 use paramcheck_driver::text;
@@ -33,15 +34,16 @@ struct Task {
     begin: Instant,
 }
 
-/// An interim result, which is printed once, above the line.
+/// An interim result that is still to be printed, above the line.
 struct Note {
     property: String,
-    summary: String,
-    details: String,
-    is_printed: bool,
+    header: String,
+    details: Vec<String>,
 }
 
 static NOTES: Mutex<Vec<Note>> = Mutex::new(Vec::new());
+/// The headers and the details that have been printed.
+static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 static TASK: Mutex<Option<Task>> = Mutex::new(None);
 static IS_DRAWN: AtomicBool = AtomicBool::new(false);
 
@@ -58,23 +60,23 @@ pub(in crate::cli) fn show(title: &str) {
 pub(in crate::cli) fn hide() {
     *lock(&TASK) = None;
     lock(&NOTES).clear();
+    lock(&PRINTED).clear();
     drop(erase());
 }
 
-/// Prints an interim result when the line is next drawn, so a check that ends at once prints none.
+/// Prints an interim result when the line is next drawn, so a check that ends at once prints none. It replaces an
+/// earlier one that is still waiting.
 pub(in crate::cli) fn note(result: &CheckResult) {
     let Status::Unknown { unknown } = &result.status else {
         unreachable!("an interim result has no verdict")
     };
     let property = result.property.name.clone();
-    let details = text::details(&result.details, &text::Style::default());
-    let mut notes = lock(&NOTES);
+    let header = format!("  checking  {property}: {} (Ctrl-C stops)\n", unknown.text);
+    let style = &text::Style::default();
+    let details = result.details.iter().map(|detail| text::details(slice::from_ref(detail), style)).collect();
 
-    // Several properties may rely on the same lemma.
-    let is_same = |note: &Note| note.details == details && (note.property == property || !details.is_empty());
-    if !notes.iter().any(is_same) {
-        notes.push(Note { property, summary: unknown.text.clone(), details, is_printed: false });
-    }
+    withdraw_note(&property);
+    lock(&NOTES).push(Note { property, header, details });
 }
 
 /// Forgets the interim result of a property that has its verdict.
@@ -84,11 +86,17 @@ pub(in crate::cli) fn withdraw_note(property: &str) {
 
 /// Returns the lines of the notes that have not been printed yet.
 fn new_notes() -> String {
+    let notes = std::mem::take(&mut *lock(&NOTES));
+    let mut printed = lock(&PRINTED);
     let mut lines = String::new();
-    for note in lock(&NOTES).iter_mut().filter(|note| !note.is_printed) {
-        note.is_printed = true;
-        lines += &format!("  checking  {}: {} (Ctrl-C stops)\n", note.property, note.summary);
-        lines += &note.details;
+    for Note { header, mut details, .. } in notes {
+        // A better result may repeat parts of the last one, and several properties may rely on the same lemma.
+        let is_first_of_its_kind = details.is_empty() && printed.insert(header.clone());
+        details.retain(|detail| printed.insert(detail.clone()));
+        if is_first_of_its_kind || !details.is_empty() {
+            lines += &header;
+            lines += &details.concat();
+        }
     }
     printable::filter(&lines, Color::Off).to_string()
 }

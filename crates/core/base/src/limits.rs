@@ -87,6 +87,7 @@ pub struct Progress(Arc<SharedProgress>);
 struct SharedProgress {
     phase: AtomicU8,
     count: AtomicU64,
+    turn: Mutex<Option<(&'static str, usize)>>,
     outcomes: Mutex<BTreeMap<String, Outcome>>,
 }
 
@@ -142,6 +143,21 @@ impl Progress {
             _ => Phase::RunningVerifiers,
         };
         (phase, self.0.count.load(Ordering::Relaxed))
+    }
+
+    /// Runs `task` as the turn of a `method` in a `round`, which counts from 0. It resets the count to zero.
+    pub fn during_turn<T>(&self, method: &'static str, round: usize, task: impl FnOnce() -> T) -> T {
+        let turn = || self.0.turn.lock().unwrap_or_else(PoisonError::into_inner);
+        let outer = turn().replace((method, round));
+        self.set(0);
+        let result = task();
+        *turn() = outer;
+        result
+    }
+
+    /// Returns the method and the round of the current turn, if there is one.
+    pub fn turn(&self) -> Option<(&'static str, usize)> {
+        *self.0.turn.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records the verdict on `property`, so that it survives if the run has to be terminated from outside.

@@ -119,7 +119,11 @@ impl RewritingModel {
         options: &Options<'a>,
     ) -> Result<Box<dyn Engine + 'a>, Failure> {
         Ok(match &self.selected {
-            None => Box::new(AllSizes { model: self, tuning: tuning(engine, options)? }),
+            None => Box::new(AllSizes {
+                model: self,
+                tuning: tuning(engine, options)?,
+                shows_interim: options.shows_interim,
+            }),
             Some(_) if options.invariants.is_some() => {
                 let message = "--invariants applies to proofs for all sizes, but instances are selected";
                 return Err(Failure::invalid(message, "omit either --invariants or the selection"));

@@ -21,8 +21,8 @@ use crate::views::Problem;
 /// A number of rounds that no run completes.
 const MAX_ROUNDS: usize = 46;
 
-/// The receiver of a decision, or of a counterexample to induction for an open task, as soon as it is known. It gets all
-/// tasks, and the position of that one.
+/// The receiver of a decision, as soon as it is known. It gets all tasks, and the position of that one. If the problem
+/// [is watched](Problem::is_watched), it also gets each open task after each turn.
 pub type Report<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize);
 
 /// Returns the names that `--skip` accepts: the methods and their parts.
@@ -67,7 +67,7 @@ pub fn solve<'s>(
         }
         if let Some(Ok(Decision::Violated(_))) = tasks[position].decision {
             problem.subject.announce_violation(tasks[position].property, budget);
-        } else {
+        } else if tasks[position].decision.is_some() {
             problem.survey(budget)?;
         }
         report(&tasks[..ids.len()], position);
@@ -82,7 +82,15 @@ pub fn solve<'s>(
             break;
         }
 
-        scheduler.take(slot, budget, announce)?;
+        problem.round.set(slot.round);
+        budget
+            .progress
+            .during_turn(TABLE[slot.row].name, slot.round, || scheduler.take(slot, budget, announce))?;
+        for position in 0..selected {
+            if problem.is_watched && scheduler.tasks[position].decision.is_none() {
+                announce(&scheduler.tasks, position)?;
+            }
+        }
 
         // A proof by the types waits only for an initial state, which its report needs.
         if problem.has_found_start() {
@@ -209,8 +217,6 @@ pub(crate) struct Scheduler<'p, 's> {
     states: Vec<RowState<'p, 's>>,
     /// The first round that [`Scheduler::advance`] has not run.
     next_round: usize,
-    /// The positions of the tasks whose counterexample to induction has been reported.
-    diagnosed: BTreeSet<usize>,
 }
 
 impl<'p, 's> Scheduler<'p, 's> {
@@ -221,7 +227,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         }
 
         let states = TABLE.iter().map(|_| RowState::default()).collect();
-        Scheduler { problem, tasks, states, next_round: 0, diagnosed: BTreeSet::new() }
+        Scheduler { problem, tasks, states, next_round: 0 }
     }
 
     /// Gives some methods their remaining turns up to the end of `round`, on a problem that another method has derived.
@@ -401,8 +407,6 @@ impl<'p, 's> Scheduler<'p, 's> {
             for state in &mut self.states {
                 state.each.remove(&position);
             }
-            announce(&self.tasks, position)?;
-        } else if task.is_diagnosed() && self.diagnosed.insert(position) {
             announce(&self.tasks, position)?;
         }
         Ok(())

@@ -26,6 +26,10 @@ pub(crate) mod rounds {
     pub(crate) const ORDERS_ROUND: usize = 2;
     /// The number of rounds for a liveness property of a model in which a runtime error is known to be reachable.
     pub(crate) const FAULTY_ROUNDS: usize = 3;
+    /// The round in which a deadlock gets its first diagnosis. Inference excludes most deadlocks before.
+    pub(crate) const DEADLOCK_DIAGNOSIS_ROUND: usize = 2;
+    /// The round in which each safety property is diagnosed again, given the lemmas that inference has guessed by then.
+    pub(crate) const SECOND_DIAGNOSIS_ROUND: usize = 3;
     /// The first round in which Z3 may run.
     pub(crate) const SMT_ROUND: usize = 1;
     /// The round in which the invariants that are not selected get their own proofs, unless they are needed before.

@@ -10,6 +10,7 @@
 //! by counts, `relaxed` omits initial conditions, and `lemmas` assumes what Z3 has proved.
 
 pub mod counters;
+mod failing;
 mod guides;
 mod lemmas;
 mod reduced;
@@ -19,6 +20,7 @@ pub mod system;
 pub(crate) mod terms;
 pub mod theory;
 
+pub use failing::FailingSteps;
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
 pub(crate) use relaxed::RelaxedView;
@@ -125,6 +127,11 @@ pub struct Problem<'s> {
     established: RefCell<BTreeMap<PropertyId, guides::Established>>,
     /// The safety properties that a method needs as lemmas. The loop gives each a task, unless it has one.
     pub(crate) requested: RefCell<BTreeSet<PropertyId>>,
+    failures: RefCell<failing::Failures>,
+    /// Whether the user sees interim results. The methods then do extra work for them, which changes no verdict.
+    pub is_watched: bool,
+    /// The round that [`solve`](crate::schedule::solve) has reached, from 0.
+    pub round: Cell<usize>,
 }
 
 impl<'s> Problem<'s> {
@@ -150,6 +157,9 @@ impl<'s> Problem<'s> {
             has_sought_start: Cell::new(false),
             established: RefCell::default(),
             requested: RefCell::default(),
+            failures: RefCell::default(),
+            is_watched: false,
+            round: Cell::new(0),
         }
     }
 

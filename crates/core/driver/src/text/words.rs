@@ -29,15 +29,35 @@ pub fn progress(progress: &Progress) -> String {
         Phase::Solving => ("searching symbolically", Some("operation")),
         Phase::RunningVerifiers => ("running other verifiers", Some("result")),
     };
+
+    let activity = match progress.turn() {
+        Some((method, round)) => format!("round {}, {method}", round + 1),
+        None => activity.to_owned(),
+    };
     match (usize::try_from(count), noun) {
         (Ok(count @ 1..), Some(noun)) => format!("{activity}, {}", plural(count, noun)),
-        _ => activity.to_owned(),
+        _ => activity,
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn progress_names_the_method_and_the_round() {
+        let shared = &Progress::default();
+        shared.enter(Phase::Exploring);
+        shared.set(12);
+        assert_eq!(shared.during_turn("z3", 2, || progress(shared)), "round 3, z3");
+
+        let searching = shared.during_turn("search", 0, || {
+            shared.set(5);
+            progress(shared)
+        });
+        assert_eq!(searching, "round 1, search, 5 states");
+        assert_eq!(progress(shared), "exploring, 5 states");
+    }
 
     #[test]
     fn numbers_and_durations_are_readable() {

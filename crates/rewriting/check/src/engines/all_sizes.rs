@@ -5,9 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_interface::{
-    Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId, Reason, Unknown,
-};
+use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId};
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
@@ -22,7 +20,8 @@ use serde_json::json;
 use crate::evidence::Evidence;
 use crate::model::{RewritingModel, words};
 use crate::results::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support, Timing};
-use crate::results::{counterexample, induction, proofs, smt, unknown, warnings};
+use crate::results::unknown::interim::Interim;
+use crate::results::{counterexample, proofs, unknown, warnings};
 
 /// The time allowed for rechecking a counterexample on a net after the budget is exhausted.
 const EVIDENCE_TIME: Duration = Duration::from_millis(500);
@@ -31,6 +30,7 @@ const EVIDENCE_TIME: Duration = Duration::from_millis(500);
 pub(crate) struct AllSizes<'a> {
     pub(crate) model: &'a RewritingModel,
     pub(crate) tuning: Tuning,
+    pub(crate) shows_interim: bool,
 }
 
 impl Engine for AllSizes<'_> {
@@ -59,25 +59,27 @@ impl Engine for AllSizes<'_> {
         let begin = Instant::now();
         let premise = model.find(FAULT).filter(|fault| model.can_fault && !properties.contains(fault));
         let storage = Storage::default();
-        let problem = &Problem::new(model.subject(), &self.tuning, &storage);
+        let mut problem = Problem::new(model.subject(), &self.tuning, &storage);
+        problem.is_watched = self.shows_interim && purpose == Purpose::Report;
+        let problem = &problem;
+        let result_of = |task: &Task<'_>| self.result(problem, task, properties, budget);
 
         // A result is shown early only if another remains to carry the warnings of later turns.
         let mut results = BTreeMap::new();
         let mut shown = Vec::new();
+        let mut interim = Interim::new(model, properties);
         let solved = solve(problem, properties, premise, budget, &mut |tasks, position| {
             let task = &tasks[position];
             let tasks = &tasks[..properties.len()];
-            if task.decision.is_none() && Some(task.id) == premise {
-                return;
-            } else if task.decision.is_none() {
-                let provisional =
-                    Provisional::new(self.interim(problem, task, budget), self.support(problem, task));
+            if task.decision.is_none() {
+                let Some(result) = interim.update(problem, task, budget) else { return };
+                let provisional = Provisional::new(result, self.support(problem, task));
                 return report(Early { id: task.id, provisional, timing: Timing::Interim });
             }
 
             let remains =
                 |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
-            if let Ok(result) = results.entry(task.id).or_insert(self.result(problem, task, budget)) {
+            if let Ok(result) = results.entry(task.id).or_insert(result_of(task)) {
                 result.elapsed = begin.elapsed();
                 let provisional = Provisional::new(result.clone(), self.support(problem, task));
                 let may_be_shown = tasks.iter().any(remains) && !problem.lacks_start();
@@ -90,7 +92,7 @@ impl Engine for AllSizes<'_> {
         if let Some(fault) = tasks.split_off(properties.len()).first()
             && tasks.iter().any(Task::is_proved)
         {
-            let result = results.remove(&fault.id).unwrap_or_else(|| self.result(problem, fault, budget))?;
+            let result = results.remove(&fault.id).unwrap_or_else(|| result_of(fault))?;
             report(Early {
                 id: fault.id,
                 provisional: Provisional::new(result, self.support(problem, fault)),
@@ -108,7 +110,7 @@ impl Engine for AllSizes<'_> {
             if purpose == Purpose::Report { self.warnings(problem, &tasks, budget) } else { Vec::new() };
         let mut provisional = Vec::new();
         for task in &tasks {
-            let result = results.remove(&task.id).unwrap_or_else(|| self.result(problem, task, budget));
+            let result = results.remove(&task.id).unwrap_or_else(|| result_of(task));
             provisional.push(result.map(|result| {
                 let elapsed = if shown.contains(&task.id) { result.elapsed } else { begin.elapsed() };
                 Provisional::new(
@@ -123,7 +125,13 @@ impl Engine for AllSizes<'_> {
 
 impl AllSizes<'_> {
     /// Converts a task to a result for the user.
-    fn result(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Decided {
+    fn result(
+        &self,
+        problem: &Problem<'_>,
+        task: &Task<'_>,
+        selected: &[PropertyId],
+        budget: &Budget,
+    ) -> Decided {
         let model = self.model;
         let is_on_nets = model.net_error(task.id).is_some();
         if is_on_nets {
@@ -145,7 +153,7 @@ impl AllSizes<'_> {
             Some(Decision::Violated(violated)) => {
                 counterexample::for_all_sizes(model, problem, task, *violated, budget)?
             }
-            None => unknown::result(model, problem, task, &mut evidence, budget),
+            None => unknown::result(model, problem, task, selected, &mut evidence, budget),
         };
 
         if is_by_mona && matches!(task.goal, Goal::Temporal(temporal) if temporal.goal().is_some()) {
@@ -158,25 +166,6 @@ impl AllSizes<'_> {
         }
         result.details.extend(attempts(task));
         Ok(CheckResult { evidence: Some(Arc::new(evidence)), ..result })
-    }
-
-    /// Describes the counterexample to induction of an open task.
-    fn interim(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> CheckResult {
-        let activity = Unknown::new(Reason::Interrupted, "searching for the missing invariants");
-        let mut result = self.model.result(task.property, task.goal, activity.into());
-        if let Some((view, found)) = problem.translated().zip(task.counterexample_to_induction()) {
-            let claim = &view.claims[found.property];
-            result.details.extend(induction::detail(
-                self.model,
-                view.translation.protocol,
-                claim.into(),
-                found,
-                budget,
-            ));
-        } else if let Some(gap) = task.smt_gap() {
-            smt::add_gap(self.model, gap, &mut result, budget);
-        }
-        result
     }
 
     fn support(&self, problem: &Problem<'_>, task: &Task<'_>) -> Support {
@@ -211,6 +200,7 @@ impl AllSizes<'_> {
     }
 }
 
+/// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
 /// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
 fn is_ranking(proof: &Proof) -> bool {
     matches!(proof.innermost(), Proof::Ranking { .. })

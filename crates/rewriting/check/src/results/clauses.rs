@@ -43,9 +43,7 @@ pub(crate) fn add_obstacle(
     result: &mut CheckResult,
     budget: &Budget,
 ) {
-    let Outcome::Unknown(obstacle, diagnosis) = &found.outcomes[position] else {
-        unreachable!("the claim is open")
-    };
+    let Outcome::Unknown(obstacle, _) = &found.outcomes[position] else { unreachable!("the claim is open") };
     let printer = Printer::new(translation, &found.theory);
     let CheckResult { remarks, details, advice, .. } = result;
 
@@ -59,7 +57,7 @@ pub(crate) fn add_obstacle(
     remarks.extend(false_lemmas(claims, &found.outcomes));
     remarks.extend(approximations(model, &translation.approximated));
 
-    match diagnosis {
+    match found.best_diagnosis(position) {
         // The prover may be stuck on a fact as plain as `0 + 0 == 0`, and then no lemma helps.
         Some(Diagnosis::GaveUp(_)) if !translation.approximated.is_empty() => {}
         Some(diagnosis) => {

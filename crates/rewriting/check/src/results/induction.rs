@@ -1,8 +1,10 @@
 //! Presents the reason why a property has no proof by induction, as text and as JSON. The web page reads the JSON.
 
 pub(crate) mod liveness;
+mod reduction;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::{Binding, detail_row, join_records};
 use paramcheck_interface::{Advice, Detail};
@@ -13,6 +15,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
 use paramcheck_rewriting_strategy::subject::Subject;
+use paramcheck_rewriting_strategy::views::FailingSteps;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;
@@ -21,6 +24,7 @@ use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 use serde_json::{Value, json};
 
+use self::reduction::{declared_name, irrelevant_names, simplified};
 use crate::model::{RewritingModel, instance, sizes, words};
 
 /// The number of reasons for disabled steps that the text lists.
@@ -222,21 +226,65 @@ impl Reporter<'_> {
     }
 }
 
-/// Describes a counterexample to induction for `claim`. Returns `None` if the budget is exhausted.
+/// Lists the steps that fail, with one line for each property.
+pub(crate) fn failing_steps(model: &RewritingModel, failing: &[FailingSteps]) -> Option<Detail> {
+    let mut lines = vec!["the invariants are not inductive as they are written".to_owned()];
+    let mut values = Vec::new();
+    for FailingSteps { id, steps } in failing {
+        let property = &model.subject().properties[id.index()];
+        let quoted = steps.iter().map(|step| format!("`{step}`")).collect_vec();
+        lines.push(if model.is_fault(property) {
+            format!("they allow a runtime error in {}", words::listed(&quoted))
+        } else {
+            format!("`{}` is not preserved by {}", property.name, words::alternatives(&quoted))
+        });
+        values.push(json!({ "property": property.name, "steps": steps }));
+    }
+    (!failing.is_empty()).then(|| Detail::new("failing-steps", lines.join("\n")).with_value(values))
+}
+
+/// Removes the variables from `rows` that cannot affect whether `step` violates `claim`. Returns the fact that names them.
+fn omit_irrelevant(
+    rows: &mut Vec<Row>,
+    protocol: &Protocol,
+    claim: NamedGoal<'_>,
+    step: &Step,
+) -> Option<Fact> {
+    let irrelevant = irrelevant_names(protocol, claim.goal, step);
+    let mut omitted = Vec::new();
+    for row in rows.iter_mut() {
+        for cell in row.cells.extract_if(.., |cell| irrelevant.contains(declared_name(&cell.before.name))) {
+            omitted.push(format!("`{}`", declared_name(&cell.before.name)));
+        }
+    }
+    rows.retain(|row| row.owner.is_some() || !row.cells.is_empty());
+
+    let names = omitted.into_iter().unique().collect_vec();
+    let text = format!("{}, which cannot affect this violation", words::listed(&names));
+    (!names.is_empty()).then_some(Fact { label: "not shown", text })
+}
+
+/// Describes a counterexample to induction for `claim`, without the parts that do not matter. The prover has assumed the
+/// `invariants`. Returns `None` if the budget is exhausted.
 pub(crate) fn detail(
     model: &RewritingModel,
     protocol: &Protocol,
+    invariants: &[SafetyGoal<'_>],
     claim: NamedGoal<'_>,
-    Counterexample { tree, state, step, .. }: &Counterexample,
+    found: &Counterexample,
     budget: &Budget,
 ) -> Option<Detail> {
     let system = &*model.core.system;
-    let unfolded = instance::SelectedInstance::unfold(system, tree.clone(), budget).ok()?;
+    let unfolded = instance::SelectedInstance::unfold(system, found.tree.clone(), budget).ok()?;
     let instance = Subject { protocol, ..model.subject() }.instance(&unfolded.net, budget).ok()?;
+    let Counterexample { state, step, .. } = &simplified(&instance, invariants, claim.goal, found, budget);
+
     let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
-    let rows = rows(model, &instance, state, step.as_ref());
-    let facts =
+    let mut rows = rows(model, &instance, state, step.as_ref());
+    let omitted = step.as_ref().and_then(|step| omit_irrelevant(&mut rows, protocol, claim, step));
+    let mut facts =
         step.as_ref().map_or_else(|| reporter.deadlock(), |step| reporter.step(step, claim, &rows)).ok()?;
+    facts.extend(omitted);
 
     let problem = match step {
         None => "the invariants allow a deadlock".to_owned(),
@@ -385,7 +433,9 @@ pub(crate) fn explain(
     let mut details = Vec::new();
     match diagnosis {
         Diagnosis::NotInductive(found) => {
-            details.extend(detail(model, translation.protocol, claim.into(), found, &budget.for_evidence()))
+            let invariants = claims.iter().map(|claim| claim.property.source).collect_vec();
+            let budget = &budget.for_evidence();
+            details.extend(detail(model, translation.protocol, &invariants, claim.into(), found, budget));
         }
         Diagnosis::NoSmallDeadlock => {
             remarks.push("the inferred invariants exclude every deadlock that was tried in small instances, but no argument for all sizes was found".to_owned());

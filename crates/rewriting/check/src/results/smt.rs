@@ -79,16 +79,19 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
     }
 
     let property = gap.property;
-    let declared = model.subject().smt_properties().into_iter().find(|property| property.name == name);
+    let properties = model.subject().smt_properties();
+    let invariants = Vec::from_iter(properties.iter().map(|property| property.goal));
+    let declared = properties.into_iter().find(|property| property.name == name);
     let diagnosis = match (gap.counterexample.clone(), declared) {
         (Some(smt::Counterexample { tree, state, step }), Some(smt::Property { goal, .. }))
             if gap.moment != smt::Moment::Start =>
         {
-            let found = Counterexample { property, tree, state, step };
+            let found = Counterexample { property, tree, state, step, satisfies_inferred: false };
             let claim = NamedGoal { name, goal };
             result.details.extend(induction::detail(
                 model,
                 &model.protocol,
+                &invariants,
                 claim,
                 &found,
                 &budget.for_evidence(),

@@ -1,12 +1,13 @@
 //! The result for an undecided property: how far the search came, and what has stopped each prover.
 
+pub(crate) mod interim;
+
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Status, Unknown};
+use paramcheck_interface::{Advice, CheckResult, Detail, Property, PropertyId, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::RecurrentSet;
-use paramcheck_rewriting_clauses::Outcome;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -27,7 +28,7 @@ use serde_json::json;
 use super::induction::liveness::add_gap;
 use super::local_deadlock::idle_advice;
 use super::proofs::kind_names;
-use super::{clauses, counters, fairness, smt, warnings};
+use super::{clauses, counters, fairness, induction, smt, warnings};
 use crate::evidence::Evidence;
 use crate::model::{RewritingModel, sizes, words};
 use crate::pictures::Scene;
@@ -125,11 +126,13 @@ fn idle_actions(
     })
 }
 
-/// Returns the result for a task that no method has decided, and completes its `evidence`.
+/// Returns the result for a task that no method has decided, and completes its `evidence`. The `selected` properties get
+/// results of their own.
 pub(crate) fn result(
     model: &RewritingModel,
     problem: &Problem<'_>,
     task: &Task<'_>,
+    selected: &[PropertyId],
     evidence: &mut Evidence,
     budget: &Budget,
 ) -> CheckResult {
@@ -177,6 +180,7 @@ pub(crate) fn result(
         result.remarks.extend(idle_actions(model, &problem.seen.borrow(), task.explored.up_to_size, largest));
     }
 
+    result.details.extend(induction::failing_steps(model, &problem.failing_steps(task.id, selected)));
     let obstacles = telling_obstacles(model, problem, task);
     if let ([Obstacle::Smt(_)], Some(view)) = (&obstacles[..], problem.translated()) {
         result.remarks.extend(clauses::approximations(model, &view.translation.approximated));
@@ -243,7 +247,7 @@ fn telling_obstacles<'t>(
 
 fn excludes_small_deadlocks(obstacle: &&Obstacle) -> bool {
     let Obstacle::Clauses(found, position) = obstacle else { return false };
-    matches!(found.outcomes[*position], Outcome::Unknown(_, Some(Diagnosis::NoSmallDeadlock)))
+    matches!(found.best_diagnosis(*position), Some(Diagnosis::NoSmallDeadlock))
 }
 
 /// Returns the advice to check the next instances. If the types are independent, it also adds their sizes to `result`.

@@ -150,6 +150,8 @@ pub struct Outcomes {
     pub theory: Theory,
     /// The result for each property.
     pub outcomes: Vec<Outcome>,
+    /// For each property, the result of [`Prover::preview`], until there is a final diagnosis.
+    pub previews: Vec<Option<induction::Diagnosis>>,
     /// The actions that were enabled in some sample.
     pub enabled: Vec<ActionId>,
     /// The size of the largest instance that was sampled.
@@ -160,6 +162,14 @@ pub struct Outcomes {
     pub refusals: Vec<Refusal>,
     /// The attempts, in the order in which they began.
     pub attempts: Vec<Record>,
+}
+
+impl Outcomes {
+    /// Returns the diagnosis of the property at `position` that says the most.
+    pub fn best_diagnosis(&self, position: usize) -> Option<&induction::Diagnosis> {
+        let Outcome::Unknown(_, diagnosis) = &self.outcomes[position] else { return None };
+        self.previews[position].as_ref().or(diagnosis.as_ref())
+    }
 }
 
 /// The settings of a [`Prover`].

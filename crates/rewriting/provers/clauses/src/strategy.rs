@@ -17,12 +17,14 @@ use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::effort::Effort;
-use crate::induction::{Diagnosis, Inferrer, Written};
+use crate::induction::{Counterexample, Diagnosis, Inferrer, Written};
 use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
 use crate::samples::Samples;
 use crate::search::{Ending, Run, Search};
 use crate::tuning::alternation::{ADVANTAGE, GROWTH, HEAD_START, MIN_SLICE, SAMPLING_WORK, SECOND_PASS};
-use crate::tuning::brief_searches::{BROAD_WORK, EARLY_DIAGNOSIS_WORK, HISTORY_WORK};
+use crate::tuning::brief_searches::{
+    BROAD_WORK, EARLY_DIAGNOSIS_WORK, HISTORY_WORK, LISTING_PARTS, LISTING_WORK, PREVIEW_CHECKS,
+};
 use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property};
 
 /// One of the two methods that alternate.
@@ -41,6 +43,7 @@ pub struct Prover<'a> {
     /// The result of each property so far. A failure is the first one, which is the most informative.
     endings: Vec<Option<Ending>>,
     diagnoses: Vec<Option<Diagnosis>>,
+    previews: Vec<Option<Diagnosis>>,
     journal: Journal,
     has_begun: bool,
     /// The state of the proofs as written, once they have begun.
@@ -73,6 +76,7 @@ impl<'a> Prover<'a> {
         Prover {
             endings: vec![None; properties.len()],
             diagnoses: vec![None; properties.len()],
+            previews: vec![None; properties.len()],
             search: Search::new(
                 samples,
                 properties,
@@ -265,9 +269,59 @@ impl<'a> Prover<'a> {
         search.effort.unless_spent(ended).map(drop)
     }
 
+    /// Returns counterexamples to induction for the steps that do not preserve an open invariant as it is written, or that
+    /// may have a fault. The search is brief, so it may miss some. It works on copies, so it has no effect on later turns.
+    pub fn failing_steps(&mut self, budget: &Budget) -> Vec<Counterexample> {
+        let Prover { search, endings, .. } = self;
+        let [least, most] = LISTING_WORK;
+        let effort = std::mem::replace(&mut search.effort, Effort::new(budget));
+        search.effort.allow((effort.spent() / LISTING_PARTS).clamp(least, most));
+
+        // A limit only shortens the list.
+        let mut found = Vec::new();
+        let samples = self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).clone();
+        let _ =
+            Inferrer::with_samples(samples, search, endings).find_failing_steps(search, endings, &mut found);
+        search.effort = effort;
+        found
+    }
+
+    /// Looks for the diagnoses that [`Prover::diagnose`] would give now, and keeps them in [`Outcomes::previews`]. It works on
+    /// copies, so it has no effect on later turns.
+    pub fn preview(&mut self, budget: &Budget) {
+        let Prover { search, endings, .. } = self;
+        if !self.has_begun || search.wanted(endings).is_empty() {
+            return;
+        }
+
+        // A diagnosis may add fields to the theory, and record instances that are too large.
+        let theory = search.theory.clone();
+        let refusals = search.samples.refusals.borrow().clone();
+        let effort = std::mem::replace(&mut search.effort, Effort::up_to(Some(PREVIEW_CHECKS)));
+        search.effort.begin_turn(budget);
+        search.effort.allow(LISTING_WORK[1]);
+
+        let copy = match &self.inferrer {
+            Some(inferrer) => inferrer.copy(search, endings),
+            None => Inferrer::new(search, endings),
+        };
+        let found = copy.preview(search, &mut endings.clone()).unwrap_or_default();
+        for (known, found) in self.previews.iter_mut().zip(found) {
+            let is_untested =
+                matches!(found, Some(Diagnosis::NoSmallDeadlock)) && search.effort.is_at_ceiling();
+            if found.is_some() && !is_untested {
+                *known = found;
+            }
+        }
+
+        search.theory = theory;
+        search.samples.refusals.replace(refusals);
+        search.effort = effort;
+    }
+
     /// Removes the counterexamples to induction whose property has been decided since.
     fn forget_stale_diagnoses(&mut self) {
-        for diagnosis in &mut self.diagnoses {
+        for diagnosis in self.diagnoses.iter_mut().chain(&mut self.previews) {
             diagnosis.take_if(|diagnosis| match diagnosis {
                 Diagnosis::NotInductive(found) => !Ending::is_open(self.endings[found.property].as_ref()),
                 Diagnosis::GaveUp(_) | Diagnosis::NoSmallDeadlock => false,
@@ -303,6 +357,7 @@ impl<'a> Prover<'a> {
             let impasse = self.written.as_ref().and_then(|written| written.impasse(position));
             *diagnosis = impasse.cloned().map(Diagnosis::GaveUp);
         }
+        self.previews.fill(None);
         Ok(())
     }
 
@@ -333,6 +388,7 @@ impl<'a> Prover<'a> {
         Outcomes {
             theory,
             outcomes,
+            previews: self.previews.clone(),
             enabled,
             size,
             samples: count,

@@ -45,6 +45,11 @@ pub(crate) mod brief_searches {
     pub(crate) const HISTORY_WORK: u64 = 200_000_000;
     /// The work for a counterexample to induction after each turn.
     pub(crate) const EARLY_DIAGNOSIS_WORK: u64 = 2_000_000;
+    /// The work for listing the failing steps is one of this many parts of the work so far, within these limits.
+    pub(crate) const LISTING_PARTS: u64 = 16;
+    pub(crate) const LISTING_WORK: [u64; 2] = [2_000_000, 10_000_000];
+    /// The work for the previews of all properties, in budget checks.
+    pub(crate) const PREVIEW_CHECKS: u64 = 3_000;
 }
 
 /// The first attempt of the backward search, which proves `cubicle/flash.cub`.

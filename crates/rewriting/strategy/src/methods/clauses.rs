@@ -26,6 +26,7 @@ use crate::instances::bounds::is_doubtful;
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::methods::{JointMethod, Turn};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
+use crate::tuning::rounds::{DEADLOCK_DIAGNOSIS_ROUND, SECOND_DIAGNOSIS_ROUND};
 use crate::views::counters::needs_reduction;
 use crate::views::{Problem, TheoryView};
 use crate::work::with_part;
@@ -151,6 +152,8 @@ struct Search<'p, 's> {
     decided: BTreeSet<usize>,
     /// The totals of the prover's attempts after its last turn.
     logged: Vec<clauses::Record>,
+    /// Whether it has looked for the failing steps.
+    has_listed: bool,
 }
 
 impl<'p, 's> Search<'p, 's> {
@@ -166,7 +169,7 @@ impl<'p, 's> Search<'p, 's> {
             prover.want(claim);
         }
 
-        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new() }
+        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), has_listed: false }
     }
 
     fn resume(
@@ -187,14 +190,11 @@ impl<'p, 's> Search<'p, 's> {
 
         turn.budget.progress.enter(Phase::Proving);
         let needs_diagnosis = self.view.guide.is_none() && !self.problem.tuning.has_conjectures;
-        let mut searched = if needs_diagnosis {
-            self.prover.advance_with_diagnosis(turn.budget)?
+        let searched = if needs_diagnosis {
+            self.advance_and_diagnose(turn)?
         } else {
             self.prover.advance(turn.budget)?
         };
-        if needs_diagnosis && (turn.is_last() || self.prover.is_exhausted()) {
-            searched = self.prover.diagnose(turn.budget)?;
-        }
         self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
 
         let Searched { outcomes, mut certificates } = searched;
@@ -209,6 +209,52 @@ impl<'p, 's> Search<'p, 's> {
         }
         self.logged.clone_from(&outcomes.attempts);
         Ok(attempts)
+    }
+
+    /// Takes a turn, and looks for the reasons why claims are still open.
+    fn advance_and_diagnose(&mut self, turn: &Turn<'_>) -> Result<Searched, Bug> {
+        let mut searched = self.prover.advance_with_diagnosis(turn.budget)?;
+        let is_final = turn.is_last() || self.prover.is_exhausted();
+        let is_second = turn.round == SECOND_DIAGNOSIS_ROUND;
+
+        let mut claims = self.view.claims.iter().zip_eq(&searched.outcomes.outcomes);
+        let has_open_deadlock = claims.any(|(claim, outcome)| {
+            claim.property.goal.is_deadlock && matches!(outcome, Outcome::Unknown(..))
+        });
+        let is_preview_due = is_second || has_open_deadlock && turn.round == DEADLOCK_DIAGNOSIS_ROUND;
+        if is_final {
+            searched = self.prover.diagnose(turn.budget)?;
+        } else if is_preview_due && self.problem.is_watched {
+            searched = self.prover.preview(turn.budget)?;
+        }
+
+        let mut failing = Vec::new();
+        for (claim, outcome) in self.view.claims.iter().zip_eq(&searched.outcomes.outcomes) {
+            match outcome {
+                Outcome::Unknown(_, Some(Diagnosis::NotInductive(found))) if found.step.is_some() => {
+                    failing.push(found.clone());
+                }
+                Outcome::Unknown(..) => {}
+                Outcome::Violated { .. } => self.problem.note_decided(claim.name),
+                Outcome::Proved(proof) => {
+                    for name in proved_claims(proof, &self.view.claims) {
+                        self.problem.note_decided(&name);
+                    }
+                }
+            }
+        }
+
+        // Later turns have larger instances, in which further steps may fail.
+        if !failing.is_empty() && (!self.has_listed || is_second || is_final) {
+            failing.extend(self.prover.failing_steps(turn.budget));
+            self.has_listed = true;
+        }
+        for found in failing {
+            let step =
+                found.step_name(self.view.translation.protocol).expect("the counterexample has a step");
+            self.problem.note_not_preserved(self.view.claims[found.property].name, &step);
+        }
+        Ok(searched)
     }
 
     /// Returns the result of a turn for one claim.

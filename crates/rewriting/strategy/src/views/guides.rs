@@ -104,6 +104,10 @@ impl<'s> Problem<'s> {
     /// Makes the proof of a task available as a lemma, if it has one that another property may ask for.
     pub(crate) fn establish(&self, task: &Task<'_>) {
         let property = task.property.name.clone();
+        if task.decision.is_some() {
+            self.note_decided(&property);
+        }
+
         let is_named = self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property));
         if (is_named || matches!(task.goal, Goal::Safety(_)))
             && let Some(Ok(Decision::Proved(proof))) = &task.decision

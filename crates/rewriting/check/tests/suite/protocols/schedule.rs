@@ -187,7 +187,7 @@ fn a_counterexample_to_induction_comes_early_and_survives_an_interrupt() {
             &*model,
             &properties,
             &Plan::default(),
-            &Options::default(),
+            &Options { shows_interim: true, ..Options::default() },
             &budget,
             events,
         )

@@ -16,6 +16,7 @@ use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
+use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start};
 use paramcheck_rewriting_logic::cube::{Cube, position};
@@ -194,6 +195,17 @@ impl<'a> ClauseProver<'a> {
         // Another limit only leaves the results without a diagnosis.
         let _ = self.prover.diagnose(budget);
         self.results(budget)
+    }
+
+    /// Returns the results after [`Prover::preview`].
+    pub(crate) fn preview(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        self.prover.preview(budget);
+        self.results(budget)
+    }
+
+    /// See [`Prover::failing_steps`].
+    pub(crate) fn failing_steps(&mut self, budget: &Budget) -> Vec<Counterexample> {
+        self.prover.failing_steps(budget)
     }
 
     fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {

@@ -15,7 +15,7 @@ use crate::cube::{Pattern, is_link, is_value_sort};
 use crate::defined::is_defined;
 use crate::induction::topology::topology_relations;
 use crate::induction::views::{Template, Views};
-use crate::induction::{Claims, Diagnosis, Endings, atoms, comparisons, instances};
+use crate::induction::{Claims, Counterexample, Diagnosis, Endings, Source, atoms, comparisons, instances};
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
@@ -137,6 +137,23 @@ impl<'a> Inferrer<'a> {
         }
     }
 
+    /// Returns a copy with the same samples, templates and candidates, but without any work on their obligations.
+    pub(crate) fn copy(&self, search: &Search<'a>, endings: &Endings) -> Self {
+        let mut copy = Self::with_samples(self.samples.clone(), search, endings);
+        for (_, lemma) in self.claims.lemmas() {
+            if let Source::Candidate(cube, pattern) = &lemma.source {
+                let source = Source::Candidate(cube.clone(), pattern.clone());
+                copy.claims.add_lemma(search, source, lemma.formula.clone());
+            }
+        }
+
+        copy.course.phase = self.course.phase;
+        copy.course.trees.clone_from(&self.course.trees);
+        copy.course.templates.clone_from(&self.course.templates);
+        copy.course.rejected.clone_from(&self.course.rejected);
+        copy
+    }
+
     pub(crate) fn samples(&self) -> &Samples<'a> {
         &self.samples
     }
@@ -197,6 +214,37 @@ impl<'a> Inferrer<'a> {
         self.with_prover(search, endings, |prover| prover.diagnoses())
     }
 
+    /// Like [`Inferrer::diagnose`], for a [copy](Inferrer::copy), whose instances are not encoded yet.
+    ///
+    /// # Errors
+    /// The allowance or the budget is exhausted.
+    pub(crate) fn preview(
+        mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+    ) -> Result<Vec<Option<Diagnosis>>, Stop> {
+        self.with_prover(search, endings, |prover| {
+            prover.encode_with_half()?;
+            prover.diagnoses()
+        })
+    }
+
+    /// Adds a counterexample to `found` for each step that fails in a sampled instance, given the invariants as written.
+    ///
+    /// # Errors
+    /// The allowance or the budget is exhausted.
+    pub(crate) fn find_failing_steps(
+        mut self,
+        search: &mut Search<'a>,
+        endings: &mut Endings,
+        found: &mut Vec<Counterexample>,
+    ) -> Result<(), Stop> {
+        self.with_prover(search, endings, |prover| {
+            prover.encode_with_half()?;
+            prover.find_failing_steps(found)
+        })
+    }
+
     /// Fills in the missing `diagnoses` of wanted properties that have a counterexample to induction in a sampled instance.
     /// Unlike [`Inferrer::diagnose`], it adds no candidate, and leaves the theory as it is.
     ///
@@ -209,13 +257,7 @@ impl<'a> Inferrer<'a> {
         diagnoses: &mut [Option<Diagnosis>],
     ) -> Result<(), Stop> {
         self.with_prover(search, endings, |prover| {
-            // The small instances may suffice if the work is too little for the large ones.
-            let work = prover.search.effort.left() / 2;
-            prover.search.effort.allow(work);
-            let encoded = prover.encode_instances();
-            prover.search.effort.unless_spent(encoded)?;
-
-            prover.search.effort.allow(work);
+            prover.encode_with_half()?;
             for position in prover.search.wanted(prover.endings).into_iter().take(MAX_DIAGNOSES) {
                 // Almost any model has an unreachable deadlock that inference excludes.
                 if diagnoses[position].is_none() && !prover.search.properties[position].goal.is_deadlock {
@@ -229,6 +271,17 @@ impl<'a> Inferrer<'a> {
 }
 
 impl Prover<'_, '_> {
+    /// Encodes instances with at most half of the allowance, and leaves the other half. The small instances may suffice if
+    /// the work is too little for the large ones.
+    fn encode_with_half(&mut self) -> Result<(), Stop> {
+        let work = self.search.effort.left() / 2;
+        self.search.effort.allow(work);
+        let encoded = self.encode_instances();
+        self.search.effort.unless_spent(encoded)?;
+        self.search.effort.allow(work);
+        Ok(())
+    }
+
     /// Takes note of the results of other methods.
     fn catch_up(&mut self) {
         self.claims.import_clauses(self.search);

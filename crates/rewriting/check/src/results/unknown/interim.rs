@@ -1,0 +1,136 @@
+//! The interim results: the diagnosis of an open property, whenever a better one is known.
+//!
+//! The strategy offers each open task after each turn. So the test for a change is cheap, and only a change is described.
+
+use std::collections::BTreeMap;
+
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{CheckResult, Detail, PropertyId, Reason, Unknown};
+use paramcheck_rewriting_clauses::induction::Diagnosis;
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_ranking::examples::Examples;
+use paramcheck_rewriting_ranking::{Gap, explain};
+use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
+use paramcheck_rewriting_strategy::views::{FailingSteps, Problem};
+
+use super::{add_obstacle, telling_obstacles};
+use crate::evidence::Evidence;
+use crate::model::RewritingModel;
+use crate::results::induction::liveness::add_gap;
+use crate::results::{counters, induction};
+
+/// The rounds from which the gap in a ranking is described, and described again. That needs a search for a state, which
+/// the proofs of the first round should not wait for.
+const RANKING_ROUNDS: [usize; 2] = [1, 4];
+
+/// The interim results of one check.
+pub(crate) struct Interim<'a> {
+    model: &'a RewritingModel,
+    selected: &'a [PropertyId],
+    shown: BTreeMap<PropertyId, Shown>,
+}
+
+/// The content of the last interim result of a property.
+#[derive(Default)]
+struct Shown {
+    failing: Vec<FailingSteps>,
+    finding: Option<Finding>,
+    stage: usize,
+}
+
+/// The identity of a diagnosis.
+#[derive(PartialEq)]
+enum Finding {
+    /// The state of a counterexample to induction for the property at this position.
+    State(usize, State),
+    NoSmallDeadlock,
+    /// The lines that describe the gap in a ranking.
+    Ranking(Vec<String>),
+}
+
+impl<'a> Interim<'a> {
+    pub(crate) fn new(model: &'a RewritingModel, selected: &'a [PropertyId]) -> Self {
+        Interim { model, selected, shown: BTreeMap::new() }
+    }
+
+    /// Returns the interim result of an open task, if it differs from the last one.
+    pub(crate) fn update(
+        &mut self,
+        problem: &Problem<'_>,
+        task: &Task<'_>,
+        budget: &Budget,
+    ) -> Option<CheckResult> {
+        let model = self.model;
+        let activity = Unknown::new(Reason::Interrupted, "searching for a proof");
+        let mut result = model.result(task.property, task.goal, activity.into());
+
+        let failing = problem.failing_steps(task.id, self.selected);
+        let obstacles = telling_obstacles(model, problem, task);
+        let diagnosed = obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result));
+        let finding = diagnosed.and_then(|(_, obstacle)| finding(obstacle));
+
+        let shown = self.shown.entry(task.id).or_default();
+        let stage = stage(problem, task);
+        let is_early = matches!(finding, Some(Finding::Ranking(_))) && stage <= shown.stage;
+        if is_early || failing == shown.failing && finding == shown.finding {
+            return None;
+        }
+        *shown = Shown { failing, finding, stage };
+
+        result.details.extend(induction::failing_steps(model, &shown.failing));
+        match diagnosed {
+            Some((_, Obstacle::Ranking(monitor, gap))) => add_gap(model, monitor, gap, &mut result, budget),
+            Some((problem, obstacle)) => {
+                add_obstacle(model, problem, task, obstacle, &mut result, &mut Evidence::default(), budget);
+            }
+            None => {}
+        }
+
+        // Only the details of an interim result are shown.
+        result.details.retain(|detail| !detail.is_verbose);
+        result.details.extend(result.remarks.drain(..).map(|remark| Detail::new("note", remark)));
+        Some(result)
+    }
+}
+
+/// Returns a number that grows whenever the gap in a ranking is worth another description.
+fn stage(problem: &Problem<'_>, task: &Task<'_>) -> usize {
+    let reached = RANKING_ROUNDS.iter().filter(|round| **round <= problem.round.get()).count();
+    let have_provers_ended = reached > 0 && !task.is_cut_short;
+    if have_provers_ended { RANKING_ROUNDS.len() + 1 } else { reached }
+}
+
+/// Returns `obstacle` if it has a diagnosis. For a model with counters, it returns one on a reduced problem, and adds its
+/// context to `result`.
+fn diagnosed<'a, 's>(
+    problem: &'a Problem<'s>,
+    obstacle: &'a Obstacle,
+    result: &mut CheckResult,
+) -> Option<(&'a Problem<'s>, &'a Obstacle)> {
+    let Obstacle::Counters(gap) = obstacle else { return finding(obstacle).map(|_| (problem, obstacle)) };
+
+    let mut extended = result.clone();
+    let (reduced, obstacles) = counters::add_gap(problem, gap, &mut extended)?;
+    let obstacle = obstacles.iter().find(|obstacle| finding(obstacle).is_some())?;
+    *result = extended;
+    Some((reduced, obstacle))
+}
+
+fn finding(obstacle: &Obstacle) -> Option<Finding> {
+    match obstacle {
+        Obstacle::Clauses(outcomes, position) => match outcomes.best_diagnosis(*position)? {
+            Diagnosis::NotInductive(found) => Some(Finding::State(found.property, found.state.clone())),
+            Diagnosis::NoSmallDeadlock => Some(Finding::NoSmallDeadlock),
+            Diagnosis::GaveUp(_) => None,
+        },
+        Obstacle::Smt(SmtGap::Open(_, gap)) => {
+            Some(Finding::State(gap.property, gap.counterexample.as_ref()?.state.clone()))
+        }
+        Obstacle::Ranking(monitor, gap) if !matches!(**gap, Gap::Unsupported(_) | Gap::Stopped(_)) => {
+            let mut lines = explain::outline(monitor, gap, &Examples::default());
+            lines.push(explain::gap(monitor, gap));
+            Some(Finding::Ranking(lines))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,72 @@
+//! The steps that do not preserve the invariants as they are written. The provers record them, and the results list them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
+
+use super::Problem;
+
+/// The record of a [`Problem`]. Properties and steps are given by their names.
+#[derive(Default)]
+pub(super) struct Failures {
+    steps: BTreeMap<String, BTreeSet<String>>,
+    /// The properties that have been proved or refuted. Their steps no longer matter.
+    decided: BTreeSet<String>,
+}
+
+/// An open invariant with steps that do not preserve it, or `fault` with steps that may have a runtime error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailingSteps {
+    /// The property.
+    pub id: PropertyId,
+    /// The names of the steps, with the actions in source order.
+    pub steps: Vec<String>,
+}
+
+impl Problem<'_> {
+    /// Records that `step` does not preserve `invariant`, which may be `fault`. An action is named by its `name`.
+    ///
+    /// The reference semantics must have confirmed a counterexample to induction whose state satisfies all invariants that
+    /// are not known to be violated.
+    pub(crate) fn note_not_preserved(&self, invariant: &str, step: &str) {
+        let steps = &mut self.failures.borrow_mut().steps;
+        steps.entry(invariant.to_owned()).or_default().insert(step.to_owned());
+    }
+
+    /// Records that a property has been proved or refuted, even if it has no task. Its steps are then no longer listed.
+    pub(crate) fn note_decided(&self, property: &str) {
+        self.failures.borrow_mut().decided.insert(property.to_owned());
+    }
+
+    /// Returns the failing steps for the result of the property `id`, in source order.
+    ///
+    /// Each of the `selected` properties gets its own. The first open invariant or deadlock among them also gets those of
+    /// the other invariants, so that no line is repeated.
+    pub fn failing_steps(&self, id: PropertyId, selected: &[PropertyId]) -> Vec<FailingSteps> {
+        let failures = self.failures.borrow();
+        let name = |id: PropertyId| &self.subject.properties[id.index()].name;
+        let is_open = |id: PropertyId| !failures.decided.contains(name(id));
+        let is_condition =
+            |id: PropertyId| matches!(self.subject.goals[id.index()], Goal::Safety(Violation::Condition(_)));
+        let first = selected.iter().copied().find(|id| is_condition(*id) && is_open(*id));
+
+        let actions = &self.subject.protocol.actions;
+        let position = |step: &String| actions.iter().take_while(|action| action.name != *step).count();
+
+        let mut listed = Vec::new();
+        for other in (0..self.subject.properties.len()).map(PropertyId::new) {
+            let is_adopted = first == Some(id) && is_condition(other) && !selected.contains(&other);
+            if (other == id || is_adopted)
+                && is_open(other)
+                && let Some(steps) = failures.steps.get(name(other))
+            {
+                let steps = steps.iter().cloned().sorted_by_key(position).collect();
+                listed.push(FailingSteps { id: other, steps });
+            }
+        }
+        listed
+    }
+}
