@@ -90,7 +90,7 @@ pub enum StreamEvent {
         /// The current activity.
         text: String,
     },
-    /// A counterexample to induction for a property that is still being checked.
+    /// The diagnosis of a property that is still being checked. It replaces an earlier one.
     Interim {
         /// The name of the property.
         property: String,

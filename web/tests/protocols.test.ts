@@ -266,6 +266,7 @@ scenario("a counterexample to induction is a table", async (page) => {
   await see(page, ".induction th", "Node#1");
   await see(page, ".induction mark", "false → true");
   await see(page, ".induction li", "answer()");
+  await see(page, ".failing li", "fresh is not preserved by");
   await shoot(page, "protocol-induction");
 });
 
@@ -285,6 +286,7 @@ scenario("a counterexample to induction is shown before the verdict", async (pag
   const header = page.locator(".property h2 button", { hasText: "a step violates" }).first();
   if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
   await see(page, ".induction mark", "→");
+  await see(page, ".failing li", "is not preserved by");
   await shoot(page, "protocol-early-induction");
 });
 

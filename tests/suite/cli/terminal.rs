@@ -85,8 +85,10 @@ fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
 
     let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
     let header = lines.find(|line| line.contains("checking  fresh"));
-    let first = lines.next();
+    let note: Vec<_> = lines.take(3).collect();
     child.kill().unwrap();
     child.wait().unwrap();
-    assert!(header.is_some() && first.as_ref().unwrap().contains("counterexample to induction"), "{first:?}");
+    assert!(header.is_some(), "{note:?}");
+    assert!(note[1].contains("`fresh` is not preserved by"), "{note:?}");
+    assert!(note[2].contains("counterexample to induction"), "{note:?}");
 }

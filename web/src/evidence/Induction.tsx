@@ -31,6 +31,30 @@ export function gapOf(details: Detail[]) {
   return [gap, heading && `${heading} ${lemmas.join("; ")}`].filter((line) => line !== undefined);
 }
 
+/** Returns the notes of an interim result. */
+export function notesOf(details: Detail[]) {
+  return details.filter(({ key }) => key === "note").map(({ text }) => text);
+}
+
+/** Lists the steps that do not preserve each invariant, if `details` has any. */
+export function FailingSteps({ details }: { details: Detail[] }) {
+  const [heading, ...lines] = details.find(({ key }) => key === "failing-steps")?.text.split("\n") ?? [];
+  if (!heading) return null;
+  return (
+    <div class="induction failing stack">
+      <h3>Failing steps</h3>
+      <p>{capitalized(heading)}:</p>
+      <ul>
+        {lines.map((line) => (
+          <li>
+            <Prose text={line} />
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
 /** Groups the rows that have the same variables. */
 function tables(state: Row[]) {
   const groups = new Map<string, Row[]>();

@@ -8,7 +8,7 @@ import { Prose } from "../parts/Prose";
 import { duration, finding } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
-import { gapOf, Induction, statesOf } from "./Induction";
+import { FailingSteps, gapOf, Induction, notesOf, statesOf } from "./Induction";
 import type { Source } from "./source";
 import { Violated } from "./Violated";
 
@@ -49,8 +49,9 @@ export function PropertyView({
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
   const details = outcome?.result.details ?? [];
-  const early = current ? [] : statesOf(interim);
-  const activity = [early[0]?.summary, progress].filter(Boolean).join("; ");
+  const early = current ? [] : interim;
+  const earlyRemarks = [...gapOf(early), ...notesOf(early)];
+  const activity = [statesOf(early)[0]?.summary ?? earlyRemarks[0], progress].filter(Boolean).join("; ");
   const repeatsName = [listed.property, `pattern ${listed.property}`].includes(listed.formula);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
@@ -71,16 +72,19 @@ export function PropertyView({
       </h2>
       {isOpen && early.length > 0 && (
         <div class="evidence stack">
-          {early.map((state) => (
+          <Remarks remarks={earlyRemarks} />
+          <FailingSteps details={early} />
+          {statesOf(early).map((state) => (
             <Induction {...state} />
           ))}
-          {progress && <Waiting text="Searching for the missing invariants" />}
+          {progress && <Waiting text="Searching for a proof" />}
         </div>
       )}
       {isOpen && early.length === 0 && (outcome || progress) && (
         <div class="evidence stack" inert={isStale}>
           {children}
           <Remarks remarks={[...(outcome?.result.remarks ?? []), ...gapOf(details)]} />
+          <FailingSteps details={details} />
           {statesOf(details).map((state) => (
             <Induction {...state} />
           ))}

@@ -64,10 +64,11 @@ impl<'a> Interim<'a> {
         let activity = Unknown::new(Reason::Interrupted, "searching for a proof");
         let mut result = model.result(task.property, task.goal, activity.into());
 
-        let failing = problem.failing_steps(task.id, self.selected);
         let obstacles = telling_obstacles(model, problem, task);
-        let diagnosed = obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result));
-        let finding = diagnosed.and_then(|(_, obstacle)| finding(obstacle));
+        let (origin, obstacle) =
+            obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result))?;
+        let finding = finding(obstacle);
+        let failing = problem.failing_steps(task.id, self.selected);
 
         let shown = self.shown.entry(task.id).or_default();
         let stage = stage(problem, task);
@@ -78,12 +79,9 @@ impl<'a> Interim<'a> {
         *shown = Shown { failing, finding, stage };
 
         result.details.extend(induction::failing_steps(model, &shown.failing));
-        match diagnosed {
-            Some((_, Obstacle::Ranking(monitor, gap))) => add_gap(model, monitor, gap, &mut result, budget),
-            Some((problem, obstacle)) => {
-                add_obstacle(model, problem, task, obstacle, &mut result, &mut Evidence::default(), budget);
-            }
-            None => {}
+        match obstacle {
+            Obstacle::Ranking(monitor, gap) => add_gap(model, monitor, gap, &mut result, budget),
+            _ => add_obstacle(model, origin, task, obstacle, &mut result, &mut Evidence::default(), budget),
         }
 
         // Only the details of an interim result are shown.
