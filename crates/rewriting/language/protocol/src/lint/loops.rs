@@ -36,6 +36,8 @@ struct Access<'a> {
     place: &'a Place,
     /// The conditions around it, each with its value there.
     branches: Vec<(&'a Expr, bool)>,
+    /// Whether it is a read whose value an `assert` tests.
+    is_asserted: bool,
 }
 
 /// The accesses of a body.
@@ -47,18 +49,19 @@ struct Accesses<'a> {
 
 impl<'a> Accesses<'a> {
     fn add(&mut self, block: &'a [Statement], branches: &[(&'a Expr, bool)]) {
-        for statement in block {
+        for (position, statement) in block.iter().enumerate() {
+            let is_asserted = is_asserted(statement, &block[position + 1..]);
             for expression in statement.expressions() {
                 expression.visit(&mut |part| {
                     if let ExprKind::Read(place) = &part.kind {
-                        self.reads.push(Access { place, branches: branches.to_vec() });
+                        self.reads.push(Access { place, branches: branches.to_vec(), is_asserted });
                     }
                 });
             }
 
             match statement {
                 Statement::Assign { place, .. } => {
-                    self.writes.push(Access { place, branches: branches.to_vec() })
+                    self.writes.push(Access { place, branches: branches.to_vec(), is_asserted })
                 }
                 Statement::If(condition, then, otherwise) => {
                     self.add(then, &[branches, &[(condition, true)]].concat());
@@ -69,6 +72,24 @@ impl<'a> Accesses<'a> {
             }
         }
     }
+}
+
+/// Whether `statement` is an `assert`, or binds a name that one among the `later` statements uses.
+fn is_asserted(statement: &Statement, later: &[Statement]) -> bool {
+    let Statement::Let(name, _) = statement else { return assertion(statement).is_some() };
+
+    let mut is_used = false;
+    Statement::visit(later, &mut |other| {
+        is_used |=
+            assertion(other).is_some_and(|condition| condition.contains(&|part| part.is_local(name.id)));
+    });
+    is_used
+}
+
+/// Returns the condition of an `assert`.
+fn assertion(statement: &Statement) -> Option<&Expr> {
+    let Statement::If(condition, then, otherwise) = statement else { return None };
+    matches!((&then[..], &otherwise[..]), ([], [Statement::Fail(..)])).then_some(condition)
 }
 
 impl Access<'_> {
@@ -85,6 +106,7 @@ impl Loop<'_> {
     ///
     /// If the values have no order, a read before the assignment is intended: it sees the state before the loop, as in a
     /// synchronous round. A read after it sees only the assignment of its own iteration, and so a state that no run has.
+    /// An `assert` is suspect in either position, since it may pass although it fails in every order.
     pub(crate) fn carried_dependence(&self) -> Option<Diagnostic> {
         let mut accesses = Accesses::default();
         accesses.add(self.body, &[]);
@@ -94,11 +116,11 @@ impl Loop<'_> {
         let is_ordered = self.is_ordered();
         for read in &accesses.reads {
             for written in &accesses.writes {
-                if (is_ordered || written.precedes(read))
+                if (is_ordered || read.is_asserted || written.precedes(read))
                     && self.may_overlap(written.place, read.place)
                     && !self.skips(written, read.place)
                 {
-                    return Some(self.warning(written.place, read.place));
+                    return Some(self.warning(written.place, read));
                 }
             }
         }
@@ -189,10 +211,12 @@ impl Loop<'_> {
         }
     }
 
-    fn warning(&self, written: &Place, read: &Place) -> Diagnostic {
+    fn warning(&self, written: &Place, access: &Access<'_>) -> Diagnostic {
+        let read = access.place;
         let name = self.protocol.variables[read.variable].name.replace("[]", "").replace(FLAG, "");
         let (iteration, help) = match self.is_ordered() {
             true => ("an earlier", "use `sum`, or take one step for each element"),
+            false if access.is_asserted => ("another", "move the `assert` before or after the loop"),
             false => ("another", "read it after the loop, or above the assignment for the old value"),
         };
 
