@@ -9,11 +9,11 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Stuck, Wait};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_protocol::model::{ActionId, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{
     Cause, Disabled, Interpreter, Involved, Need, Obstacle, Origin, Readiness,
 };
-use paramcheck_rewriting_rules::component::PortId;
+use paramcheck_rewriting_rules::component::{PortId, TypeId};
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::counts::grouped;
@@ -45,6 +45,12 @@ struct Way {
 }
 
 impl Way {
+    /// Returns the way of an action that involves no component, and that has an unmet need of shared variables.
+    fn of_shared(&(action, need): &(ActionId, Need)) -> Way {
+        let awaited = Cause { is_shared: true, ..Cause::default() };
+        Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited }
+    }
+
     /// Whether the step stays disabled until `component` changes.
     fn requires(&self, component: ComponentId) -> bool {
         let Cause { components, is_choice, .. } = &self.awaited;
@@ -82,10 +88,10 @@ impl Explainer<'_> {
         if !moving.is_empty() {
             text += &format!("; {} can still move", listed(&moving_agents));
         }
-        Stuck { agents, moving: moving_agents, text, waits: self.waits(stuck, moving).unwrap_or_default() }
+        Stuck { agents, moving: moving_agents, text, waits: self.waits(stuck).unwrap_or_default() }
     }
 
-    fn waits(&self, stuck: &[ComponentId], moving: &[ComponentId]) -> Result<Vec<Wait>, Stop> {
+    fn waits(&self, stuck: &[ComponentId]) -> Result<Vec<Wait>, Stop> {
         let instance = self.interpreter.instance;
         let mut candidates: BTreeMap<_, _> = stuck.iter().map(|&id| (id, BTreeSet::new())).collect();
         let mut of_shared = BTreeSet::new();
@@ -103,7 +109,12 @@ impl Explainer<'_> {
         })?;
 
         let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
-        let ways = without_circular(&ways);
+        let mut ways = without_circular(&ways);
+        for (&id, own) in ways.iter_mut().filter(|(_, own)| own.is_empty()) {
+            let is_relevant = |action| assigns_by_reference(instance.protocol, action, instance.type_of(id));
+            own.extend(of_shared.iter().filter(|(action, _)| is_relevant(*action)).map(Way::of_shared));
+        }
+
         let mut waiting: BTreeMap<Way, Vec<ComponentId>> = BTreeMap::new();
         for (&id, own) in &ways {
             for way in merged(own) {
@@ -113,13 +124,11 @@ impl Explainer<'_> {
 
         let lines = waiting.iter().sorted_by_key(|(way, ids)| (way.is_passive, way.step, &way.needs, *ids));
         let mut waits = lines.map(|(way, ids)| self.wait(ids, way)).collect_vec();
-        if waits.is_empty() && moving.is_empty() {
+        if waits.is_empty()
+            && self.interpreter.steps(self.state, &self.interpreter.known(self.state))?.is_empty()
+        {
             // The model keeps its state in shared variables.
-            for (action, need) in of_shared {
-                let awaited = Cause { is_shared: true, ..Cause::default() };
-                let way = Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited };
-                waits.push(self.wait(&[], &way));
-            }
+            waits.extend(of_shared.iter().map(|step| self.wait(&[], &Way::of_shared(step))));
         }
         if is_complete {
             waits.extend(self.dead_ends(ways.keys().copied().filter(|id| ways[id].is_empty())));
@@ -265,6 +274,20 @@ impl Explainer<'_> {
         let all = self.interpreter.instance.net.components();
         components.into_iter().map(|id| all[*id].name.clone()).collect()
     }
+}
+
+/// Whether an action assigns a variable of a component of type `ty` to which a shared variable refers.
+fn assigns_by_reference(protocol: &Protocol, action: ActionId, ty: TypeId) -> bool {
+    let mut is_found = false;
+    Statement::visit(&protocol.actions[action].body.block, &mut |statement| {
+        if let Statement::Assign { place, .. } = statement
+            && let Some(holder) = protocol.holder(place.variable).filter(|holder| holder.ty == ty)
+            && let Some(reference) = place.operands().nth(holder.operand)
+        {
+            is_found |= reference.mentions(|id| protocol.variables[id].owner.is_none());
+        }
+    });
+    is_found
 }
 
 /// Begins a line, as in `Row#1 and Row#2 wait`.
