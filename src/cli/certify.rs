@@ -78,7 +78,10 @@ impl Run for Arguments {
                 return session.judge(judgment(Acceptance::Rejected, reason));
             }
         }
-        let claim = format!("{} ({} = {})", text::claim(&result), property.name, property.formula);
+        let mut claim = text::claim(&result);
+        if property.formula != property.name {
+            claim += &format!(" ({} = {})", property.name, property.formula);
+        }
         session.add_result(Checked { result, explanation: None })?;
         session.judge(judgment(Acceptance::Accepted, claim))
     }

@@ -87,7 +87,8 @@ fn linked_mona(options: &Options<'_>) -> Result<MonaSetup, Failure> {
 /// Finds the standalone program `mona`.
 fn installed_mona(options: &Options<'_>) -> Result<MonaProgram, Failure> {
     let message = "the program `mona` was not found, and this build does not link MONA";
-    let help = "install it (Debian and Ubuntu: `apt install mona`), \
+    let help = "it cannot check liveness or `local_deadlock`; for other properties, \
+                install it (Debian and Ubuntu: `apt install mona`), \
                 or link it with `mona/vendor && cargo install --locked --path . --features mona`";
     MonaProgram::find(options).ok_or_else(|| Failure::input(&MISSING_BACKEND, message, help))
 }

@@ -176,7 +176,7 @@ impl AllSizes<'_> {
                 ..Support::new(self.model, starts, Coverage::All)
             },
             None => Support {
-                has_all_runs: matches!(&task.decision, Some(Ok(Decision::Proved(proof))) if is_ranking(proof)),
+                has_all_runs: matches!(&task.decision, Some(Ok(Decision::Proved(proof))) if has_all_runs(proof)),
                 ..Support::new(self.model, starts, Coverage::Some)
             },
         }
@@ -201,9 +201,12 @@ impl AllSizes<'_> {
 }
 
 /// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
-/// Whether a proof is by rankings, the only rule for liveness that covers the runs that exceed every bound.
-fn is_ranking(proof: &Proof) -> bool {
-    matches!(proof.innermost(), Proof::Ranking { .. })
+/// Whether a liveness proof also covers the runs that exceed every bound. Without cases, all states are final.
+fn has_all_runs(proof: &Proof) -> bool {
+    match proof.innermost() {
+        Proof::Cases(cases) => cases.is_empty(),
+        other => matches!(other, Proof::Ranking { .. }),
+    }
 }
 
 fn exhaustive<'a>(task: &'a Task<'_>) -> Option<&'a Exhaustive> {

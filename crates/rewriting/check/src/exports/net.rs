@@ -5,6 +5,7 @@ use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_program::program::Program;
 use paramcheck_reference::Schedule;
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_successors::export::emit;
@@ -83,6 +84,11 @@ pub(crate) fn emit(
 
 /// The failure for a selected property that no format can express.
 pub(crate) fn not_safety(property: &Property) -> Failure {
+    if property.name == LOCAL_DEADLOCK {
+        let message = "`local_deadlock` cannot be exported because it depends on the future of a state";
+        return Failure::input(&NOT_WRITABLE, message, "export `--error deadlock` instead");
+    }
+
     let message = format!("`{}` cannot be exported because it is not an error condition", property.name);
     Failure::input(&NOT_WRITABLE, message, "select an error condition with --error")
 }

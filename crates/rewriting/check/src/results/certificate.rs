@@ -68,7 +68,7 @@ pub(crate) fn certify(
         start: Some(claim.start),
         may_exclude_instances: claim.may_exclude_instances,
         excludes_faults: true,
-        // With infinite types, the checker accepts liveness only by rankings.
+        // With infinite types, the checker accepts liveness only by rankings, or if all states are final.
         has_all_runs: true,
     };
     Ok(Certified::Accepted(Box::new(conclude(model, Provisional::new(result, support), None)?)))

@@ -1,15 +1,20 @@
 //! Relates `deadlock` and `local_deadlock` for the user: the warning that a proof of the first hides a stuck component,
-//! and the advice for an unknown result of the second. Neither changes a verdict.
+//! and the remarks on the results of the second. None of them changes a verdict.
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress};
-use paramcheck_interface::{Advice, CheckResult, Options, Status};
+use paramcheck_interface::{Advice, CheckResult, Options, PropertyId, Status};
 use paramcheck_rewriting_protocol::codes::STUCK_COMPONENT;
-use paramcheck_rewriting_protocol::instance::{State, reference};
-use paramcheck_rewriting_protocol::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock, Watched};
-use paramcheck_rewriting_protocol::model::build::{all, any, read, value};
-use paramcheck_rewriting_protocol::model::{Domain, Expr, Protocol, Type, VariableId};
+use paramcheck_rewriting_protocol::condition::{Rewriter, StepKind};
+use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::local_deadlock::{
+    LOCAL_DEADLOCK, LocalDeadlock, Watched, assigned_variables,
+};
+use paramcheck_rewriting_protocol::model::build::{all, any, junction, not, read, truth, value};
+use paramcheck_rewriting_protocol::model::{
+    Condition, Domain, Expr, ExprKind, Place, Protocol, Type, VariableId,
+};
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -18,9 +23,11 @@ use paramcheck_rewriting_strategy::instances::encoded::Run;
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
 use paramcheck_rewriting_strategy::instances::sizes::searched_sizes;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::proofs::NO_INVARIANT;
+use crate::model::words::listed;
 use crate::model::{RewritingModel, sizes};
 use crate::semantics::termination::is_sink;
 
@@ -38,8 +45,23 @@ pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option
     let Goal::Temporal(Temporal::LocalDeadlock(local)) = &model.goals[id.index()] else {
         unreachable!("the name is reserved")
     };
-    let goal = Goal::Temporal(Temporal::LocalDeadlock(without_sinks(&model.protocol, local)));
 
+    let local = without_sinks(&model.protocol, local);
+    search(model, id, local.clone(), budget)?;
+
+    // This property takes longer to build, and few models get here.
+    let stuck = search(model, id, without_ends(&model.protocol, local), budget)?;
+
+    let message = format!("there is no deadlock, but {stuck}");
+    let help = "`deadlock` means that no step at all is enabled";
+    let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
+    warning.labels.clear();
+    Some(warning)
+}
+
+/// Searches briefly for a violation of a variant of the property `id`. Returns a clause that names the stuck component.
+fn search(model: &RewritingModel, id: PropertyId, local: LocalDeadlock, budget: &Budget) -> Option<String> {
+    let goal = Goal::Temporal(Temporal::LocalDeadlock(local));
     let subject = model.subject();
     let signature = subject.signature([&goal]);
     let instances = match &model.selected {
@@ -57,11 +79,7 @@ pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option
     let Run::Lasso(refutation) = &violated.run else { unreachable!("the property is temporal") };
     let stuck = &violated.net.components()[refutation.component?].name;
     let size = sizes::of_tree(&model.core.system, violated.net.tree());
-    let message = format!("there is no deadlock, but with {size}, {stuck} can be stuck forever");
-    let help = "`deadlock` means that no step at all is enabled; `--error local_deadlock` shows the trace";
-    let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
-    warning.labels.clear();
-    Some(warning)
+    Some(format!("with {size}, {stuck} can be stuck forever"))
 }
 
 /// Returns the property in which a component may also stop in a state that nothing leaves. That is probably intended.
@@ -79,6 +97,104 @@ fn without_sinks(protocol: &Protocol, local: &LocalDeadlock) -> LocalDeadlock {
         watched.may_stop = any(reasons);
     }
     local
+}
+
+/// Extends [`without_sinks`] to variables: a component may also stop if its own values exclude every step that would change
+/// it, as after a crash. It then waits for nothing.
+fn without_ends(protocol: &Protocol, mut local: LocalDeadlock) -> LocalDeadlock {
+    for watched in &mut local.types {
+        if let Some(may_change) = may_change(protocol, watched) {
+            watched.may_stop = any([watched.may_stop.clone(), not(may_change)]);
+        }
+    }
+    local
+}
+
+/// Returns the condition that a step may change the component if the rest of the state allows it, unless that is too large.
+fn may_change(protocol: &Protocol, watched: &Watched) -> Option<Expr> {
+    let component = std::slice::from_ref(&watched.component);
+    let mut steps = Vec::new();
+    for transition in protocol.port_transitions.iter().filter(|it| it.arrow.owner == watched.ty) {
+        steps.push(Condition::new(protocol, component, &transition.body.guard).ok()?.body);
+    }
+    for id in protocol.actions.indices() {
+        let step = StepKind::of_action(protocol, id).ok()?;
+        steps.push(step.can_change(
+            &mut Rewriter::avoiding(protocol, component),
+            watched,
+            &watched.component,
+        ));
+    }
+
+    let assigned = assigned_variables(protocol);
+    let is_foreign = |place: &Place| {
+        assigned.contains(&place.variable) && !watched.is_own(protocol, place, watched.component.id)
+    };
+    Some(assuming(true, &any(steps), &is_foreign))
+}
+
+/// Returns `condition`, in which each test of a foreign place has the outcome that helps it to have the `wanted` value.
+fn assuming(wanted: bool, condition: &Expr, is_foreign: &dyn Fn(&Place) -> bool) -> Expr {
+    let reads_foreign = |part: &Expr| matches!(&part.kind, ExprKind::Read(place) if is_foreign(place));
+    match &condition.kind {
+        _ if !condition.contains(&reads_foreign) => condition.clone(),
+        ExprKind::Not(inner) => not(assuming(!wanted, inner, is_foreign)),
+        ExprKind::And(parts) | ExprKind::Or(parts) => {
+            let is_all = matches!(condition.kind, ExprKind::And(_));
+            junction(is_all, parts.iter().map(|part| assuming(wanted, part, is_foreign)))
+        }
+        ExprKind::Quantified(quantifier, name, body) => {
+            Expr::quantified(*quantifier, name.clone(), assuming(wanted, body, is_foreign), condition.span)
+        }
+        _ => truth(wanted),
+    }
+}
+
+/// Returns the remark on the components that a proof exempts without a `final`, if `goal` is `local_deadlock`.
+pub(crate) fn exemptions(protocol: &Protocol, goal: &Goal) -> Option<String> {
+    let Goal::Temporal(Temporal::LocalDeadlock(local)) = goal else { return None };
+
+    let mut ignored = Vec::new();
+    let mut resources = Vec::new();
+    for (id, ty) in protocol.architecture.types.enumerate() {
+        match local.watched(id) {
+            Some(watched) if watched.is_resource => resources.push(&ty.name),
+            None if protocol.is_created(id) && protocol.value_sort(id).is_none() => ignored.push(&ty.name),
+            Some(_) | None => {}
+        }
+    }
+
+    let mut parts = Vec::new();
+    if !ignored.is_empty() {
+        parts.push(format!("each {}, since no step changes it", listed(&ignored)));
+    }
+    if !resources.is_empty() {
+        parts.push(format!("each {} with its initial values, since it takes no steps", listed(&resources)));
+    }
+    (!parts.is_empty()).then(|| format!("the property exempts {}", parts.join(", and ")))
+}
+
+/// Suggests `final` if one of the `stuck` components is a resource with the same values at both `ends` of the trace.
+pub(crate) fn unused_resource(
+    instance: &Instance<'_>,
+    local: &LocalDeadlock,
+    ends: [&State; 2],
+    stuck: &[ComponentId],
+) -> Option<String> {
+    for obligation in instance.local_obligations(local) {
+        let Demand::Possible(goal) = &obligation.demand else { unreachable!("each component has a target") };
+        let id = obligation.component?;
+        let ty = instance.type_of(id);
+        let is_unchanged = goal.slots.iter().all(|slot| ends[0][*slot] == ends[1][*slot]);
+        if stuck.contains(&id) && local.watched(ty)?.is_resource && is_unchanged {
+            let name = &instance.net.components()[id].name;
+            return Some(format!(
+                "{name} has its initial values, but is not exempt, since they depend on its brackets or on other values; \
+                 if it may stay so, declare that with `final` or `final when`"
+            ));
+        }
+    }
+    None
 }
 
 /// Points from a proof of `deadlock` to `local_deadlock`, if it has the warning, or if it is trivial and `is_named`.

@@ -111,8 +111,12 @@ pub(crate) fn result(
             CheckResult { details, ..new(by_recurrent_sets([&**certificate])) }
         }
 
+        task::Proof::Cases(cases) if cases.is_empty() => {
+            evidence.explanation.push("every state of every component that can change is final".to_owned());
+            new(certified(&AnyProof::Cases { proofs: Vec::new() }))
+        }
         task::Proof::Cases(cases) => {
-            let heading = "A stuck component would keep its values forever. Recurrent sets show that in every instance:";
+            let heading = "A stuck component would keep its values forever. Recurrent sets show that in every reachable state:";
             evidence.explanation.push(heading.to_owned());
             evidence.explanation.extend(cases.iter().map(|case| format!("- {}", case.certificate.property)));
             new(by_recurrent_sets(cases.iter().map(|case| &*case.certificate)))
@@ -201,6 +205,7 @@ pub(crate) fn certified(proof: &AnyProof) -> Proof {
         }
         AnyProof::Clauses(clauses) => with_invariants(kind_names(&[], clauses.size() > 0), NO_INVARIANT),
         AnyProof::Liveness(certificate) => by_recurrent_sets([&**certificate]),
+        AnyProof::Cases { proofs } if proofs.is_empty() => Proof::new(NO_INVARIANT, CheckedBy::Certificate),
         AnyProof::Cases { proofs } => by_recurrent_sets(proofs.iter().filter_map(recurrence_in)),
         AnyProof::Ranking(certificate) => {
             let mut proofs = certificate.rankings.iter().flat_map(|ranking| &ranking.proofs);

@@ -16,6 +16,7 @@ use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::counts::plural;
 
+use super::local_deadlock::unused_resource;
 use crate::model::{RewritingModel, words};
 use crate::semantics::{Reference, termination};
 
@@ -64,12 +65,15 @@ pub(crate) fn refuted(
     let witnesses = Vec::from_iter(witness.map(|component| reference.name(component)));
     let mut scope = reference.scope(property, &lasso.run.initial);
     let details = reference.confirm(property, &lasso.run)?;
+    let first = lasso.run.initial.clone();
     let last = lasso.run.last().clone();
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
-    if let (Temporal::LocalDeadlock(_), Some(stuck)) = (temporal, &trace.stuck) {
+    if let (Temporal::LocalDeadlock(local), Some(stuck)) = (temporal, &trace.stuck) {
         let components = instance.net.components();
-        let stuck = components.indices().filter(|id| stuck.agents.contains(&components[*id].name));
-        remarks.extend(termination::suggestion(instance, &last, &stuck.collect_vec()));
+        let stuck =
+            components.indices().filter(|id| stuck.agents.contains(&components[*id].name)).collect_vec();
+        remarks.extend(termination::suggestion(instance, &last, &stuck));
+        remarks.extend(unused_resource(instance, local, [&first, &last], &stuck));
     }
     scope.settings.fairness = model.stated_fairness(temporal);
     let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };

@@ -14,8 +14,8 @@ use paramcheck_rewriting_rules::live::{Liveness, NamedLiveness};
 
 use crate::model::build::{all, any, constant, equal, forall, not, read, truth, value};
 use crate::model::{
-    Arrow, Domain, Expr, ExprKind, Initial, Local, LocalId, Place, Protocol, Response, Statement, Type,
-    UNBOUNDED, VariableId,
+    Arrow, Condition, Domain, Expr, ExprKind, Initial, Local, LocalId, Place, Protocol, Quantifier, Response,
+    Statement, Type, UNBOUNDED, VariableId,
 };
 use crate::property::Temporal;
 
@@ -50,14 +50,10 @@ pub struct Watched {
 impl LocalDeadlock {
     /// Returns the property of a lowered protocol, or `None` if no step assigns a variable of any component.
     pub fn new(protocol: &Protocol) -> Option<LocalDeadlock> {
-        let system = &protocol.architecture;
-        let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
-        let created: BTreeSet<_> =
-            rules.flat_map(|rule| rule.instance_atoms()).map(|atom| atom.component).collect();
         let assigned = assigned_variables(protocol);
 
         let mut types = Vec::new();
-        for ty in created {
+        for ty in protocol.architecture.types.indices().filter(|ty| protocol.is_created(*ty)) {
             let is_own = |id: &VariableId| protocol.holder(*id).is_some_and(|holder| holder.ty == ty);
             let variables = assigned.iter().copied().filter(is_own).collect_vec();
             if !variables.is_empty() {
@@ -108,10 +104,44 @@ impl Protocol {
         let operand = declared.iter().positions(|index| self.is_actor(index)).exactly_one().ok()?;
         Some(Holder { ty: declared[operand].component()?, operand })
     }
+
+    /// Whether a reachable rule creates components of a type.
+    pub fn is_created(&self, ty: TypeId) -> bool {
+        !brackets(self, ty).is_empty()
+    }
+}
+
+/// The initial values that an atom gives in brackets.
+type Brackets<'a> = &'a [(VariableId, Initial)];
+
+/// Returns the brackets of each atom that creates a component of a type. They are empty if it has none.
+fn brackets(protocol: &Protocol, ty: TypeId) -> Vec<Brackets<'_>> {
+    let system = &protocol.architecture;
+    let mut found = Vec::new();
+    for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
+        for atom in rule.instance_atoms().filter(|atom| atom.component == ty) {
+            let given = protocol.overrides.iter().find(|given| given.atoms.contains(&(id, atom.variable)));
+            found.push(given.map_or(&[][..], |given| &given.values));
+        }
+    }
+    found
+}
+
+/// Returns the variable whose initial value stands for that of `id` in a component with these brackets, and that value.
+fn start<'a>(protocol: &'a Protocol, id: VariableId, brackets: Brackets<'a>) -> (VariableId, &'a Initial) {
+    let initial = |id: VariableId| match brackets.iter().find(|(given, _)| *given == id) {
+        Some((_, initial)) => initial,
+        None => &protocol.variables[id].initial,
+    };
+
+    // An empty sequence has no elements, and an absent value has no content.
+    let mut containers = protocol.length_of(id).into_iter().chain(protocol.enclosing_flag(id));
+    let id = containers.find(|container| initial(*container).constant() == Some(0)).unwrap_or(id);
+    (id, initial(id))
 }
 
 /// Returns the declared variables that some step assigns. The arrow of a self-loop is no assignment.
-fn assigned_variables(protocol: &Protocol) -> BTreeSet<VariableId> {
+pub fn assigned_variables(protocol: &Protocol) -> BTreeSet<VariableId> {
     let of_actions = protocol.actions.iter().map(|action| action.arrow.as_ref());
     let of_ports = protocol.port_transitions.iter().map(|transition| Some(&transition.arrow));
 
@@ -160,7 +190,7 @@ impl Watched {
             }
         }
         if is_resource {
-            reasons.push(all(watched.variables.iter().map(|id| watched.has_initial_value(protocol, *id))));
+            reasons.push(watched.has_initial_values(protocol));
         }
         if let Some(mut termination) = protocol.termination.clone() {
             termination.shift_names(1);
@@ -184,14 +214,65 @@ impl Watched {
         equal(current, constant(wanted, &protocol.variables[id].ty))
     }
 
-    /// Returns the condition that all elements of a variable of the component have a declared initial value.
-    fn has_initial_value(&self, protocol: &Protocol, id: VariableId) -> Expr {
-        // A sequence starts empty, and an absent value has no content.
-        let starts_absent = |flag: VariableId| protocol.variables[flag].initial.constant() == Some(0);
-        if protocol.length_of(id).is_some() || protocol.enclosing_flag(id).is_some_and(starts_absent) {
-            return truth(true);
+    /// Whether `place` is among the assigned variables of the component that is named `name`.
+    pub fn is_own(&self, protocol: &Protocol, place: &Place, name: LocalId) -> bool {
+        let holder = protocol.holder(place.variable).and_then(|holder| place.operands().nth(holder.operand));
+        self.variables.contains(&place.variable) && holder.is_some_and(|holder| holder.is_local(name))
+    }
+
+    /// Returns a sufficient condition for the component to have values with which it could have started.
+    ///
+    /// A state does not show which atom has created the component, so the values must be initial for all of them.
+    fn has_initial_values(&self, protocol: &Protocol) -> Expr {
+        let mut starts = Vec::new();
+        for (&id, brackets) in self.variables.iter().cartesian_product(brackets(protocol, self.ty)) {
+            let start = start(protocol, id, brackets);
+            if !starts.contains(&start) {
+                starts.push(start);
+            }
         }
 
+        let mut conditions = Vec::new();
+        let mut chosen = BTreeSet::new();
+        for (id, initial) in starts {
+            conditions.push(self.has_initial_value(protocol, id, initial));
+
+            let is_computed = protocol.counters.initial.contains_key(&id)
+                || protocol.value_sorts.computed_starts.contains_key(&id);
+            if !is_computed && *initial != Initial::Owner && initial.constant().is_none() {
+                chosen.insert(id);
+            }
+        }
+
+        for constraint in protocol.initial.iter().flat_map(Expr::conjuncts) {
+            if constraint.mentions(|id| chosen.contains(&id)) {
+                conditions.push(self.satisfies(protocol, constraint).unwrap_or_else(|| truth(false)));
+            }
+        }
+        all(conditions)
+    }
+
+    /// Returns what an initial condition requires of the component, if it constrains each component of the type separately.
+    fn satisfies(&self, protocol: &Protocol, constraint: &Expr) -> Option<Expr> {
+        let ExprKind::Quantified(Quantifier::Forall, name, body) = &constraint.kind else { return None };
+
+        // Any other variable must still have its initial value.
+        let assigned = assigned_variables(protocol);
+        let is_foreign = |part: &Expr| {
+            let ExprKind::Read(place) = &part.kind else { return false };
+            let can_change = assigned.contains(&place.variable) || protocol.is_history(place.variable);
+            can_change && !self.is_own(protocol, place, name.id)
+        };
+        if name.ty != self.component.ty || body.contains(&is_foreign) {
+            return None;
+        }
+
+        // The name gets the id 0, which is that of the component.
+        Some(Condition::new(protocol, std::slice::from_ref(name), body).ok()?.body)
+    }
+
+    /// Returns the condition that all elements of a variable of the component have a value that `initial` allows.
+    fn has_initial_value(&self, protocol: &Protocol, id: VariableId, initial: &Initial) -> Expr {
         let holder = protocol.holder(id).expect("the variable belongs to the component");
         let mut names = protocol.operand_names(id);
         for name in &mut names {
@@ -201,7 +282,7 @@ impl Watched {
         let current = read(protocol, id, names.iter().map(value).collect());
 
         let ty = &protocol.variables[id].ty;
-        let is_initial = match &protocol.variables[id].initial {
+        let is_initial = match initial {
             _ if let Some(count) = protocol.counters.initial.get(&id) => equal(current, count.value.clone()),
             _ if let Some(number) = protocol.value_sorts.computed_starts.get(&id) => {
                 let integers = Type::range(-UNBOUNDED, UNBOUNDED);
@@ -273,17 +354,22 @@ impl Watched {
             if protocol.is_state(id) { value } else { format!("{} == {value}", variable.name) }
         });
         let type_name = &protocol.architecture.types[self.ty].name;
+        let may_stop_there = self.is_resource || protocol.termination.is_some();
         let text = match equations.join(" & ") {
-            equations if equations.is_empty() => format!("every {type_name} can always stop"),
-            equations => format!("no {type_name} is stuck in `{equations}`"),
+            equations if equations.is_empty() => {
+                format!("every {type_name} can always get to where it may stop")
+            }
+            equations if may_stop_there => {
+                format!("every {type_name} can leave `{equations}`, or may stop there")
+            }
+            equations => format!("every {type_name} can leave `{equations}`"),
         };
 
         // A property about states needs no expansion.
         if let ([(id, left)], Some(states)) = (&valuation[..], &protocol.states[self.ty])
             && *id == states.variable
             && states.values.len() > 1
-            && !self.is_resource
-            && protocol.termination.is_none()
+            && !may_stop_there
         {
             let others = states.values.enumerate().filter(|(_, value)| *value != left);
             let form = Liveness::PossibleEach(others.map(|(state, _)| (self.ty, state)).collect());

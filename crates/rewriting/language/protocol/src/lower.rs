@@ -31,13 +31,15 @@ pub use values::functions::Function;
 use self::declarations::{assumptions, value_sorts};
 use self::steps::{hints, history, temporal};
 use crate::lint;
+use crate::local_deadlock::LOCAL_DEADLOCK;
 use crate::model::{Protocol, Response, Safety};
 
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
 
 /// The built-in names. A model cannot declare them, except for `none` and `fault` as a value or a state.
-const BUILT_IN: [&str; 8] = ["any", "bool", "deadlock", "false", FAULT, "none", "self", "true"];
+const BUILT_IN: [&str; 9] =
+    ["any", "bool", "deadlock", "false", FAULT, LOCAL_DEADLOCK, "none", "self", "true"];
 
 /// The result of [`lower`].
 #[derive(Clone, Debug)]

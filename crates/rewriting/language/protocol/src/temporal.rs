@@ -373,8 +373,8 @@ impl Instance<'_> {
                 let names = std::slice::from_ref(&watched.component);
                 let condition = with_values(names, &[holder], watched.may_stop.clone());
 
-                // An array may have no elements in this instance. Then there is nothing that could change.
-                let Some(slots) = by_holder.remove(&component(holder)) else { continue };
+                // An array may have no elements in this instance. Then the component never changes.
+                let slots = by_holder.remove(&component(holder)).unwrap_or_default();
                 let demand = Demand::Possible(Target { condition, slots });
                 obligations.push(Obligation { component: component(holder), demand });
             }

@@ -2,6 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
+use paramcheck_rewriting_certificate::data::document::{FORMAT, VERSION};
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, RankingLemma};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
@@ -9,7 +10,7 @@ use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use serde_json::{Value, json};
 
-use crate::extensions::check;
+use crate::extensions::{check, check_document};
 use crate::rankings::{disabled, goal, lemma, set};
 use crate::{assert_rejected, certificate, protocol};
 
@@ -213,6 +214,38 @@ fn only_a_resource_may_stop_and_only_with_its_initial_values() {
     assert_never_stuck(&model("action free() { for p in P { p.a := false; } }"));
     assert_stuck(&model("action free(p: P) { p.a := false; }"));
     assert_stuck(&model("action take() { for p in P { p.a := true; } }"));
+}
+
+#[test]
+fn an_init_condition_limits_the_initial_values_of_a_resource() {
+    let attempt = |init, value| {
+        let text = &format!(
+            "var x: bool = false; component P {{ var a: bool = any; }} system many P; init forall p in P: {init};
+             action set() {{ for p in P {{ p.a := {value}; }} x := true; }}"
+        );
+        let document = json!({
+            "format": FORMAT, "version": VERSION, "property": LOCAL_DEADLOCK,
+            "initial": { "instance": "System.1(Part0.1)", "values": ["P#1.a = false"] },
+            "fault": { "kind": "types" }, "proof": at_once(text),
+        });
+        check_document(text, &document, None)
+    };
+    attempt("!p.a", "false").unwrap();
+
+    assert_rejected(attempt("!p.a", "true"), "a helpful action is enabled");
+    assert_rejected(attempt("p.a == x", "x"), "a helpful action is enabled");
+}
+
+#[test]
+fn the_initial_values_of_a_resource_are_those_of_all_its_atoms() {
+    let with = |parts| {
+        format!(
+            "component P {{ var a: bool = false; }} system {parts}; action set() {{ for p in P {{ p.a := true; }} }}"
+        )
+    };
+    assert_never_stuck(&with("many P[a = true]"));
+    assert_stuck(&with("P[a = true], many P"));
+    assert_stuck(&with("P, many P[a = true]"));
 }
 
 /// Returns the proof that the first action leaves each of the first `count` cases of `local_deadlock`.

@@ -71,6 +71,10 @@ pub(crate) fn check(
     fairness: Option<Strength>,
 ) -> Result<(), String> {
     let document = json!({ "format": FORMAT, "version": VERSION, "property": property, "fault": { "kind": "types" }, "proof": proof });
+    check_document(text, &document, fairness)
+}
+
+pub(crate) fn check_document(text: &str, document: &Value, fairness: Option<Strength>) -> Result<(), String> {
     let claim =
         with_subject(text, fairness, |subject| certify(subject, &document.to_string(), &Budget::unlimited()));
     claim.map(drop).map_err(|reason| reason.to_string())

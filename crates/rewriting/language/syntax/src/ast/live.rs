@@ -14,7 +14,7 @@ impl Model {
     /// definitions and the safety properties. A state or a component type hides a property of the same name.
     pub fn condition_names(&self) -> BTreeSet<String> {
         let mut values = Vec::new();
-        let mut properties = BTreeSet::from(["deadlock", "forbidden"]);
+        let mut properties = BTreeSet::from(["deadlock", "forbidden", "local_deadlock"]);
         let mut forbids = Vec::new();
         let mut hiding = Vec::new();
         for item in &self.items {

@@ -28,9 +28,19 @@ impl Problem<'_> {
         };
 
         let fairness = granted(self.subject.fairness, &self.subject.protocol.fairness);
+        let may_drop = task.live_goal().is_possibility() && !self.subject.protocol.actions.is_empty();
+        let script = |monitor| {
+            if may_drop
+                && let Some(script) = RankingProver::draining(monitor, 0).proved_script(&fairness, budget)?
+            {
+                return Ok(script);
+            }
+            RankingProver::new(monitor, 0).script(&fairness, budget)
+        };
+
         let mut scripts = Vec::new();
         for monitor in &guide.monitors {
-            match RankingProver::new(monitor, 0).script(&fairness, budget) {
+            match script(monitor) {
                 Ok(script) => scripts.push(script),
                 Err(NoRanking::Gap(gap)) => return Ok(Err(explain::gap(monitor, &gap))),
                 Err(NoRanking::Bug(bug)) => return Err(bug),

@@ -234,12 +234,33 @@ impl<'a> RankingProver<'a> {
             },
             Err(bug) => return Err(bug),
         };
+        self.script_of(&argument, granted, budget)
+    }
 
-        let mut discharge = self.begin(&argument, granted, Depth::Broad, budget)?;
+    /// Like [`RankingProver::script`], but returns `None` unless the obligations are proved.
+    pub(crate) fn proved_script(
+        &mut self,
+        granted: &Fairness,
+        budget: &Budget,
+    ) -> Result<Option<String>, NoRanking> {
+        match budget.bounded(SEARCH_WORK, |budget| self.prove(granted, Depth::Broad, budget)) {
+            Ok(ranking) => self.script_of(&ranking.argument, granted, budget).map(Some),
+            Err(NoRanking::Gap(_)) => Ok(None),
+            Err(bug) => Err(bug),
+        }
+    }
+
+    fn script_of(
+        &mut self,
+        argument: &Argument,
+        granted: &Fairness,
+        budget: &Budget,
+    ) -> Result<String, NoRanking> {
+        let mut discharge = self.begin(argument, granted, Depth::Broad, budget)?;
         let searched =
             discharge.resume(&mut Restarts::new(self.restarts.seed), budget).map_err(NoRanking::Bug)?;
         budget.check()?;
-        let lines = explain::argument(&self.monitor, &argument);
+        let lines = explain::argument(&self.monitor, argument);
         let queries = discharge.script(&searched, budget)?;
         Ok(format!(
             "; This argument is valid if all its obligations hold.\n; {}\n{queries}",

@@ -91,32 +91,51 @@ fn sometimes<'a>(random: &mut Random, odds: u64, text: &'a str) -> &'a str {
 #[derive(Clone, Copy)]
 struct Locking {
     declarations: &'static str,
+    /// The locks' part of the system.
+    part: &'static str,
     is_free: &'static str,
     take: &'static str,
     release: &'static str,
 }
 
-const LOCKINGS: [Locking; 4] = [
+const FLAG: Locking = Locking {
+    declarations: "component Lock { var held: bool = false; }",
+    part: "many Lock",
+    is_free: "!@.held",
+    take: "@.held := true;",
+    release: "@.held := false;",
+};
+
+const LOCKINGS: [Locking; 8] = [
+    FLAG,
     Locking {
-        declarations: "component Lock { var held: bool = false; }",
-        is_free: "!@.held",
-        take: "@.held := true;",
-        release: "@.held := false;",
+        declarations: "component Lock { var held: bool = any; } init forall l in Lock: !l.held;",
+        ..FLAG
     },
     Locking {
+        declarations: "component Lock { var held: bool = true; }",
+        part: "many Lock[held = false]",
+        ..FLAG
+    },
+    Locking { part: "Lock[held = any], many Lock", ..FLAG },
+    Locking { part: "Lock[held = true], many Lock", ..FLAG },
+    Locking {
         declarations: "component Lock { var owner: Thread? = none; }",
+        part: "many Lock",
         is_free: "@.owner == none",
         take: "@.owner := self;",
         release: "@.owner := none;",
     },
     Locking {
         declarations: "component Lock { states free, held; init free; }",
+        part: "many Lock",
         is_free: "@.state == free",
         take: "@.state := held;",
         release: "@.state := free;",
     },
     Locking {
         declarations: "component Lock { } var held[Lock]: bool = false;",
+        part: "many Lock",
         is_free: "!held[@]",
         take: "held[@] := true;",
         release: "held[@] := false;",
@@ -125,7 +144,7 @@ const LOCKINGS: [Locking; 4] = [
 
 /// Returns threads that take one or two locks, and release them through references.
 fn threads(random: &mut Random, bystander: &str) -> String {
-    let Locking { declarations, is_free, take, release } = pick(random, &LOCKINGS);
+    let Locking { declarations, part, is_free, take, release } = pick(random, &LOCKINGS);
     let [a_is_free, take_a] = [is_free, take].map(|text| text.replace('@', "a"));
     let [second_is_free, take_second, release_second] =
         [is_free, take, release].map(|text| text.replace('@', "second"));
@@ -174,7 +193,7 @@ fn threads(random: &mut Random, bystander: &str) -> String {
             {pause}
             {leak}
         }}
-        system many Lock, many Thread{bystander};
+        system {part}, many Thread{bystander};
         {end}"
     )
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, HashMap};
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Options, Selection, Verdict};
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State, reference, signature};
-use paramcheck_rewriting_protocol::model::{Initial, Protocol};
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_test_support::nets;
 use paramcheck_rewriting_test_support::random::bystanders;
@@ -34,6 +34,8 @@ const MAX_STATES: usize = 600;
 /// The reachable states of an instance.
 struct Graph {
     states: Vec<State>,
+    /// The number of initial states, which come first.
+    initial: usize,
     /// The positions of the successors of each state.
     successors: Vec<Vec<usize>>,
 }
@@ -47,6 +49,7 @@ impl Graph {
             true
         };
         interpreter.initial_states(&interpreter.partial(), add).unwrap();
+        let initial = states.len();
 
         let mut positions: HashMap<State, usize> = states.iter().cloned().zip(0..).collect();
         let mut successors = Vec::new();
@@ -66,7 +69,19 @@ impl Graph {
                 return None;
             }
         }
-        Some(Graph { states, successors })
+        Some(Graph { states, initial, successors })
+    }
+
+    /// Whether a component is a resource, and has values with which every component of its type can start.
+    fn is_unused(&self, instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
+        let values =
+            |id, state: &State| Vec::from_iter(own_slots(instance, id).iter().map(|slot| state[*slot]));
+        let current = values(component, state);
+        let can_start = |id| self.states[..self.initial].iter().any(|start| values(id, start) == current);
+
+        let ty = instance.type_of(component);
+        let mut peers = instance.net.components().indices().filter(|id| instance.type_of(*id) == ty);
+        instance.protocol.architecture.types[ty].name == bystanders::RESOURCE && peers.all(can_start)
     }
 
     /// Returns the positions of the states in which a component is stuck.
@@ -74,7 +89,9 @@ impl Graph {
         let slots = own_slots(interpreter.instance, component);
         let mut stuck = BTreeSet::new();
         for (position, state) in self.states.iter().enumerate() {
-            if !may_stop(interpreter, component, &slots, state) {
+            if !may_stop(interpreter, component, state)
+                && !self.is_unused(interpreter.instance, component, state)
+            {
                 stuck.insert(position);
             }
         }
@@ -108,15 +125,10 @@ fn own_slots(instance: &Instance<'_>, component: ComponentId) -> Vec<SlotId> {
     own
 }
 
-fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, slots: &[SlotId], state: &State) -> bool {
+fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, state: &State) -> bool {
     let instance = interpreter.instance;
     let protocol = instance.protocol;
     let ty = &protocol.architecture.types[instance.type_of(component)];
-
-    let is_declared = |slot: &SlotId| {
-        protocol.variables[instance.slots[*slot].variable].initial == Initial::OneOf(vec![state[*slot]])
-    };
-    let is_unused = ty.name == bystanders::RESOURCE && slots.iter().all(is_declared);
 
     let finals = || instance.state_values(component, |id| ty.states[id].is_final);
     let is_final = instance.state_slot(component).is_some_and(|slot| finals().contains(&state[slot]));
@@ -124,7 +136,7 @@ fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, slots: &[Slot
     let holds = |condition| interpreter.holds(condition, state).unwrap().unwrap();
     let has_ended = protocol.termination.as_ref().is_some_and(holds);
 
-    ty.name == bystanders::CONSTANT || is_unused || is_final || has_ended
+    ty.name == bystanders::CONSTANT || is_final || has_ended
 }
 
 /// Returns the names of the stuck components, for each local deadlock of an instance; `None` if it is too large.
