@@ -5,6 +5,7 @@ mod caps;
 mod clauses;
 mod counters;
 mod decidable;
+mod diagnosis;
 mod diagnostics;
 mod differential;
 mod expansion;
