@@ -86,7 +86,7 @@ pub fn solve<'s>(
         budget
             .progress
             .during_turn(TABLE[slot.row].name, slot.round, || scheduler.take(slot, budget, announce))?;
-        for position in 0..selected {
+        for position in 0..needed {
             if problem.is_watched && scheduler.tasks[position].decision.is_none() {
                 announce(&scheduler.tasks, position)?;
             }

@@ -72,9 +72,10 @@ impl Engine for AllSizes<'_> {
             let task = &tasks[position];
             let tasks = &tasks[..properties.len()];
             if task.decision.is_none() {
-                let Some(result) = interim.update(problem, task, budget) else { return };
+                let Some(result) = interim.update(problem, task, tasks, budget) else { return };
+                let id = model.find(&result.property.name).expect("the property is selected");
                 let provisional = Provisional::new(result, self.support(problem, task));
-                return report(Early { id: task.id, provisional, timing: Timing::Interim });
+                return report(Early { id, provisional, timing: Timing::Interim });
             }
 
             let remains =

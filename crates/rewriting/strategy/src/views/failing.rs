@@ -44,7 +44,7 @@ impl Problem<'_> {
     /// Returns the failing steps for the result of the property `id`, in source order.
     ///
     /// Each of the `selected` properties gets its own. The first open invariant or deadlock among them also gets those of
-    /// the other invariants, so that no line is repeated.
+    /// the other invariants, so that no line is repeated. If there is none, `fault` gets them.
     pub fn failing_steps(&self, id: PropertyId, selected: &[PropertyId]) -> Vec<FailingSteps> {
         let failures = self.failures.borrow();
         let name = |id: PropertyId| &self.subject.properties[id.index()].name;
@@ -52,13 +52,15 @@ impl Problem<'_> {
         let is_condition =
             |id: PropertyId| matches!(self.subject.goals[id.index()], Goal::Safety(Violation::Condition(_)));
         let first = selected.iter().copied().find(|id| is_condition(*id) && is_open(*id));
+        let is_fault = matches!(self.subject.goals[id.index()], Goal::Safety(Violation::Fault));
+        let is_adopting = first.map_or(is_fault, |first| first == id);
 
         let actions = &self.subject.protocol.actions;
         let position = |step: &String| actions.iter().take_while(|action| action.name != *step).count();
 
         let mut listed = Vec::new();
         for other in (0..self.subject.properties.len()).map(PropertyId::new) {
-            let is_adopted = first == Some(id) && is_condition(other) && !selected.contains(&other);
+            let is_adopted = is_adopting && is_condition(other) && !selected.contains(&other);
             if (other == id || is_adopted)
                 && is_open(other)
                 && let Some(steps) = failures.steps.get(name(other))

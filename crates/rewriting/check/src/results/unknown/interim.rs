@@ -53,16 +53,25 @@ impl<'a> Interim<'a> {
         Interim { model, selected, shown: BTreeMap::new() }
     }
 
-    /// Returns the interim result of an open task, if it differs from the last one.
+    /// Returns the interim result of an open task, if it differs from the last one. If the task is not among the `selected`
+    /// ones, it is the premise `fault`, and the result is that of the first proof that waits for it.
     pub(crate) fn update(
         &mut self,
         problem: &Problem<'_>,
         task: &Task<'_>,
+        selected: &[Task<'_>],
         budget: &Budget,
     ) -> Option<CheckResult> {
         let model = self.model;
         let activity = Unknown::new(Reason::Interrupted, "searching for a proof");
-        let mut result = model.result(task.property, task.goal, activity.into());
+        let is_premise = !self.selected.contains(&task.id);
+        let subject = if is_premise { selected.iter().find(|other| other.is_proved())? } else { task };
+        let mut result = model.result(subject.property, subject.goal, activity.into());
+        if is_premise {
+            result.remarks.push(
+                "the property holds up to the first runtime error, but `fault` is still open".to_owned(),
+            );
+        }
 
         let obstacles = telling_obstacles(model, problem, task);
         let (origin, obstacle) =

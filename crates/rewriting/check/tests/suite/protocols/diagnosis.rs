@@ -89,10 +89,23 @@ fn each_step_that_may_have_a_runtime_error_is_listed() {
     let text = LOCK.replace("p.ready := false;", "p.ready := false; assert locked;");
     let text = text.replace("p.called := false;", "p.called := false; assert !p.ready;");
     let results = run(&text, &["fault"], watched(INFERENCE), None).last;
-    assert_eq!(
-        failing_steps(&results, "fault"),
-        json!([{ "property": "fault", "steps": ["enter", "answer"] }])
+    let listed = failing_steps(&results, "fault");
+    assert!(
+        listed.as_array().unwrap().contains(&json!({ "property": "fault", "steps": ["enter", "answer"] })),
+        "{listed}"
     );
+}
+
+#[test]
+fn a_proof_that_waits_for_fault_shows_its_diagnosis() {
+    let text = LOCK.replace("p.ready := false;", "p.ready := false; assert locked;");
+    let interim = run(&text, &["rung"], watched(INFERENCE), None).interim;
+    let listed = failing_steps(&interim, "rung");
+    assert!(
+        listed.as_array().unwrap().contains(&json!({ "property": "fault", "steps": ["enter"] })),
+        "{listed}"
+    );
+    assert!(detail(&interim[0], "note").unwrap().text.ends_with("`fault` is still open"));
 }
 
 #[test]
