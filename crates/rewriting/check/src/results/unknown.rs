@@ -180,7 +180,6 @@ pub(crate) fn result(
         result.remarks.extend(idle_actions(model, &problem.seen.borrow(), task.explored.up_to_size, largest));
     }
 
-    result.details.extend(induction::failing_steps(model, &problem.failing_steps(task.id, selected)));
     let obstacles = telling_obstacles(model, problem, task);
     if let ([Obstacle::Smt(_)], Some(view)) = (&obstacles[..], problem.translated()) {
         result.remarks.extend(clauses::approximations(model, &view.translation.approximated));
@@ -188,6 +187,14 @@ pub(crate) fn result(
     for obstacle in obstacles {
         add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
     }
+
+    // The steps of other invariants are of interest only if a missing lemma is the obstacle.
+    let mut failing = problem.failing_steps(task.id, selected);
+    if result.details.iter().all(|detail| detail.key != "counterexample-to-induction") {
+        failing.retain(|failing| failing.id == task.id);
+    }
+    result.details.splice(..0, induction::failing_steps(model, &failing));
+
     if fairness::matters(task.goal) {
         result.details.extend(fairness::refuted_levels(system, &task.refuted_levels));
         result.details.extend(fairness::declared(model));
