@@ -16,8 +16,8 @@ mod lemmas;
 mod reduced;
 mod relaxed;
 mod search;
+pub(crate) mod solved;
 pub mod system;
-pub(crate) mod terms;
 pub mod theory;
 
 pub use failing::FailingSteps;
@@ -40,11 +40,11 @@ use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::expansion::Expansion;
 
+use self::solved::Solved;
 use self::system::decider::Decider;
 use crate::Tuning;
 use crate::instances::sizes::{largest_size, searched_sizes};
 use crate::instances::sweep::Observations;
-use crate::methods::z3::Solved;
 use crate::subject::Subject;
 use crate::task::Ending;
 

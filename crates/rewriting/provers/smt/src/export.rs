@@ -70,6 +70,13 @@ pub struct Property<'a> {
     pub is_proved: bool,
 }
 
+impl Property<'_> {
+    /// Whether other proofs may assume it. `fault` and the properties about deadlocks are never assumed.
+    pub fn is_invariant(&self) -> bool {
+        self.ideal.is_some_and(|error| !error.reads_guards())
+    }
+}
+
 /// The states that an obligation is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Moment {

@@ -1,63 +1,28 @@
 //! Lets an installed Z3 check that the invariants are inductive, as they are written or with inferred lemmas.
 //!
 //! Its proofs have no certificate, so it is a last resort. Only arithmetic that the other provers lack is worth an
-//! earlier turn. `inference` finds the lemmas, among the `laws` and the `clauses` over the `table` of each of some `scopes`.
+//! earlier turn.
 
-mod clauses;
-mod inference;
-mod laws;
 mod program;
-mod scopes;
-mod table;
-
-use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_clauses::Outcome as ClauseOutcome;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
+use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::model::{Body, Expr, ExprKind, Protocol, Statement};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
 
-use self::inference::{Inference, Lemma};
 use self::program::Z3;
 use super::{JointMethod, Turn};
 use crate::task::{Attempt, Ending, Obstacle, Proof, SmtGap, Task, require};
 use crate::tuning::rounds::SMT_ROUND;
 use crate::views::Problem;
-
-/// The results of Z3 on one problem.
-#[derive(Default)]
-pub(crate) struct Solved {
-    /// The latest result for each property, whether or not it is selected.
-    results: BTreeMap<String, Result<Proof, SmtGap>>,
-    /// The inferred lemmas that have been proved.
-    lemmas: Vec<Lemma>,
-    /// The requests so far, each with the number of the invariants that were proved after it.
-    requests: BTreeSet<(Request, usize)>,
-}
-
-/// The names of the properties for one run.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Request {
-    wanted: Vec<String>,
-    /// Those among them for which lemmas are inferred.
-    inferring: Vec<String>,
-}
-
-impl Solved {
-    pub(super) fn has_proved(&self, name: &str) -> bool {
-        matches!(self.results.get(name), Some(Ok(_)))
-    }
-
-    pub(super) fn has_failed_on(&self, name: &str) -> bool {
-        matches!(self.results.get(name), Some(Err(SmtGap::Open(..))))
-    }
-}
+use crate::views::solved::{Request, Solved};
 
 /// Checks the invariants and `fault`, if they or the steps compute numbers. It infers lemmas only for the invariants that
 /// do so themselves.
@@ -79,7 +44,7 @@ pub(super) fn for_arithmetic<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p
 pub(super) fn for_all<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let protocol = problem.subject.protocol;
     let invariants = problem.subject.invariants();
-    let is_numeric = protocol.actions.indices().any(|id| scopes::adds(protocol, protocol.ideal_body(id)))
+    let is_numeric = protocol.actions.indices().any(|id| adds(protocol, protocol.ideal_body(id)))
         || has_part(protocol, is_computed)
         || invariants.iter().any(|(_, error)| error.contains(&is_computed));
     Box::new(move |tasks, due, turn| {
@@ -91,6 +56,20 @@ pub(super) fn for_all<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
         };
         take_turn(problem, tasks, due, turn, &applies, &|_| is_numeric)
     })
+}
+
+/// Whether a step stores the result of a computation, other than the length of a sequence.
+fn adds(protocol: &Protocol, body: &Body) -> bool {
+    let mut adds = false;
+    Statement::visit(&body.block, &mut |statement| {
+        if let Statement::Assign { place, value: Some(value) } = statement
+            && protocol.cells(place.variable).is_none()
+            && protocol.length_of(place.variable).is_none()
+        {
+            adds |= value.contains(&|part| matches!(part.kind, ExprKind::Arithmetic(..)));
+        }
+    });
+    adds
 }
 
 fn has_part(protocol: &Protocol, test: fn(&Expr) -> bool) -> bool {
@@ -145,6 +124,15 @@ impl From<SolverFailure> for Ending {
         match failure {
             SolverFailure::Stopped(stop) => stop.into(),
             SolverFailure::Failed(text) => declined(SmtGap::Failed(text)),
+        }
+    }
+}
+
+impl From<Failure> for Ending {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::NoExport(reason) => reason.into(),
+            Failure::Solver(failure) => failure.into(),
         }
     }
 }
@@ -224,12 +212,12 @@ impl<'s> Run<'_, 's, '_> {
             let request = |run: &Self| {
                 let mut open = run.candidates();
                 let proved =
-                    open.iter().filter(|property| property.is_proved && is_invariant(property)).count();
+                    open.iter().filter(|property| property.is_proved && property.is_invariant()).count();
                 open.retain(|property| {
                     !property.is_proved
                         && property.name != BUILT_IN_LEMMA
                         && is_deadlock(property.goal) == are_deadlocks
-                        && (is_invariant(property) || names.contains(&property.name))
+                        && (property.is_invariant() || names.contains(&property.name))
                 });
                 let wanted = open.iter().map(|property| property.name.to_owned()).collect();
                 let inferring = open
@@ -275,16 +263,23 @@ impl<'s> Run<'_, 's, '_> {
         let subject = self.problem.subject;
         let is_wanted = |property: &Property<'_>| request.wanted.iter().any(|name| name == property.name);
         let mut stated = self.candidates();
-        stated.retain(|it| is_wanted(it) || is_invariant(it) && (it.is_proved || it.name == BUILT_IN_LEMMA));
+        stated.retain(|it| is_wanted(it) || it.is_invariant() && (it.is_proved || it.name == BUILT_IN_LEMMA));
 
         // An unsupported model is a better reason than a missing program.
         Export::new(subject.protocol, &[], self.budget)?;
         let solver = &Z3::find(self.problem.tuning, self.budget).map_err(declined)?;
-        let mut inference = Inference::new(subject, self.solved.lemmas.clone(), solver, self.budget);
+        let mut inference = Inference::new(
+            subject.protocol,
+            subject.signature(subject.goals),
+            &subject.smt_properties(),
+            self.solved.lemmas.clone(),
+            solver,
+            self.budget,
+        );
         let hopeless = inference.run(&stated, &request.inferring)?;
         stated.retain(|property| !hopeless.contains_key(property.name));
-        for (name, gap) in hopeless {
-            self.solved.results.insert(name.to_owned(), Err(gap));
+        for (property, Hopeless { name, gap }) in hopeless {
+            self.solved.results.insert(property.to_owned(), Err(SmtGap::Open(name, gap.into())));
         }
         if !stated.iter().any(is_wanted) {
             return Ok(());
@@ -331,8 +326,4 @@ impl<'s> Run<'_, 's, '_> {
             inferred,
         }
     }
-}
-
-fn is_invariant(property: &Property<'_>) -> bool {
-    property.ideal.is_some() && !is_deadlock(property.goal)
 }

@@ -1,23 +1,18 @@
 //! Chooses the equations by which counters are eliminated. The choice is not trusted.
 //!
-//! An invariant of the model may state the equation of a variable. Otherwise, `guess` fits one to the states of random
-//! walks, from the tests that `features` lists.
-
-mod features;
-mod guess;
-mod tuning;
+//! An invariant of the model may state the equation of a variable. Otherwise, [`guess`] fits one to sampled states.
 
 use std::collections::BTreeSet;
 use std::slice;
 
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_lemmas::equations::{guess, is_wide};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Body, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::Samples;
 use paramcheck_rewriting_translation::counters::{Equation, Reduction};
-use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
 use crate::subject::Subject;
 
@@ -28,12 +23,6 @@ pub struct Equations {
     pub invariants: Vec<String>,
     /// The variables of a type `0..#C` that have none.
     pub missing: Vec<VariableId>,
-}
-
-/// Whether a variable is an integer with too many values for the other methods to track it exactly.
-fn is_wide(protocol: &Protocol, variable: VariableId) -> bool {
-    let Domain::Range { low, high } = protocol.variables[variable].ty.domain else { return false };
-    high.abs_diff(low) >= MAX_VALUES as u64 && !protocol.parameters.variables.contains(&variable)
 }
 
 /// Whether one of the `bodies` assigns to `variable` a value in which it is an operand of `operator`.
@@ -151,7 +140,7 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
     samples.complete(budget)?;
     let samples = samples.graphs(budget)?;
     for &counter in &open {
-        match guess::equation(protocol, counter, &open, &samples, budget)? {
+        match guess(protocol, counter, &open, &samples, budget)? {
             // The provers know natural numbers, so an unusable guess for one is just dropped.
             Some(text)
                 if is_natural(protocol, counter)

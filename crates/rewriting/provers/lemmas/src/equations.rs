@@ -3,6 +3,8 @@
 //! A few features divide the components into *classes*, one for each combination of outcomes. Each sample says how many
 //! of its components are counted, and propagation infers which classes these are. `F` then describes those classes.
 
+mod features;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
@@ -13,10 +15,10 @@ use paramcheck_rewriting_protocol::model::{Domain, Initial, Local, LocalId, Prot
 use paramcheck_rewriting_ranking::Graph;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
+use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
-use super::features::{self, Feature, read_text};
-use super::is_natural;
-use super::tuning::conditions::MAX_WIDTH;
+use self::features::{Feature, read_text};
+use crate::tuning::conditions::MAX_WIDTH;
 
 /// The outcomes of some features for one component.
 type Class = Vec<i64>;
@@ -54,8 +56,17 @@ struct Table<'a> {
     rows: BTreeSet<Row>,
 }
 
+/// Whether a variable is an integer with too many values for the other methods to track it exactly.
+pub fn is_wide(protocol: &Protocol, variable: VariableId) -> bool {
+    let Domain::Range { low, high } = protocol.variables[variable].ty.domain else { return false };
+    high.abs_diff(low) >= MAX_VALUES as u64 && !protocol.parameters.variables.contains(&variable)
+}
+
 /// Returns the text of a simplest equation for `counter` that fits the samples. It reads no `excluded` variable.
-pub(super) fn equation(
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn guess(
     protocol: &Protocol,
     counter: VariableId,
     excluded: &BTreeSet<VariableId>,
@@ -77,7 +88,7 @@ pub(super) fn equation(
 
         // A natural number that hardly changes fits a count by accident, as when the bound cuts its increments.
         let has_counted = table.rows.iter().any(|row| row.value.abs_diff(row.initial) > 1);
-        if is_natural(protocol, counter) && !has_counted {
+        if protocol.natural(&protocol.variables[counter].ty).is_some() && !has_counted {
             return Ok(None);
         }
 

@@ -8,12 +8,12 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
-    Body, Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, UNBOUNDED,
+    Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, UNBOUNDED,
     VariableId, build, is_same,
 };
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 
-use crate::views::terms::{constants, fillings, reads};
+use crate::terms::{constants, fillings, reads};
 
 /// The maximum number of scopes, of the binders of sums in one, and of the tests or numbers below a binder.
 const MAX_ITEMS: usize = 24;
@@ -48,20 +48,6 @@ pub(super) struct Scope {
     pub(super) comparisons: Vec<Expr>,
     /// Whether the names have the same values in all states, and are few enough for laws.
     pub(super) has_laws: bool,
-}
-
-/// Whether a step stores the result of a computation, other than the length of a sequence.
-pub(super) fn adds(protocol: &Protocol, body: &Body) -> bool {
-    let mut adds = false;
-    Statement::visit(&body.block, &mut |statement| {
-        if let Statement::Assign { place, value: Some(value) } = statement
-            && protocol.cells(place.variable).is_none()
-            && protocol.length_of(place.variable).is_none()
-        {
-            adds |= value.contains(&|part| matches!(part.kind, ExprKind::Arithmetic(..)));
-        }
-    });
-    adds
 }
 
 /// Returns an expression of this form whose type is the range of all integers.

@@ -12,8 +12,8 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 
-use super::tuning::features::{MAX_FEATURES, MAX_TERMS};
-use crate::views::terms::{constants, reads};
+use crate::terms::{constants, reads};
+use crate::tuning::features::{MAX_FEATURES, MAX_TERMS};
 
 /// A value that depends on a state and on the names.
 #[derive(Clone)]

@@ -3,6 +3,13 @@
 //!
 //! Each round adds a lemma that fits the samples and excludes a counterexample. If there is none, the counterexample
 //! becomes a sample, and its property is dropped. The lemmas are proved afterward, so this module is not trusted.
+//!
+//! A lemma is one of the `laws` or the `clauses` over the `table` of one of the `scopes`.
+
+mod clauses;
+mod laws;
+mod scopes;
+mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,22 +17,22 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
-use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_ranking::Samples;
-use paramcheck_rewriting_smt::{Counterexample, Export, Gap, Moment, Property, Solver, SolverFailure};
+use paramcheck_rewriting_smt::{
+    Counterexample, Export, Gap, Moment, NoExport, Property, Solver, SolverFailure,
+};
+use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use rustc_hash::FxHashMap;
 
-use super::clauses;
-use super::laws::{self, Program};
-use super::scopes::Vocabulary;
-use super::table::{Row, Table};
-use crate::subject::Subject;
-use crate::task::{Ending, SmtGap};
+use self::laws::Program;
+use self::scopes::Vocabulary;
+use self::table::{Row, Table};
 
 /// The maximum number of rounds. Most proofs need two or three.
 const MAX_ROUNDS: usize = 30;
@@ -38,9 +45,9 @@ const SAMPLING_WORK: u64 = 3_000;
 
 /// An inferred invariant.
 #[derive(Clone)]
-pub(super) struct Lemma {
+pub struct Lemma {
     /// Its formula in the model's language.
-    pub(super) text: String,
+    pub text: String,
     /// Its error condition, before and after the encoding.
     ideal: Expr,
     error: Expr,
@@ -55,7 +62,8 @@ impl Lemma {
         Some(Lemma { text, error: protocol.encoded(&ideal, &[])?, ideal, is_proved: false })
     }
 
-    pub(super) fn property(&self) -> Property<'_> {
+    /// Returns it as a property, whose name is its text.
+    pub fn property(&self) -> Property<'_> {
         Property {
             name: &self.text,
             goal: SafetyGoal::Condition(&self.error),
@@ -64,7 +72,8 @@ impl Lemma {
         }
     }
 
-    pub(super) fn proved(&self) -> Lemma {
+    /// Returns a copy that needs no further proof.
+    pub fn proved(&self) -> Lemma {
         Lemma { is_proved: true, ..self.clone() }
     }
 
@@ -73,34 +82,77 @@ impl Lemma {
     }
 }
 
+/// A counterexample to induction that no lemma excludes.
+#[derive(Clone)]
+pub struct Hopeless {
+    /// The name of the property that it violates.
+    pub name: String,
+    /// The obligation, with the counterexample.
+    pub gap: Gap,
+}
+
+/// The reason why inference cannot go on.
+pub enum Failure {
+    /// The protocol cannot be exported.
+    NoExport(NoExport),
+    /// The solver has failed, or the budget is exhausted.
+    Solver(SolverFailure),
+}
+
+impl<T: Into<SolverFailure>> From<T> for Failure {
+    fn from(failure: T) -> Self {
+        Failure::Solver(failure.into())
+    }
+}
+
 /// The state of one search for lemmas.
-pub(super) struct Inference<'a> {
-    subject: Subject<'a>,
+pub struct Inference<'a> {
+    protocol: &'a Protocol,
+    signature: Signature,
+    /// The ideal error conditions of the model, from which lemmas take their comparisons and sums.
+    errors: Vec<&'a Expr>,
     solver: &'a dyn Solver,
     budget: &'a Budget,
-    pub(super) lemmas: Vec<Lemma>,
+    /// The lemmas so far.
+    pub lemmas: Vec<Lemma>,
     /// One table for each scope, once there has been a counterexample.
     tables: Vec<Table>,
     constants: BTreeSet<i64>,
 }
 
 impl<'a> Inference<'a> {
-    pub(super) fn new(
-        subject: Subject<'a>,
+    /// Starts with some `lemmas`. `signature` must cover the steps and all `properties` of the protocol.
+    pub fn new(
+        protocol: &'a Protocol,
+        signature: Signature,
+        properties: &[Property<'a>],
         lemmas: Vec<Lemma>,
         solver: &'a dyn Solver,
         budget: &'a Budget,
     ) -> Self {
-        Inference { subject, solver, budget, lemmas, tables: Vec::new(), constants: BTreeSet::new() }
+        let errors = properties.iter().filter_map(|property| property.ideal).collect();
+        Inference {
+            protocol,
+            signature,
+            errors,
+            solver,
+            budget,
+            lemmas,
+            tables: Vec::new(),
+            constants: BTreeSet::new(),
+        }
     }
 
     /// Adds lemmas until no small instance has a counterexample to them, or to the `stated` properties with the `wanted`
     /// names. Returns the properties for which no lemma helps.
-    pub(super) fn run<'p>(
+    ///
+    /// # Errors
+    /// See [`Failure`].
+    pub fn run<'p>(
         &mut self,
         stated: &[Property<'p>],
         wanted: &[String],
-    ) -> Result<BTreeMap<&'p str, SmtGap>, Ending> {
+    ) -> Result<BTreeMap<&'p str, Hopeless>, Failure> {
         let mut stated = stated.to_vec();
         let mut hopeless = BTreeMap::new();
         let mut blamed = None;
@@ -115,7 +167,8 @@ impl<'a> Inference<'a> {
 
             let lemmas = self.lemmas.clone();
             let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
-            let gaps = Export::new(self.subject.protocol, &properties, self.budget)?
+            let gaps = Export::new(self.protocol, &properties, self.budget)
+                .map_err(Failure::NoExport)?
                 .smallest_gaps(&positions, self.solver)?;
             if gaps.is_empty() {
                 break;
@@ -128,8 +181,8 @@ impl<'a> Inference<'a> {
                 if !self.learn(&gap, name.is_none())?
                     && let Some(name) = name
                 {
-                    let is_lemma = super::is_invariant(&stated[gap.property]) && name != BUILT_IN_LEMMA;
-                    let own = SmtGap::Open(name.to_owned(), gap.into());
+                    let is_lemma = stated[gap.property].is_invariant() && name != BUILT_IN_LEMMA;
+                    let own = Hopeless { name: name.to_owned(), gap };
                     blamed = blamed.or(is_lemma.then(|| own.clone()));
                     hopeless.insert(name, earlier.clone().unwrap_or(own));
                 }
@@ -141,12 +194,13 @@ impl<'a> Inference<'a> {
 
     /// Excludes a counterexample by a lemma, and returns whether that is possible. Otherwise, if its property `is_inferred`,
     /// it drops the lemmas that the counterexample refutes.
-    fn learn(&mut self, gap: &Gap, is_inferred: bool) -> Result<bool, Ending> {
+    fn learn(&mut self, gap: &Gap, is_inferred: bool) -> Result<bool, SolverFailure> {
         let Some(Counterexample { tree, state, step }) = &gap.counterexample else {
             unreachable!("the gap is from an instance")
         };
-        let net = unfold(self.subject.architecture(), tree);
-        let instance = self.subject.instance(&net, self.budget).map_err(|_| Ending::Paused)?;
+        let net = unfold(&self.protocol.architecture, tree);
+        let instance =
+            Instance::new(self.protocol, &net, &self.signature, self.budget).map_err(|_| Stop::Work)?;
         let interpreter = &Interpreter::new(&instance, self.budget);
         if self.tables.is_empty() {
             self.sample()?;
@@ -156,9 +210,8 @@ impl<'a> Inference<'a> {
             if self.lemmas.iter().any(|lemma| lemma.is_violated(interpreter, state)) {
                 return Ok(true);
             }
-            if let Some(lemma) = self
-                .separate(interpreter, state)?
-                .and_then(|invariant| Lemma::new(self.subject.protocol, invariant))
+            if let Some(lemma) =
+                self.separate(interpreter, state)?.and_then(|invariant| Lemma::new(self.protocol, invariant))
             {
                 self.lemmas.push(lemma);
                 return Ok(true);
@@ -224,17 +277,13 @@ impl<'a> Inference<'a> {
 
     /// Creates the tables from random walks in small instances.
     fn sample(&mut self) -> Result<(), Stop> {
-        let subject = self.subject;
-        let vocabulary = Vocabulary::new(
-            subject.protocol,
-            subject.smt_properties().iter().filter_map(|property| property.ideal).collect(),
-        );
-        let mut samples = Samples::new(subject.protocol, subject.signature(subject.goals));
+        let vocabulary = Vocabulary::new(self.protocol, self.errors.clone());
+        let mut samples = Samples::new(self.protocol, self.signature.clone());
 
         // The limit on work only ends the sampling.
         let _ = samples.complete(&self.budget.with_work(SAMPLING_WORK));
         for scope in vocabulary.scopes() {
-            let mut table = Table::new(subject.protocol, scope);
+            let mut table = Table::new(self.protocol, scope);
             let _ = fill(&mut table, &samples, &self.budget.with_work(SAMPLING_WORK));
             self.tables.push(table);
         }

@@ -1,0 +1,10 @@
+//! Infers lemmas about numbers from the states of random walks in small instances. Other crates prove them, so nothing
+//! here is trusted.
+//!
+//! [`equations`] fits an equation to a counter, so that a count can replace it. [`inference`] finds the lemmas that exclude
+//! an SMT solver's counterexamples to induction. Both build their formulas from the reads in `terms`.
+
+pub mod equations;
+pub mod inference;
+mod terms;
+mod tuning;
