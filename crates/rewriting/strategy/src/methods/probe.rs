@@ -15,7 +15,7 @@ use crate::instances::encoded::Finder;
 use crate::instances::explorer::Explorer;
 use crate::methods::{Method, Turn};
 use crate::recheck::recheck;
-use crate::task::{Attempt, Decision, Ending, Obstacle, Task};
+use crate::task::{Attempt, Decision, Ending, Obstacle, Task, require};
 use crate::tuning::probes::{EARLY_PARTS, FIRST_ROUND, STATE_PARTS};
 use crate::verdict::not_proved;
 use crate::views::{Probe, Problem};
@@ -23,7 +23,10 @@ use crate::work::{INSTANCES, metered, with_part};
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = Search { problem, finished: Vec::new(), is_suspect_open: false };
-    Box::new(move |task, turn| search.resume(task, turn))
+    Box::new(move |task, turn| {
+        require(!problem.tuning.has_conjectures)?;
+        search.resume(task, turn)
+    })
 }
 
 /// The search of one instance by one engine.
