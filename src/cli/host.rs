@@ -2,13 +2,14 @@
 //! and runs them.
 
 mod child;
+mod session;
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
 use paramcheck_base::limits::Budget;
 use paramcheck_files::Mode;
-use paramcheck_interface::host::{Finished, Host, HostError, Scratch};
+use paramcheck_interface::host::{Finished, Host, HostError, Scratch, Session};
 
 use super::files;
 use super::supervisor::leftovers::{self, Leftover, Registration};
@@ -44,6 +45,15 @@ impl Host for Machine {
             Ok((path, registration)) => Ok(Box::new(Folder { path, _removal: registration })),
             Err(error) => Err(HostError::Failed(format!("cannot create a scratch folder: {error}"))),
         }
+    }
+
+    fn start(
+        &self,
+        program: &Path,
+        arguments: &[String],
+        memory: Option<u64>,
+    ) -> Result<Box<dyn Session>, HostError> {
+        Ok(Box::new(session::Pipes::start(program, arguments, memory)?))
     }
 }
 

@@ -154,14 +154,11 @@ fn conforms(name: &str, entry: &Entry) {
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
 
-    // The work depends on the version of Z3.
-    if corpus::needs_z3(case) {
-        return;
-    }
     work::compare_with_record(name, &results);
     work::check_turns(name, &results, case.configuration.notes["overrun"].as_u64());
 
-    if scale::is_long() && case.position == 0 && corpus::tier(case) < Tier::Nightly {
+    if scale::is_long() && !corpus::needs_z3(case) && case.position == 0 && corpus::tier(case) < Tier::Nightly
+    {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
         one_per_verdict.for_each(|result| outputs::try_all(entry, result));
     }

@@ -4,13 +4,13 @@
 //! exits, a limit is reached, a signal arrives or this thread panics. A process that leaves the group is
 //! neither killed nor waited for. Outside Unix, only the child itself is killed.
 
-use std::io::{self, Read};
+use std::io::Read;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::host::{Finished, HostError};
@@ -19,20 +19,66 @@ use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
 use crate::cli::supervisor::memory::number_in;
 
 /// The maximum number of bytes that a child may write to a stream.
-const MAX_OUTPUT: usize = 64 << 20;
+pub(super) const MAX_OUTPUT: usize = 64 << 20;
 /// The initial and the maximum interval between polls. Most jobs are short.
 const MIN_POLL: Duration = Duration::from_millis(1);
-const MAX_POLL: Duration = Duration::from_millis(10);
+pub(super) const MAX_POLL: Duration = Duration::from_millis(10);
+/// The interval between measurements of memory. Each reads a file for every process on the machine.
+const MEMORY_POLL: Duration = Duration::from_millis(200);
 
 /// A running child. Dropping it kills its whole process group.
-struct Running(Child, Option<Registration>);
+pub(super) struct Running {
+    pub(super) process: Child,
+    group: Option<Registration>,
+    /// The limit on the memory of the group, and its peak so far, in bytes.
+    max_memory: Option<u64>,
+    peak_memory: Option<u64>,
+    measured_at: Option<Instant>,
+}
+
+impl Running {
+    /// Starts a command as the leader of a new process group, with its standard output piped.
+    pub(super) fn start(command: &mut Command, max_memory: Option<u64>) -> Result<Running, HostError> {
+        // Messages are then in English.
+        command.env("LC_ALL", "C").stdout(Stdio::piped());
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(command, 0);
+
+        match leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id())) {
+            Ok((process, group)) => {
+                Ok(Running { process, group: Some(group), max_memory, peak_memory: None, measured_at: None })
+            }
+            Err(error) => {
+                Err(HostError::Failed(format!("cannot run {}: {error}", command.get_program().display())))
+            }
+        }
+    }
+
+    /// Returns the exit status, if the child has ended.
+    pub(super) fn status(&mut self) -> Result<Option<ExitStatus>, HostError> {
+        self.process.try_wait().map_err(|error| HostError::Failed(format!("cannot be waited for: {error}")))
+    }
+
+    /// Fails if the group has reached its limit on memory, as far as is known.
+    pub(super) fn check_memory(&mut self) -> Result<(), HostError> {
+        if self.measured_at.is_none_or(|time| time.elapsed() >= MEMORY_POLL) {
+            self.peak_memory = self.peak_memory.max(memory_of_group(self.process.id()));
+            self.measured_at = Some(Instant::now());
+        }
+
+        if self.max_memory.is_some() && self.peak_memory >= self.max_memory {
+            return Err(HostError::Stopped(Stop::Memory));
+        }
+        Ok(())
+    }
+}
 
 impl Drop for Running {
     fn drop(&mut self) {
         // Kill the group first: its id may be reused once the leader has been reaped.
-        self.1 = None;
-        let _ = self.0.kill();
-        let _ = self.0.wait();
+        self.group = None;
+        let _ = self.process.kill();
+        let _ = self.process.wait();
     }
 }
 
@@ -44,24 +90,17 @@ pub(super) fn run(
     max_memory: Option<u64>,
     budget: &Budget,
 ) -> Result<Finished, HostError> {
+    // Temporary files disappear with the folder.
     let mut command = Command::new(program);
     command
         .args(arguments)
         .current_dir(folder)
-        // Temporary files then disappear with the folder, and messages are in English.
         .env("TMPDIR", folder)
-        .env("LC_ALL", "C")
         .stdin(Stdio::null())
-        .stdout(Stdio::piped())
         .stderr(Stdio::piped());
-    #[cfg(unix)]
-    std::os::unix::process::CommandExt::process_group(&mut command, 0);
     budget.check().map_err(HostError::Stopped)?;
-    let cannot_run =
-        |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
-    let (child, group) = leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id()))
-        .map_err(cannot_run)?;
-    let mut child = Running(child, Some(group));
+    let mut child = Running::start(&mut command, max_memory)?;
+
     let is_over_limit = Arc::new(AtomicBool::new(false));
     let check_output = || match is_over_limit.load(Ordering::Relaxed) {
         true => {
@@ -69,24 +108,23 @@ pub(super) fn run(
         }
         false => Ok(()),
     };
-    let output = read_in_background(child.0.stdout.take(), &is_over_limit);
-    let errors = read_in_background(child.0.stderr.take(), &is_over_limit);
+    let output = read_in_background(child.process.stdout.take(), &is_over_limit);
+    let errors = read_in_background(child.process.stderr.take(), &is_over_limit);
+
     let mut interval = MIN_POLL;
-    let mut memory = None;
     let status = loop {
-        memory = memory.max(memory_of_group(child.0.id()));
-        if let Some(status) = child.0.try_wait().map_err(cannot_run)? {
+        if let Some(status) = child.status()? {
             break status;
         }
         check_output()?;
-        if max_memory.is_some() && memory >= max_memory {
-            return Err(HostError::Stopped(Stop::Memory));
-        }
+        child.check_memory()?;
         budget.check().map_err(HostError::Stopped)?;
         std::thread::sleep(interval);
         interval = (interval * 2).min(MAX_POLL);
     };
+    let memory = child.peak_memory;
     drop(child);
+
     let stdout = drain(&output, budget)?;
     let stderr = drain(&errors, budget)?;
     check_output()?;

@@ -105,6 +105,10 @@ impl Host for NoHost {
     fn scratch(&self) -> Result<Box<dyn host::Scratch>, HostError> {
         Ok(Box::new(NoHost))
     }
+
+    fn start(&self, _: &Path, _: &[String], _: Option<u64>) -> Result<Box<dyn host::Session>, HostError> {
+        unreachable!()
+    }
 }
 
 impl host::Scratch for NoHost {

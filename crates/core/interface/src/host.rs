@@ -16,6 +16,28 @@ pub trait Host: Debug + Sync {
     /// # Errors
     /// The folder cannot be created.
     fn scratch(&self) -> Result<Box<dyn Scratch>, HostError>;
+
+    /// Starts a program that replies to its standard input. `memory` limits the total memory of the program and its
+    /// children, in bytes.
+    ///
+    /// # Errors
+    /// The program cannot be started.
+    fn start(
+        &self,
+        program: &Path,
+        arguments: &[String],
+        memory: Option<u64>,
+    ) -> Result<Box<dyn Session>, HostError>;
+}
+
+/// A running program, which is killed when this is dropped.
+pub trait Session {
+    /// Writes `input` to the program. Returns its output up to and including the first line that starts with `last`.
+    ///
+    /// # Errors
+    /// The program ends, produces too much output, or exceeds a limit. The message is a predicate, such as `crashed`.
+    /// The session must not be used again.
+    fn ask(&mut self, input: &str, last: &str, budget: &Budget) -> Result<String, HostError>;
 }
 
 /// A scratch folder in which programs run.

@@ -3,7 +3,7 @@
 //! A method is a module in this folder and a row of [`TABLE`]. It asks the [`Problem`] for a view, works until the budget
 //! of its [`Turn`] is exhausted, and keeps what it has learned for its next turn. It returns only checked evidence.
 
-use Role::{LastResort, Prover, Search, SetProver};
+use Role::{LastResort, Prover, Search, SetProver, Solver};
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::property::Goal;
 
@@ -25,7 +25,7 @@ pub mod recurrent_sets;
 mod relaxed;
 mod search;
 mod sets;
-pub(crate) mod z3;
+mod z3;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
@@ -41,8 +41,8 @@ pub(crate) const TABLE: [Row; 15] = [
     Row { name: "equations",      share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
     Row { name: "relaxed",        share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
     Row { name: "lemmas",         share: None,     role: Prover,     properties: All,      start: Joint(lemmas::unselected) },
-    Row { name: "z3",             share: None,     role: Prover,     properties: Safety,   start: Joint(z3::for_arithmetic) },
-    Row { name: "z3",             share: None,     role: LastResort, properties: All,      start: Joint(z3::for_all) },
+    Row { name: "z3",             share: None,     role: Solver,     properties: All,      start: Joint(z3::as_written) },
+    Row { name: "z3",             share: Some(20), role: Solver,     properties: All,      start: Joint(z3::inferring) },
     Row { name: "lemmas",         share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
     Row { name: "probe",          share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
 ];
@@ -91,7 +91,7 @@ impl Turn<'_> {
 pub(crate) struct Row {
     /// The name in `--verbose`, in JSON and in `--skip`.
     pub(crate) name: &'static str,
-    /// The multiple of a round's budget that it gets. MONA and Z3 cannot pause, and some methods only run others.
+    /// The multiple of a round's budget that it gets. MONA and a proof by Z3 cannot pause, and some methods only run others.
     pub(crate) share: Option<u64>,
     pub(crate) role: Role,
     pub(crate) properties: Properties,
@@ -105,8 +105,10 @@ pub(crate) enum Role {
     Prover,
     /// It searches for proofs by sets of states, so it comes first for a property of the architecture.
     SetProver,
-    /// Its proofs have no certificate, so it gets a property only if no prover is paused on it, or in the last round.
+    /// Its proofs have no certificate, so it gets a property only [as a last resort](Task::is_last_resort_due).
     LastResort,
+    /// The same, unless it finds that the property needs its arithmetic. All properties have one share of its work.
+    Solver,
     /// It searches instances, and `--max-states` sets its own limit.
     Search,
 }

@@ -2,7 +2,7 @@
 //!
 //! The budget counts work and not time, so the same input gives the same result on every machine.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use itertools::Itertools;
@@ -15,7 +15,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
 use crate::subject::Invalid;
 use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
-use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, ROUNDS, SMT_ROUND, USUAL_SIZE};
+use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, PREMISE_ROUNDS, ROUNDS, USUAL_SIZE};
 use crate::views::Problem;
 
 /// A number of rounds that no run completes.
@@ -75,11 +75,20 @@ pub fn solve<'s>(
     };
 
     let mut typed = scheduler.tasks.iter().positions(|task| task.decision.is_some()).collect_vec();
-    for slot in (0..MAX_ROUNDS).flat_map(slots) {
-        let needed =
-            if scheduler.tasks[..selected].iter().any(Task::is_proved) { ids.len() } else { selected };
+    let mut schedule = (0..MAX_ROUNDS).flat_map(slots);
+    let mut missed = VecDeque::new();
+    loop {
+        let has_proof = scheduler.tasks[..selected].iter().any(Task::is_proved);
+        let needed = if has_proof { ids.len() } else { selected };
         if scheduler.tasks[..needed].iter().all(|task| task.decision.is_some()) || is_spent(budget) {
             break;
+        }
+
+        // The premise gets long turns of its own only once it matters, and then catches up.
+        let Some(mut slot) = missed.pop_front_if(|_| has_proof).or_else(|| schedule.next()) else { break };
+        if premise.is_some() && !has_proof && slot.round >= PREMISE_ROUNDS {
+            missed.push_back(Slot { takers: Takers::Only(selected), ..slot });
+            slot.takers = Takers::AllBut(selected);
         }
 
         problem.round.set(slot.round);
@@ -128,16 +137,35 @@ struct Slot {
     round: usize,
     /// Whether it comes before the order of the table, and is only for properties of the architecture.
     is_early: bool,
+    takers: Takers,
+}
+
+/// The groups of tasks that may take a turn. A position stands for the group that has just that task.
+#[derive(Clone, Copy)]
+enum Takers {
+    All,
+    AllBut(usize),
+    Only(usize),
+}
+
+impl Takers {
+    fn include(self, group: &[usize]) -> bool {
+        match self {
+            Takers::All => true,
+            Takers::AllBut(position) => group != [position],
+            Takers::Only(position) => group == [position],
+        }
+    }
 }
 
 /// Lists the turns of a round.
 fn slots(round: usize) -> impl Iterator<Item = Slot> {
     let early = TABLE.iter().positions(|row| row.role == Role::SetProver);
-    let early = early.map(move |row| Slot { row, round, is_early: true });
+    let early = early.map(move |row| Slot { row, round, is_early: true, takers: Takers::All });
 
     // The long searches of the last round must not delay a proof.
     let rows = (0..TABLE.len()).sorted_by_key(|row| round + 1 == ROUNDS && TABLE[*row].role == Role::Search);
-    early.chain(rows.map(move |row| Slot { row, round, is_early: false }))
+    early.chain(rows.map(move |row| Slot { row, round, is_early: false, takers: Takers::All }))
 }
 
 /// The work that a method may do.
@@ -163,7 +191,7 @@ impl Allowance {
                     return Allowance::Unlimited;
                 }
                 Role::Search if tuning.uses_all_time => {}
-                Role::Prover | Role::SetProver | Role::LastResort if tuning.is_lifted() => {}
+                Role::Prover | Role::SetProver | Role::LastResort | Role::Solver if tuning.is_lifted() => {}
                 _ => return Allowance::NOTHING,
             }
         }
@@ -197,6 +225,8 @@ struct RowState<'p, 's> {
     ended: BTreeSet<usize>,
     /// The work of its turns on each task.
     spent: BTreeMap<usize, u64>,
+    /// The work of all its turns.
+    total: u64,
 }
 
 /// The cost of a turn.
@@ -300,8 +330,10 @@ impl<'p, 's> Scheduler<'p, 's> {
         let groups = self.groups(slot);
         for (done, due) in groups.iter().enumerate() {
             let state = &mut self.states[slot.row];
-            let spent =
-                due.iter().filter_map(|position| state.spent.get(position)).copied().fold(0, u64::max);
+            let spent = match row.role {
+                Role::Solver => state.total,
+                _ => due.iter().filter_map(|position| state.spent.get(position)).copied().fold(0, u64::max),
+            };
             let allowance = total.without(spent);
             if allowance == Allowance::NOTHING {
                 continue;
@@ -321,6 +353,8 @@ impl<'p, 's> Scheduler<'p, 's> {
                     vec![method(&mut self.tasks[due[0]], turn)]
                 }
             });
+            state.total += cost.work;
+
             for (&position, attempt) in due.iter().zip_eq(attempts) {
                 self.record(slot.row, position, attempt, cost, announce)?;
             }
@@ -342,7 +376,7 @@ impl<'p, 's> Scheduler<'p, 's> {
             if !is_open
                 || !row.applies_to(task.goal)
                 || skips_liveness && matches!(task.goal, Goal::Temporal(_))
-                || row.role == Role::LastResort && !is_last_resort_due(task, slot.round)
+                || row.role == Role::LastResort && !task.is_last_resort_due(slot.round)
                 || slot.is_early && !self.problem.is_architectural(task.goal)
             {
                 continue;
@@ -358,7 +392,8 @@ impl<'p, 's> Scheduler<'p, 's> {
             reachable([self.tasks[*position].id], |id| self.problem.lemmas(id).into_iter()).len()
         });
         let together = (!together.is_empty()).then_some(together);
-        together.into_iter().chain(alone.into_iter().map(|position| vec![position])).collect()
+        let groups = together.into_iter().chain(alone.into_iter().map(|position| vec![position]));
+        groups.filter(|group| slot.takers.include(group)).collect()
     }
 
     /// Records the result of a turn of the method in `row`.
@@ -399,8 +434,10 @@ impl<'p, 's> Scheduler<'p, 's> {
             }
         }
 
-        let mut provers = TABLE.iter().zip(&self.states).filter(|(row, _)| row.role != Role::Search);
-        task.is_cut_short = provers.any(|(_, state)| state.paused.contains(&position));
+        let paused = TABLE.iter().zip(&self.states).filter(|(_, state)| state.paused.contains(&position));
+        let roles = paused.map(|(row, _)| row.role).collect_vec();
+        task.is_cut_short = roles.iter().any(|role| *role != Role::Search);
+        task.has_paused_prover = roles.iter().any(|role| matches!(role, Role::Prover | Role::SetProver));
 
         if task.decision.is_some() {
             self.problem.establish(task);
@@ -411,11 +448,6 @@ impl<'p, 's> Scheduler<'p, 's> {
         }
         Ok(())
     }
-}
-
-/// Whether a proof without a certificate is welcome. The searches have had time for an easy counterexample by then.
-fn is_last_resort_due(task: &Task<'_>, round: usize) -> bool {
-    round + 1 >= ROUNDS || round >= SMT_ROUND && !task.is_cut_short
 }
 
 /// Calls a method within the allowance of its turn.

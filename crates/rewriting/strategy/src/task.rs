@@ -32,6 +32,7 @@ use paramcheck_rewriting_translation::theory::NoTheory;
 use crate::instances::encoded::Violated;
 use crate::instances::sweep::{Query, Tally, Totals, Unsearched, only_on_instances};
 use crate::subject::{Invalid, Subject};
+use crate::tuning::rounds::{ROUNDS, SMT_ROUND};
 use crate::verdict::not_proved;
 use crate::{Explored, Proved, Unresolved};
 
@@ -51,7 +52,9 @@ pub struct Task<'a> {
     pub obstacles: Vec<Obstacle>,
     /// Whether a prover still had work to do when its last allowance ended.
     pub is_cut_short: bool,
-    /// Whether the attempt that drops actions is such a prover.
+    /// Whether one of them has certificates.
+    pub(crate) has_paused_prover: bool,
+    /// Whether the attempt that drops actions is one of them.
     pub(crate) is_draining: bool,
     /// Whether Z3 might have helped to decide the property, but is not installed or has failed.
     pub lacks_solver: bool,
@@ -342,6 +345,7 @@ impl<'a> Task<'a> {
             held_back: None,
             obstacles: Vec::new(),
             is_cut_short: false,
+            has_paused_prover: false,
             is_draining: false,
             lacks_solver: false,
             explored: Explored::default(),
@@ -364,6 +368,11 @@ impl<'a> Task<'a> {
     pub(crate) fn live_goal(&self) -> LiveGoal<'a> {
         let goal = if let Goal::Temporal(temporal) = self.goal { temporal.goal() } else { None };
         goal.expect("the method is for liveness properties")
+    }
+
+    /// Whether a proof without a certificate is welcome. The searches have had time for an easy counterexample by then.
+    pub(crate) fn is_last_resort_due(&self, round: usize) -> bool {
+        round + 1 >= ROUNDS || round >= SMT_ROUND && !self.has_paused_prover
     }
 
     /// Whether the property has a proof.

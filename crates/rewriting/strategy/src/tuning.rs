@@ -30,6 +30,8 @@ pub(crate) mod rounds {
     pub(crate) const DEADLOCK_DIAGNOSIS_ROUND: usize = 2;
     /// The round in which each safety property is diagnosed again, given the lemmas that inference has guessed by then.
     pub(crate) const SECOND_DIAGNOSIS_ROUND: usize = 3;
+    /// The number of rounds in which `fault` has turns of its own although no proof needs it yet.
+    pub(crate) const PREMISE_ROUNDS: usize = 3;
     /// The first round in which Z3 may run.
     pub(crate) const SMT_ROUND: usize = 1;
     /// The round in which the invariants that are not selected get their own proofs, unless they are needed before.

@@ -9,6 +9,7 @@
 //! Four changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
 //! by counts, `relaxed` omits initial conditions, and `lemmas` assumes what Z3 has proved.
 
+pub(crate) mod arithmetic;
 pub mod counters;
 mod failing;
 mod guides;
@@ -40,6 +41,7 @@ use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::expansion::Expansion;
 
+use self::arithmetic::Arithmetic;
 use self::solved::Solved;
 use self::system::decider::Decider;
 use crate::Tuning;
@@ -121,6 +123,7 @@ pub struct Problem<'s> {
     restricted: [OnceCell<Box<Problem<'s>>>; lemmas::MAX_VERSIONS],
     /// The results of Z3.
     pub(crate) solved: RefCell<Solved>,
+    arithmetic: OnceCell<Arithmetic>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
     /// The lemmas that have been proved so far.
@@ -153,6 +156,7 @@ impl<'s> Problem<'s> {
             whole: OnceCell::new(),
             restricted: Default::default(),
             solved: RefCell::default(),
+            arithmetic: OnceCell::new(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
             established: RefCell::default(),
@@ -166,6 +170,10 @@ impl<'s> Problem<'s> {
     /// Returns the totals that are searched in order.
     pub fn sizes(&self) -> RangeInclusive<usize> {
         self.sizes.get_or_init(|| searched_sizes(self.subject.protocol)).clone()
+    }
+
+    pub(crate) fn arithmetic(&self) -> Arithmetic {
+        *self.arithmetic.get_or_init(|| Arithmetic::of(self.subject))
     }
 
     /// Whether the search of [`Problem::sizes`] counts as a proof, because the model has no other instances.

@@ -48,7 +48,8 @@ pub(crate) fn with_part<T>(budget: &Budget, parts: usize, task: impl FnOnce(&Bud
     budget.bounded(budget.work.left() / parts as u64, task)
 }
 
-fn charge(budget: &Budget, units: u64) {
+/// Charges work that has been done.
+pub(crate) fn charge(budget: &Budget, units: u64) {
     if let Some(beyond_first) = units.checked_sub(1) {
         // If this exhausts the budget, the caller's next check fails.
         let _ = budget.spend(beyond_first);

@@ -5,6 +5,7 @@ use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof, Status
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
 use paramcheck_rewriting_smt::{self as smt, Export, Gap, NotValidated};
 use paramcheck_rewriting_strategy::task::SmtGap;
+use paramcheck_rewriting_strategy::views::Problem;
 
 use super::induction::{self, NamedGoal};
 use crate::model::{RewritingModel, words};
@@ -70,6 +71,15 @@ pub(crate) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckRe
         SmtGap::Failed(problem) => result.remarks.push(format!("Z3 {problem}, so its results were not used")),
         SmtGap::Open(name, gap) => add_obligation(model, name, gap, result, budget),
     }
+}
+
+/// Returns the advice to get a current Z3, if an old one has given up.
+pub(crate) fn upgrade(problem: &Problem<'_>, gap: &SmtGap) -> Option<Advice> {
+    let has_given_up = matches!(gap, SmtGap::Open(_, open) if open.counterexample.is_none());
+    let version = problem.outdated_solver().filter(|_| has_given_up)?;
+    let text =
+        format!("Z3 {version} is old, and a current version may find the proof: `pip install z3-solver`");
+    Some(Advice { text, command: Vec::new() })
 }
 
 /// Describes an open obligation of the property `name`.

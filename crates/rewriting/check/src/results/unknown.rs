@@ -323,7 +323,10 @@ fn add_obstacle(
             }
         }
 
-        Obstacle::Smt(gap) => smt::add_gap(model, gap, result, budget),
+        Obstacle::Smt(gap) => {
+            smt::add_gap(model, gap, result, budget);
+            result.advice.extend(smt::upgrade(problem, gap));
+        }
         Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
         Obstacle::Clauses(outcomes, position) => {
             let Some(view) = problem.translated() else { unreachable!("the clause engine has run") };

@@ -9,9 +9,11 @@
 mod clauses;
 mod laws;
 mod scopes;
+mod span;
 mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
@@ -105,16 +107,20 @@ impl<T: Into<SolverFailure>> From<T> for Failure {
     }
 }
 
-/// The state of one search for lemmas.
+/// The state of one search for lemmas. It works in rounds, between which it can pause.
 pub struct Inference<'a> {
     protocol: &'a Protocol,
     signature: Signature,
     /// The ideal error conditions of the model, from which lemmas take their comparisons and sums.
     errors: Vec<&'a Expr>,
-    solver: &'a dyn Solver,
-    budget: &'a Budget,
     /// The lemmas so far.
     pub lemmas: Vec<Lemma>,
+    /// The properties for which no lemma helps, by their names. Each has its own counterexample, or that of an invariant
+    /// on which it relies.
+    pub hopeless: BTreeMap<String, Hopeless>,
+    /// The first invariant among them.
+    blamed: Option<Hopeless>,
+    rounds: usize,
     /// One table for each scope, once there has been a counterexample.
     tables: Vec<Table>,
     constants: BTreeSet<i64>,
@@ -127,91 +133,96 @@ impl<'a> Inference<'a> {
         signature: Signature,
         properties: &[Property<'a>],
         lemmas: Vec<Lemma>,
-        solver: &'a dyn Solver,
-        budget: &'a Budget,
     ) -> Self {
-        let errors = properties.iter().filter_map(|property| property.ideal).collect();
         Inference {
             protocol,
             signature,
-            errors,
-            solver,
-            budget,
+            errors: properties.iter().filter_map(|property| property.ideal).collect(),
             lemmas,
+            hopeless: BTreeMap::new(),
+            blamed: None,
+            rounds: 0,
             tables: Vec::new(),
             constants: BTreeSet::new(),
         }
     }
 
-    /// Adds lemmas until no small instance has a counterexample to them, or to the `stated` properties with the `wanted`
-    /// names. Returns the properties for which no lemma helps.
+    /// Gives all properties another chance, as when a further invariant has been proved. The lemmas and samples remain.
+    pub fn restart(&mut self) {
+        self.hopeless.clear();
+        self.blamed = None;
+        self.rounds = 0;
+    }
+
+    /// Learns from the counterexamples to induction in one state. They are about the `stated` invariants, the stated
+    /// properties with the `wanted` names, and the lemmas. Breaks if no small instance has one, or no round is left.
     ///
     /// # Errors
     /// See [`Failure`].
-    pub fn run<'p>(
+    pub fn round(
         &mut self,
-        stated: &[Property<'p>],
+        stated: &[Property<'_>],
         wanted: &[String],
-    ) -> Result<BTreeMap<&'p str, Hopeless>, Failure> {
-        let mut stated = stated.to_vec();
-        let mut hopeless = BTreeMap::new();
-        let mut blamed = None;
-        for _ in 0..MAX_ROUNDS {
-            let positions = stated
-                .iter()
-                .positions(|property| wanted.iter().any(|name| name == property.name))
-                .collect_vec();
-            if positions.is_empty() {
-                break;
-            }
-
-            let lemmas = self.lemmas.clone();
-            let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
-            let gaps = Export::new(self.protocol, &properties, self.budget)
-                .map_err(Failure::NoExport)?
-                .smallest_gaps(&positions, self.solver)?;
-            if gaps.is_empty() {
-                break;
-            }
-
-            // A counterexample that violates a dropped invariant would only confuse the user.
-            let earlier = blamed.clone();
-            for gap in gaps.into_iter().rev() {
-                let name = stated.get(gap.property).map(|property| property.name);
-                if !self.learn(&gap, name.is_none())?
-                    && let Some(name) = name
-                {
-                    let is_lemma = stated[gap.property].is_invariant() && name != BUILT_IN_LEMMA;
-                    let own = Hopeless { name: name.to_owned(), gap };
-                    blamed = blamed.or(is_lemma.then(|| own.clone()));
-                    hopeless.insert(name, earlier.clone().unwrap_or(own));
-                }
-            }
-            stated.retain(|property| !hopeless.contains_key(property.name));
+        solver: &dyn Solver,
+        budget: &Budget,
+    ) -> Result<ControlFlow<()>, Failure> {
+        let stated =
+            stated.iter().filter(|property| !self.hopeless.contains_key(property.name)).collect_vec();
+        let positions = stated.iter().positions(|it| wanted.iter().any(|name| name == it.name)).collect_vec();
+        if positions.is_empty() || self.rounds == MAX_ROUNDS {
+            return Ok(ControlFlow::Break(()));
         }
-        Ok(hopeless)
+        self.rounds += 1;
+
+        let lemmas = self.lemmas.iter().map(Lemma::property);
+        let properties = stated.iter().map(|property| **property).chain(lemmas).collect_vec();
+        let mut export = Export::new(self.protocol, &properties, budget).map_err(Failure::NoExport)?;
+        let gaps = export.smallest_gaps(&positions, solver)?;
+        if gaps.is_empty() {
+            return Ok(ControlFlow::Break(()));
+        }
+
+        // A counterexample that violates a dropped invariant would only confuse the user.
+        let earlier = self.blamed.clone();
+        for gap in gaps.into_iter().rev() {
+            let property = stated.get(gap.property);
+            if !self.learn(&gap, property.is_none(), budget)?
+                && let Some(property) = property
+            {
+                let own = Hopeless { name: property.name.to_owned(), gap };
+                if property.is_invariant() && property.name != BUILT_IN_LEMMA {
+                    self.blamed.get_or_insert_with(|| own.clone());
+                }
+                self.hopeless.insert(property.name.to_owned(), earlier.clone().unwrap_or(own));
+            }
+        }
+        Ok(ControlFlow::Continue(()))
     }
 
     /// Excludes a counterexample by a lemma, and returns whether that is possible. Otherwise, if its property `is_inferred`,
     /// it drops the lemmas that the counterexample refutes.
-    fn learn(&mut self, gap: &Gap, is_inferred: bool) -> Result<bool, SolverFailure> {
+    fn learn(&mut self, gap: &Gap, is_inferred: bool, budget: &Budget) -> Result<bool, Stop> {
         let Some(Counterexample { tree, state, step }) = &gap.counterexample else {
             unreachable!("the gap is from an instance")
         };
         let net = unfold(&self.protocol.architecture, tree);
-        let instance =
-            Instance::new(self.protocol, &net, &self.signature, self.budget).map_err(|_| Stop::Work)?;
-        let interpreter = &Interpreter::new(&instance, self.budget);
+        let instance = match Instance::new(self.protocol, &net, &self.signature, budget) {
+            Ok(instance) => instance,
+            // The export has built this instance, perhaps with fewer relations.
+            Err(_) => return budget.check().map(|()| false),
+        };
+        let interpreter = &Interpreter::new(&instance, budget);
         if self.tables.is_empty() {
-            self.sample()?;
+            self.sample(budget)?;
         }
 
         if gap.moment != Moment::Start {
             if self.lemmas.iter().any(|lemma| lemma.is_violated(interpreter, state)) {
                 return Ok(true);
             }
-            if let Some(lemma) =
-                self.separate(interpreter, state)?.and_then(|invariant| Lemma::new(self.protocol, invariant))
+            if let Some(lemma) = self
+                .separate(interpreter, state, budget)?
+                .and_then(|invariant| Lemma::new(self.protocol, invariant))
             {
                 self.lemmas.push(lemma);
                 return Ok(true);
@@ -238,7 +249,8 @@ impl<'a> Inference<'a> {
         &mut self,
         interpreter: &Interpreter<'_>,
         state: &State,
-    ) -> Result<Option<Expr>, SolverFailure> {
+        budget: &Budget,
+    ) -> Result<Option<Expr>, Stop> {
         let mut unseen = Vec::new();
         for table in &mut self.tables {
             let rows = table.rows_of(interpreter, state)?.into_iter().unique();
@@ -253,42 +265,44 @@ impl<'a> Inference<'a> {
                 .find_map(|(table, rows)| clauses::cheapest(table, rows, width, constants))
         };
         let no_constants = BTreeSet::new();
-        if let Some(invariant) = self.law(&unseen, Comparison::Equal)?.or_else(|| clause(1, &no_constants)) {
+        if let Some(invariant) =
+            self.law(&unseen, Comparison::Equal, budget)?.or_else(|| clause(1, &no_constants))
+        {
             return Ok(Some(invariant));
         }
-        let inequality = self.law(&unseen, Comparison::AtMost)?;
+        let inequality = self.law(&unseen, Comparison::AtMost, budget)?;
         Ok(inequality.or_else(|| clause(1, &self.constants)).or_else(|| clause(2, &self.constants)))
     }
 
     /// Returns a law that is false in one of some rows. `unseen` has those of each table.
-    fn law(&self, unseen: &[Vec<Row>], comparison: Comparison) -> Result<Option<Expr>, SolverFailure> {
+    fn law(
+        &self,
+        unseen: &[Vec<Row>],
+        comparison: Comparison,
+        budget: &Budget,
+    ) -> Result<Option<Expr>, Stop> {
         let max_factor = self.constants.iter().map(|constant| constant.saturating_abs()).fold(2, i64::max);
         let mut programs = Vec::new();
         for (table, rows) in self.tables.iter().zip(unseen).filter(|(table, _)| table.has_laws) {
             programs.extend(rows.iter().map(|row| Program { table, row, comparison }));
         }
-
-        match laws::cheapest(&programs, max_factor, self.solver) {
-            // A solver that runs out of work may have no values to print.
-            Err(SolverFailure::Failed(_)) => Ok(None),
-            found => found,
-        }
+        laws::cheapest(&programs, max_factor, budget)
     }
 
     /// Creates the tables from random walks in small instances.
-    fn sample(&mut self) -> Result<(), Stop> {
+    fn sample(&mut self, budget: &Budget) -> Result<(), Stop> {
         let vocabulary = Vocabulary::new(self.protocol, self.errors.clone());
         let mut samples = Samples::new(self.protocol, self.signature.clone());
 
         // The limit on work only ends the sampling.
-        let _ = samples.complete(&self.budget.with_work(SAMPLING_WORK));
+        let _ = budget.bounded(SAMPLING_WORK, |budget| samples.complete(budget));
         for scope in vocabulary.scopes() {
             let mut table = Table::new(self.protocol, scope);
-            let _ = fill(&mut table, &samples, &self.budget.with_work(SAMPLING_WORK));
+            let _ = budget.bounded(SAMPLING_WORK, |budget| fill(&mut table, &samples, budget));
             self.tables.push(table);
         }
         self.constants = vocabulary.constants;
-        self.budget.check()
+        budget.check()
     }
 }
 

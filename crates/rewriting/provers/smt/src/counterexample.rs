@@ -14,7 +14,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use crate::export::steps::Write;
 use crate::export::{Export, Exported, Meaning, Moment, Obligation, TOO_LARGE, operand_types};
 use crate::prove::Gap;
-use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for, preamble};
+use crate::solver::{Answer, Solver, SolverFailure, ask_for_values, charge_for};
 use crate::term::{Term, all, any, apply, constant, equal, implies, integer, less, not, truth};
 use crate::unroll::Finite;
 
@@ -45,7 +45,10 @@ pub struct Counterexample {
 /// The end of a search for counterexamples.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extent {
-    AllInstances,
+    /// One for each property, in any small instance.
+    EachProperty,
+    /// The same, but each gap also lists all steps that have one.
+    EachStep,
     /// The first state from which there are any.
     FirstState,
 }
@@ -68,6 +71,13 @@ fn value_of(answer: &str) -> Option<Term> {
         [.., digits] => digits.parse().ok().map(integer),
         [] => None,
     }
+}
+
+/// Reads a state from the answers to `get-value` for its slots.
+fn state_of(finite: &Finite<'_>, answers: &[String]) -> Option<State> {
+    let instance = &finite.instance;
+    let mut values = answers.iter().map(|answer| value_of(answer));
+    instance.slots.indices().map(|slot| finite.value(&values.next()??, instance.slot_type(slot))).collect()
 }
 
 impl Export<'_> {
@@ -117,28 +127,34 @@ impl Export<'_> {
                     }
                 };
 
-                let known = gaps.len();
-                for &id in open
-                    .iter()
-                    .unique_by(|id| (self.obligations[**id].property, self.obligations[**id].moment))
-                {
-                    let Obligation { property, moment, .. } = self.obligations[id];
-                    if !gaps.contains_key(&property)
-                        && let Ok(counterexample @ Some(_)) = self.confirmed(id, premises, finite, &state)
-                    {
-                        gaps.insert(property, Gap { property, moment, counterexample });
+                let mut refuted = Vec::new();
+                for &id in open.iter().unique_by(|id| self.subject_of(**id)) {
+                    let (property, moment) = self.subject_of(id);
+                    if let Ok(counterexample @ Some(_)) = self.confirmed(id, premises, finite, &state) {
+                        let first = Gap { property, moment, counterexample, refuted: BTreeSet::new() };
+                        gaps.entry(property).or_insert(first).refuted.insert(moment);
+                        refuted.push((property, moment));
                     }
                 }
 
-                if gaps.len() == known {
+                if refuted.is_empty() {
                     break;
-                } else if extent == Extent::FirstState {
-                    return Ok(gaps);
                 }
-                open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
+                match extent {
+                    Extent::FirstState => return Ok(gaps),
+                    Extent::EachProperty => {
+                        open.retain(|id| !gaps.contains_key(&self.obligations[*id].property))
+                    }
+                    Extent::EachStep => open.retain(|id| !refuted.contains(&self.subject_of(*id))),
+                }
             }
         }
         Ok(gaps)
+    }
+
+    /// Returns the property of an obligation, and the states that it is about.
+    fn subject_of(&self, id: usize) -> (usize, Moment) {
+        (self.obligations[id].property, self.obligations[id].moment)
     }
 
     /// Returns a state of an instance in which the solver finds one of the `open` obligations satisfied.
@@ -163,12 +179,17 @@ impl Export<'_> {
         if !charge_for(solver, &query) {
             return Ok(Suspect::TooHard);
         }
-        Ok(match ask(solver, slice::from_ref(&query), LIMIT, 0)?[..] {
-            [Answer::Satisfiable] => {
-                self.model_of(&query, finite, &slots, solver)?.map_or(Suspect::None, Suspect::State)
-            }
-            [Answer::Unsatisfiable] => Suspect::None,
-            _ => Suspect::TooHard,
+
+        let mut terms = Vec::new();
+        for slot in &slots {
+            let mut text = String::new();
+            self.write(slot, &mut text);
+            terms.push(text);
+        }
+        Ok(match ask_for_values(solver, &query, &terms, LIMIT)? {
+            (Answer::Satisfiable, values) => state_of(finite, &values).map_or(Suspect::None, Suspect::State),
+            (Answer::Unsatisfiable, _) => Suspect::None,
+            (Answer::Unknown, _) => Suspect::TooHard,
         })
     }
 
@@ -252,31 +273,6 @@ impl Export<'_> {
             }
         }
         Ok(all(formulas))
-    }
-
-    /// Repeats a satisfiable `query`, and returns the state in its model.
-    fn model_of(
-        &self,
-        query: &str,
-        finite: &Finite<'_>,
-        slots: &[Term],
-        solver: &dyn Solver,
-    ) -> Result<Option<State>, SolverFailure> {
-        let mut script = preamble(100 * LIMIT, 0) + query;
-        for slot in slots {
-            script += "(get-value (";
-            self.write(slot, &mut script);
-            script += "))\n";
-        }
-
-        let output = solver.run(&script)?;
-        let mut values = output.lines().skip(1).map(value_of);
-        let instance = &finite.instance;
-        Ok(instance
-            .slots
-            .indices()
-            .map(|slot| finite.value(&values.next()??, instance.slot_type(slot)))
-            .collect())
     }
 
     /// Returns the counterexample to an obligation that begins in `state`, if the reference semantics has one.

@@ -32,6 +32,8 @@ pub struct Gap {
     pub moment: Moment,
     /// A counterexample to it, if a small instance has one.
     pub counterexample: Option<Counterexample>,
+    /// All moments at which the property is known to have one.
+    pub refuted: BTreeSet<Moment>,
 }
 
 /// The invariants that a query assumes before the step.
@@ -94,7 +96,8 @@ impl Export<'_> {
         // Only the gaps of the first round are reported, since they assume all invariants.
         let mut first_gaps = None;
         while wanted.iter().any(|position| candidates.contains(position) && needs_lemmas.contains(position)) {
-            let gaps = self.round(dependent.clone(), &candidates, solver)?;
+            let extent = if first_gaps.is_none() { Extent::EachStep } else { Extent::EachProperty };
+            let gaps = self.round(dependent.clone(), &candidates, extent, solver)?;
             candidates.retain(|position| !gaps.contains_key(position));
             dependent.retain(|id| candidates.contains(&self.obligations[*id].property));
 
@@ -170,12 +173,13 @@ impl Export<'_> {
         &mut self,
         mut open: Vec<usize>,
         candidates: &BTreeSet<usize>,
+        extent: Extent,
         solver: &dyn Solver,
     ) -> Result<BTreeMap<usize, Gap>, SolverFailure> {
         let mut gaps = BTreeMap::new();
         for number in 1..ATTEMPTS.len() {
             if number == CHEAP_ATTEMPTS {
-                gaps = self.counterexamples(&open, candidates, Extent::AllInstances, solver)?;
+                gaps = self.counterexamples(&open, candidates, extent, solver)?;
                 open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
             }
             open = self.attempt(number, &open, candidates, solver)?;
@@ -183,7 +187,12 @@ impl Export<'_> {
 
         for id in open {
             let Obligation { property, moment, .. } = self.obligations[id];
-            gaps.entry(property).or_insert(Gap { property, moment, counterexample: None });
+            gaps.entry(property).or_insert(Gap {
+                property,
+                moment,
+                counterexample: None,
+                refuted: BTreeSet::new(),
+            });
         }
         Ok(gaps)
     }

@@ -13,10 +13,10 @@ const WORK_PER_BYTE: u64 = 2;
 
 /// A program that runs scripts in SMT-LIB, with the options of Z3.
 pub trait Solver {
-    /// Returns the output for a script.
+    /// Returns the output for a script, which goes on after an error.
     ///
     /// # Errors
-    /// The program does not end normally.
+    /// The program fails, or does not reply in time.
     fn run(&self, script: &str) -> Result<String, SolverFailure>;
 
     /// Returns the work that it may still waste, in its own unit. After that, all remaining obligations stay open.
@@ -39,7 +39,7 @@ impl From<Stop> for SolverFailure {
 }
 
 /// Returns the commands that begin a query.
-pub(crate) fn preamble(limit: u64, seed: usize) -> String {
+fn preamble(limit: u64, seed: usize) -> String {
     format!("(reset)\n(set-option :rlimit {limit})\n(set-option :smt.random_seed {seed})\n")
 }
 
@@ -68,6 +68,28 @@ pub(crate) fn ask(
     }
     answers.resize(queries.len(), Answer::Unknown);
     Ok(answers)
+}
+
+/// Runs a query without quantifiers. Returns its answer and one line for each of the `terms`, which has the term's value if
+/// the query is satisfiable. No proof rests on this.
+pub(crate) fn ask_for_values(
+    solver: &dyn Solver,
+    query: &str,
+    terms: &[String],
+    limit: u64,
+) -> Result<(Answer, Vec<String>), SolverFailure> {
+    let mut script = preamble(limit, 0) + query;
+    for term in terms {
+        script += &format!("(get-value ({term}))\n");
+    }
+
+    let output = solver.run(&script)?;
+    let mut lines = output.lines();
+    let answer = Answer::parse(lines.next().unwrap_or_default())?;
+    if answer == Answer::Unknown {
+        charge(solver, limit);
+    }
+    Ok((answer, lines.map(str::to_owned).collect()))
 }
 
 /// Charges the solver for reading a query, and returns whether it may get another.

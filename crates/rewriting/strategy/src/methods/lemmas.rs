@@ -18,9 +18,12 @@ pub(super) fn unselected<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
         let has_unselected = invariants.iter().any(|id| tasks.iter().all(|task| task.id != *id));
         require(problem.tuning.uses_clauses() && !problem.tuning.has_conjectures && has_unselected)?;
 
-        // A ranking proves the invariants that it needs by itself.
+        // A ranking proves the invariants that it needs by itself. But the provers should try them before Z3 does.
         let is_safety = matches!(tasks[due[0]].goal, Goal::Safety(_));
-        let is_stuck = is_safety && due.iter().all(|position| !tasks[*position].is_cut_short);
+        let is_stuck = match is_safety {
+            true => due.iter().all(|position| !tasks[*position].has_paused_prover),
+            false => problem.arithmetic().is_numeric && tasks[due[0]].is_last_resort_due(turn.round),
+        };
         let lacks_proof =
             |id: &_| tasks.iter().all(|task| task.id != *id) && problem.proved_lemma(*id).is_none();
         let is_awaited = invariants.iter().any(|id| {

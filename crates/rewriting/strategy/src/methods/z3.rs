@@ -1,165 +1,126 @@
-//! Lets an installed Z3 check that the invariants are inductive, as they are written or with inferred lemmas.
+//! Lets an installed Z3 prove the safety properties by induction: first as they are written, and then with inferred lemmas.
 //!
 //! Its proofs have no certificate, so it is a last resort. Only arithmetic that the other provers lack is worth an
-//! earlier turn.
+//! earlier turn. For a liveness property, it proves the invariants that a ranking may then assume.
 
 mod program;
+mod worker;
+
+use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_clauses::Outcome as ClauseOutcome;
+use paramcheck_rewriting_clauses::Outcome;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
-use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
-use paramcheck_rewriting_protocol::goal::SafetyGoal;
-use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Body, Expr, ExprKind, Protocol, Statement};
+use paramcheck_rewriting_lemmas::inference::Inference;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
 
-use self::program::Z3;
+use self::worker::{Class, Worker};
 use super::{JointMethod, Turn};
-use crate::task::{Attempt, Ending, Obstacle, Proof, SmtGap, Task, require};
+use crate::task::{Attempt, Ending, Obstacle, SmtGap, Task, require};
 use crate::tuning::rounds::SMT_ROUND;
 use crate::views::Problem;
-use crate::views::solved::{Request, Solved};
+use crate::views::arithmetic::computes;
+use crate::views::solved::Request;
 
-/// Checks the invariants and `fault`, if they or the steps compute numbers. It infers lemmas only for the invariants that
-/// do so themselves.
-pub(super) fn for_arithmetic<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let steps_compute = has_part(problem.subject.protocol, is_computed);
+/// Checks the properties as they are written. It runs again only if a further invariant has been proved or refuted.
+pub(super) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |tasks, due, turn| {
-        if turn.round < SMT_ROUND {
-            return Err(Ending::Postponed);
-        }
-        let applies = |task: &Task<'_>| {
-            !is_deadlock(task.violation().goal()) && (steps_compute || computes(task.violation().goal()))
-        };
-        take_turn(problem, tasks, due, turn, &applies, &|property| computes(property.goal))
-    })
-}
-
-/// Checks all safety properties, and infers lemmas if the model adds numbers. For a liveness property, it proves the
-/// invariants that a ranking may then assume.
-pub(super) fn for_all<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let protocol = problem.subject.protocol;
-    let invariants = problem.subject.invariants();
-    let is_numeric = protocol.actions.indices().any(|id| adds(protocol, protocol.ideal_body(id)))
-        || has_part(protocol, is_computed)
-        || invariants.iter().any(|(_, error)| error.contains(&is_computed));
-    Box::new(move |tasks, due, turn| {
-        let applies = |task: &Task<'_>| match task.goal {
-            Goal::Safety(_) => {
-                is_numeric || problem.tuning.skips("clauses") || task.obstacles.iter().any(may_be_inductive)
+        take_turn(problem, tasks, due, turn, |worker, class| {
+            let request = worker.request(class);
+            if request.wanted.is_empty() || problem.solved.borrow().checked.contains(&request) {
+                return Ok(());
             }
-            Goal::Temporal(_) => is_numeric && !invariants.is_empty(),
-        };
-        take_turn(problem, tasks, due, turn, &applies, &|_| is_numeric)
+
+            worker.check(&request)?;
+            let repetition = worker.request(class);
+            problem.solved.borrow_mut().checked.insert(repetition);
+            Ok(())
+        })
     })
 }
 
-/// Whether a step stores the result of a computation, other than the length of a sequence.
-fn adds(protocol: &Protocol, body: &Body) -> bool {
-    let mut adds = false;
-    Statement::visit(&body.block, &mut |statement| {
-        if let Statement::Assign { place, value: Some(value) } = statement
-            && protocol.cells(place.variable).is_none()
-            && protocol.length_of(place.variable).is_none()
-        {
-            adds |= value.contains(&|part| matches!(part.kind, ExprKind::Arithmetic(..)));
-        }
-    });
-    adds
+/// Infers lemmas for the properties that are not inductive, and proves them together. It can pause after each lemma.
+pub(super) fn inferring<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    let mut paused: Option<Search<'s>> = None;
+    let mut finished = BTreeSet::new();
+
+    Box::new(move |tasks, due, turn| {
+        require(problem.arithmetic().is_numeric)?;
+
+        // Before that, the other provers may still prove an invariant that computes nothing.
+        let serves_all = due.iter().any(|position| tasks[*position].is_last_resort_due(turn.round));
+        take_turn(problem, tasks, due, turn, |worker, class| {
+            let purpose_of = |worker: &Worker<'_, 's>| {
+                let request = worker.request(class);
+                let mut served = worker.stated(&request);
+                served.retain(|property| request.wants(property) && (serves_all || computes(property.goal)));
+                Purpose { served: served.iter().map(|property| property.name.to_owned()).collect(), request }
+            };
+            let purpose = purpose_of(worker);
+            if purpose.served.is_empty() || finished.contains(&purpose) {
+                return Ok(());
+            }
+
+            let search = paused.get_or_insert_with(|| Search::new(problem, purpose.clone()));
+            if search.purpose != purpose {
+                search.inference.restart();
+                search.purpose = purpose;
+            }
+            worker.infer(&mut search.inference, &search.purpose.request, &search.purpose.served)?;
+
+            paused = None;
+            finished.insert(purpose_of(worker));
+            Ok(())
+        })
+    })
 }
 
-fn has_part(protocol: &Protocol, test: fn(&Expr) -> bool) -> bool {
-    let mut has_one = false;
-    protocol.visit(&mut |part| has_one |= test(part));
-    has_one
+/// The task of one search for lemmas.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Purpose {
+    request: Request,
+    /// The names of the wanted properties for which lemmas are inferred.
+    served: Vec<String>,
 }
 
-/// Whether no other prover knows the value of a form.
-fn is_computed(part: &Expr) -> bool {
-    match &part.kind {
-        ExprKind::Value(_) | ExprKind::Numbered(_) => true,
-        ExprKind::Sum(local, _) => local.ty.component().is_some() && !part.is_count(),
-        _ => false,
-    }
+/// A search for lemmas that has not ended.
+struct Search<'s> {
+    purpose: Purpose,
+    inference: Inference<'s>,
 }
 
-fn computes(goal: SafetyGoal<'_>) -> bool {
-    matches!(goal, SafetyGoal::Condition(error) if error.contains(&is_computed))
-}
-
-fn is_deadlock(goal: SafetyGoal<'_>) -> bool {
-    matches!(goal, SafetyGoal::Condition(error) if error.reads_guards())
-}
-
-/// Whether the clause engine has failed without a counterexample to induction.
-fn may_be_inductive(obstacle: &Obstacle) -> bool {
-    match obstacle {
-        Obstacle::NoTheory(_) => true,
-        Obstacle::Clauses(found, position) => {
-            matches!(found.outcomes[*position], ClauseOutcome::Unknown(_, Some(Diagnosis::GaveUp(_))))
-        }
-        _ => false,
-    }
-}
-
-fn declined(gap: SmtGap) -> Ending {
-    Ending::Declined(Some(Obstacle::Smt(gap)))
-}
-
-impl From<NoExport> for Ending {
-    fn from(reason: NoExport) -> Self {
-        match reason {
-            NoExport::Stopped(stop) => stop.into(),
-            NoExport::Unsupported(_) => declined(SmtGap::NoExport(reason)),
-        }
-    }
-}
-
-impl From<SolverFailure> for Ending {
-    fn from(failure: SolverFailure) -> Self {
-        match failure {
-            SolverFailure::Stopped(stop) => stop.into(),
-            SolverFailure::Failed(text) => declined(SmtGap::Failed(text)),
+impl<'s> Search<'s> {
+    fn new(problem: &Problem<'s>, purpose: Purpose) -> Self {
+        let subject = problem.subject;
+        let signature = subject.signature(subject.goals);
+        let lemmas = problem.solved.borrow().lemmas.clone();
+        Search {
+            purpose,
+            inference: Inference::new(subject.protocol, signature, &subject.smt_properties(), lemmas),
         }
     }
 }
 
-impl From<Failure> for Ending {
-    fn from(failure: Failure) -> Self {
-        match failure {
-            Failure::NoExport(reason) => reason.into(),
-            Failure::Solver(failure) => failure.into(),
-        }
-    }
-}
-
-/// Runs Z3 for the due tasks to which it `applies`, unless nothing has changed since its last run. It `infers` lemmas for
-/// some properties.
-fn take_turn(
-    problem: &Problem<'_>,
-    tasks: &mut [Task<'_>],
+/// Lets `work` run on the invariants, and then on the deadlocks, which need them. Returns the results of the `due` tasks.
+fn take_turn<'s>(
+    problem: &Problem<'s>,
+    tasks: &mut [Task<'s>],
     due: &[usize],
     turn: &Turn<'_>,
-    applies: &dyn Fn(&Task<'_>) -> bool,
-    infers: &dyn Fn(&Property<'_>) -> bool,
+    mut work: impl FnMut(&mut Worker<'_, 's>, Class) -> Result<(), Ending>,
 ) -> Result<Vec<Attempt>, Ending> {
-    let is_exact = !problem.subject.protocol.numbers.are_approximated();
-    require(
-        problem.tuning.is_unrestricted()
-            && is_exact
-            && (problem.subject.trivial.is_none() || problem.tuning.skips("sets")),
-    )?;
-    let ready = due.iter().copied().filter(|position| applies(&tasks[*position])).collect_vec();
+    require(problem.tuning.is_unrestricted() && !problem.subject.protocol.numbers.are_approximated())?;
+    let ready =
+        due.iter().copied().filter(|position| is_ready(problem, &tasks[*position], turn)).collect_vec();
 
-    // Waiting for another process is no work of ours, and must not make our figures depend on a clock.
-    let budget = &turn.budget.with_work(u64::MAX);
-    let mut run = Run { problem, tasks, solved: &mut problem.solved.borrow_mut(), budget };
-    let ended = run.decide(&ready, infers);
-    let results = run.solved.results.clone();
+    let mut worker = Worker::new(problem, tasks, &ready, turn.budget);
+    let mut ended = Ok(());
+    for class in [Class::Invariants, Class::Deadlocks] {
+        if ended.is_ok() && worker.has_open_task() {
+            ended = work(&mut worker, class);
+        }
+    }
+    drop(worker);
 
     if let Err(Ending::Declined(Some(Obstacle::Smt(SmtGap::NotInstalled | SmtGap::Failed(_))))) = ended {
         // The proof of any other property may need the invariants that Z3 would have proved.
@@ -170,160 +131,55 @@ fn take_turn(
 
     let mut attempts = Vec::new();
     for position in due {
-        let task = &mut tasks[*position];
-        attempts.push(match (results.get(&task.property.name), &ended) {
-            _ if !ready.contains(position) => Err(Ending::Postponed),
-            (Some(Ok(proof)), _) => Ok(proof.clone().into()),
-            (_, Err(Ending::Declined(_))) if matches!(task.goal, Goal::Temporal(_)) => {
-                Err(Ending::Declined(None))
-            }
-            (_, Err(ending)) => Err(ending.clone()),
-            (Some(Err(gap)), _) => {
-                if let SmtGap::Open(_, open) = gap {
-                    task.suspects.extend(open.counterexample.iter().map(|found| found.tree.clone()));
-                }
-                task.note(Obstacle::Smt(gap.clone()));
-                Err(Ending::Waiting)
-            }
-            (None, _) => Err(Ending::Waiting),
+        attempts.push(match ready.contains(position) {
+            true => conclude(problem, &mut tasks[*position], &ended),
+            false => Err(Ending::Postponed),
         });
     }
     Ok(attempts)
 }
 
-/// One turn of the method.
-struct Run<'r, 's, 't> {
-    problem: &'r Problem<'s>,
-    tasks: &'r [Task<'t>],
-    solved: &'r mut Solved,
-    budget: &'r Budget,
+/// Whether Z3 should work on a task in this turn.
+fn is_ready(problem: &Problem<'_>, task: &Task<'_>, turn: &Turn<'_>) -> bool {
+    let arithmetic = problem.arithmetic();
+    let is_last_resort = task.is_last_resort_due(turn.round);
+    let Goal::Safety(violation) = task.goal else {
+        return is_last_resort && arithmetic.is_numeric && !problem.subject.invariants().is_empty();
+    };
+
+    let is_deadlock = violation.condition().is_some_and(|error| error.reads_guards());
+    let needs_solver = !is_deadlock && (arithmetic.steps_compute || computes(violation.goal()));
+    let may_succeed = arithmetic.is_numeric || !task.obstacles.iter().any(is_beyond_induction);
+    needs_solver && turn.round >= SMT_ROUND || is_last_resort && may_succeed
 }
 
-impl<'s> Run<'_, 's, '_> {
-    /// Works on the tasks at the `ready` positions, and on all invariants. The deadlocks come last, since they need those.
-    fn decide(&mut self, ready: &[usize], infers: &dyn Fn(&Property<'_>) -> bool) -> Result<(), Ending> {
-        let tasks = self.tasks;
-        let names = ready.iter().map(|position| tasks[*position].property.name.as_str()).collect_vec();
-        for are_deadlocks in [false, true] {
-            if names.iter().all(|name| self.solved.has_proved(name)) {
-                break;
-            }
-
-            let request = |run: &Self| {
-                let mut open = run.candidates();
-                let proved =
-                    open.iter().filter(|property| property.is_proved && property.is_invariant()).count();
-                open.retain(|property| {
-                    !property.is_proved
-                        && property.name != BUILT_IN_LEMMA
-                        && is_deadlock(property.goal) == are_deadlocks
-                        && (property.is_invariant() || names.contains(&property.name))
-                });
-                let wanted = open.iter().map(|property| property.name.to_owned()).collect();
-                let inferring = open
-                    .iter()
-                    .filter(|property| infers(property))
-                    .map(|property| property.name.to_owned())
-                    .collect();
-                (Request { wanted, inferring }, proved)
-            };
-            let next = request(self);
-            if !next.0.wanted.is_empty() && !self.solved.requests.contains(&next) {
-                self.prove(&next.0)?;
-                let repetition = request(self);
-                self.solved.requests.insert(repetition);
-            }
+/// Whether another prover has failed in a way that suggests that the property is not inductive.
+fn is_beyond_induction(obstacle: &Obstacle) -> bool {
+    match obstacle {
+        Obstacle::Clauses(found, position) => {
+            !matches!(found.outcomes[*position], Outcome::Unknown(_, Some(Diagnosis::GaveUp(_))))
         }
-        Ok(())
+        Obstacle::Sets(_, expansion) => expansion.is_none(),
+        _ => false,
+    }
+}
+
+/// Returns the result for a task of a turn that has `ended` in this way.
+fn conclude(problem: &Problem<'_>, task: &mut Task<'_>, ended: &Result<(), Ending>) -> Attempt {
+    match problem.solved.borrow().results.get(&task.property.name) {
+        Some(Ok(proof)) => return Ok(proof.clone().into()),
+        Some(Err(gap)) => {
+            if let SmtGap::Open(_, open) = gap {
+                task.suspects.extend(open.counterexample.iter().map(|found| found.tree.clone()));
+            }
+            task.note(Obstacle::Smt(gap.clone()));
+        }
+        None => {}
     }
 
-    /// Returns the safety properties that are not known to be violated.
-    fn candidates(&self) -> Vec<Property<'s>> {
-        let subject = self.problem.subject;
-        let certified =
-            subject.invariants().into_iter().filter(|(id, _)| self.problem.proved_lemma(*id).is_some());
-        let certified = certified.map(|(id, _)| subject.properties[id.index()].name.as_str()).collect_vec();
-
-        let mut candidates = Vec::new();
-        for property in subject.smt_properties() {
-            let decided =
-                self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
-            if decided.is_none_or(Task::is_proved) {
-                let is_proved = decided.is_some()
-                    || certified.contains(&property.name)
-                    || self.solved.has_proved(property.name);
-                candidates.push(Property { is_proved, ..property });
-            }
-        }
-        candidates
-    }
-
-    /// Records a result for each wanted property.
-    fn prove(&mut self, request: &Request) -> Result<(), Ending> {
-        let subject = self.problem.subject;
-        let is_wanted = |property: &Property<'_>| request.wanted.iter().any(|name| name == property.name);
-        let mut stated = self.candidates();
-        stated.retain(|it| is_wanted(it) || it.is_invariant() && (it.is_proved || it.name == BUILT_IN_LEMMA));
-
-        // An unsupported model is a better reason than a missing program.
-        Export::new(subject.protocol, &[], self.budget)?;
-        let solver = &Z3::find(self.problem.tuning, self.budget).map_err(declined)?;
-        let mut inference = Inference::new(
-            subject.protocol,
-            subject.signature(subject.goals),
-            &subject.smt_properties(),
-            self.solved.lemmas.clone(),
-            solver,
-            self.budget,
-        );
-        let hopeless = inference.run(&stated, &request.inferring)?;
-        stated.retain(|property| !hopeless.contains_key(property.name));
-        for (property, Hopeless { name, gap }) in hopeless {
-            self.solved.results.insert(property.to_owned(), Err(SmtGap::Open(name, gap.into())));
-        }
-        if !stated.iter().any(is_wanted) {
-            return Ok(());
-        }
-
-        let lemmas = inference.lemmas;
-        let has_inferred = lemmas.len() > self.solved.lemmas.len();
-        let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
-        let wanted = stated.iter().positions(is_wanted).collect_vec();
-        let outcomes = Export::new(subject.protocol, &properties, self.budget)?.prove(&wanted, solver)?;
-        for (position, outcome) in wanted.into_iter().zip_eq(outcomes) {
-            let result = match outcome {
-                Outcome::Proved(premises) => Ok(self.proof(&premises, &stated, &lemmas)),
-                Outcome::Declined(reason) => Err(SmtGap::NoExport(reason)),
-                Outcome::Open(gap) => Err(SmtGap::Open(properties[gap.property].name.to_owned(), gap.into())),
-            };
-            self.solved.results.insert(properties[position].name.to_owned(), result);
-        }
-
-        // Lemmas that have not helped would hide the counterexamples to the invariants that the model states.
-        let open =
-            stated.iter().filter(|property| is_wanted(property) && self.solved.has_failed_on(property.name));
-        let wanted = open.map(|property| property.name.to_owned()).collect_vec();
-        if has_inferred && !wanted.is_empty() {
-            return self.prove(&Request { wanted, inferring: Vec::new() });
-        }
-        Ok(())
-    }
-
-    /// Returns the proof with these `premises`, which are positions in `stated` followed by `lemmas`. They all hold.
-    fn proof(&mut self, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) -> Proof {
-        let names =
-            premises.iter().filter_map(|position| stated.get(*position)).map(|property| property.name);
-        let mut inferred = Vec::new();
-        for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
-            let lemma = &lemmas[position];
-            inferred.push(lemma.text.clone());
-            if self.solved.lemmas.iter().all(|known| known.text != lemma.text) {
-                self.solved.lemmas.push(lemma.proved());
-            }
-        }
-        Proof::Smt {
-            stated: names.filter(|name| *name != BUILT_IN_LEMMA).map(str::to_owned).collect(),
-            inferred,
-        }
+    match ended {
+        Ok(()) => Err(Ending::Waiting),
+        Err(Ending::Declined(_)) if matches!(task.goal, Goal::Temporal(_)) => Err(Ending::Declined(None)),
+        Err(ending) => Err(ending.clone()),
     }
 }

@@ -3,8 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_rewriting_lemmas::inference::Lemma;
+use paramcheck_rewriting_smt::Property;
 
+use super::Problem;
 use crate::task::{Proof, SmtGap};
+
+/// The first major version of Z3 that counts as current.
+const CURRENT_MAJOR_VERSION: u32 = 5;
 
 /// The results of Z3 on one problem.
 #[derive(Default)]
@@ -13,16 +18,25 @@ pub(crate) struct Solved {
     pub(crate) results: BTreeMap<String, Result<Proof, SmtGap>>,
     /// The inferred lemmas that have been proved.
     pub(crate) lemmas: Vec<Lemma>,
-    /// The requests so far, each with the number of the invariants that were proved after it.
-    pub(crate) requests: BTreeSet<(Request, usize)>,
+    /// The requests that a check as written would only repeat.
+    pub(crate) checked: BTreeSet<Request>,
+    /// The version of the program, once it has replied.
+    pub(crate) version: Option<String>,
 }
 
-/// The names of the properties for one run.
+/// The task of one run of Z3.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Request {
+    /// The names of the properties to prove.
     pub(crate) wanted: Vec<String>,
-    /// Those among them for which lemmas are inferred.
-    pub(crate) inferring: Vec<String>,
+    /// The number of invariants that are proved already.
+    pub(crate) premises: usize,
+}
+
+impl Request {
+    pub(crate) fn wants(&self, property: &Property<'_>) -> bool {
+        self.wanted.iter().any(|name| name == property.name)
+    }
 }
 
 impl Solved {
@@ -32,5 +46,14 @@ impl Solved {
 
     pub(crate) fn has_failed_on(&self, name: &str) -> bool {
         matches!(self.results.get(name), Some(Err(SmtGap::Open(..))))
+    }
+}
+
+impl Problem<'_> {
+    /// Returns the version of Z3, as in `4.8.12`, if it has run and a current version proves more.
+    pub fn outdated_solver(&self) -> Option<String> {
+        let version = self.solved.borrow().version.clone()?;
+        let major: u32 = version.split('.').next()?.parse().ok()?;
+        (major < CURRENT_MAJOR_VERSION).then_some(version)
     }
 }

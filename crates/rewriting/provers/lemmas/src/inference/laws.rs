@@ -1,24 +1,31 @@
 //! Finds a *law*: a linear form that starts at 0 and that no step changes, or that no step increases.
 //!
 //! These are the place invariants and sub-invariants of a Petri net whose incidence matrix has the sampled steps. A linear
-//! program selects the cheapest one that excludes a given row.
+//! program selects the cheapest one that excludes a given row. Its solution is rounded, and then checked exactly.
 
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
-use num_integer::Integer;
+use microlp::{ComparisonOp, LinearExpr, OptimizationDirection, Problem, Variable};
 use paramcheck_base::comparison::Comparison;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, ExprKind, build};
-use paramcheck_rewriting_smt::{Solver, SolverFailure};
 
 use super::scopes::integer;
+use super::span::Span;
 use super::table::{Row, Table, only_if};
 
-/// The limit on the solver's work for one program, in its own unit.
-const LIMIT: u64 = 1_000_000;
+/// The number of coefficients of a program that count as one check of the budget.
+const COEFFICIENTS_PER_CHECK: usize = 200;
 
-/// The line that precedes the output for each program.
-const SEPARATOR: &str = "program";
+/// The greatest value that the least factor of a law may have.
+const MAX_DENOMINATOR: i32 = 1_000;
+
+/// The cost of a solution. It is large, because the solver's errors are absolute.
+const TOTAL_COST: f64 = 1e6;
+
+/// The relative error that is tolerated in a solution.
+const TOLERANCE: f64 = 1e-9;
 
 /// The nonzero factors of a linear form, by their columns.
 type Form = BTreeMap<usize, i64>;
@@ -35,24 +42,32 @@ pub(super) struct Program<'a> {
 pub(super) fn cheapest(
     programs: &[Program<'_>],
     max_factor: i64,
-    solver: &dyn Solver,
-) -> Result<Option<Expr>, SolverFailure> {
-    if programs.is_empty() {
-        return Ok(None);
-    }
-    let columns = programs.iter().map(Program::columns).collect_vec();
-    let output = solver
-        .run(&programs.iter().zip(&columns).map(|(program, columns)| program.script(columns)).join(""))?;
-
+    budget: &Budget,
+) -> Result<Option<Expr>, Stop> {
     let mut solutions = Vec::new();
-    for (program, columns, reply) in itertools::izip!(programs, &columns, output.split(SEPARATOR).skip(1)) {
-        let form = form(reply, columns).filter(|form| form.values().all(|factor| factor.abs() <= max_factor));
-        solutions.extend(form.filter(|form| program.is_solved_by(form)).map(|form| (program, form)));
+    for program in programs {
+        let columns = program.columns();
+        budget.spend((columns.len() * program.table.changes.len() / COEFFICIENTS_PER_CHECK) as u64)?;
+
+        if let Some(form) = program.solve(&columns)
+            && form.values().all(|factor| factor.abs() <= max_factor)
+            && program.is_solved_by(&form)
+        {
+            solutions.push((program, form));
+        }
     }
+
     let best = solutions
         .iter()
         .min_by_key(|(program, form)| form.keys().map(|column| program.table.cost(*column)).sum::<usize>());
     Ok(best.map(|(program, form)| program.law(form)))
+}
+
+/// The factor of a column, as the difference of two variables that are not negative.
+struct Unknown {
+    column: usize,
+    positive: Variable,
+    negative: Variable,
 }
 
 impl Program<'_> {
@@ -68,38 +83,61 @@ impl Program<'_> {
         changing.sorted_by_cached_key(|column| table.cost(*column)).unique_by(values).collect()
     }
 
-    /// Returns the commands that print the factors of `columns`, which are all 0 if there is no solution.
-    fn script(&self, columns: &[usize]) -> String {
-        let product = |row: &Row| {
-            let used = columns.iter().filter(|column| row[**column] != 0);
-            let summands = used.map(|column| match row[*column] {
-                value @ ..0 => format!("(* (- {}) c{column})", -value),
-                value => format!("(* {value} c{column})"),
-            });
-            format!("(+ 0.0 0.0 {})", summands.format(" "))
-        };
+    /// Returns the changes of some `columns` that a law must respect, or `None` if they evidently leave no solution.
+    fn constraints(&self, columns: &[usize]) -> Option<Vec<Row>> {
+        let projected = |row: &Row| columns.iter().map(|column| row[*column]).collect_vec();
+        let changes = self.table.changes.iter().map(projected).unique();
+        if self.comparison != Comparison::Equal {
+            return Some(changes.collect());
+        }
 
-        let mut script = format!("(reset)\n(echo \"{SEPARATOR}\")\n(set-option :rlimit {LIMIT})\n");
-        for column in columns {
-            script += &format!(
-                "(declare-const p{column} Real)(declare-const n{column} Real)(assert (>= p{column} 0))(assert (>= n{column} 0))"
-            );
-            script += &format!("(define-fun c{column} () Real (- p{column} n{column}))\n");
+        // Most equations are redundant, which would make the solver slow and inexact.
+        let mut span = Span::default();
+        for change in
+            changes.sorted_by_cached_key(|change| change.iter().map(|value| value.abs()).sum::<i64>())
+        {
+            span.insert(&change);
         }
-        let relation = if self.comparison == Comparison::Equal { "=" } else { "<=" };
-        for change in self.table.changes.iter().map(product).unique() {
-            script += &format!("(assert ({relation} {change} 0))\n");
-        }
+        (!span.contains(&projected(self.row))).then_some(span.basis)
+    }
+
+    /// Returns the best form over some `columns`, unless none is positive in the row.
+    fn solve(&self, columns: &[usize]) -> Option<Form> {
+        let constraints = self.constraints(columns)?;
 
         // The greatest violation for a given cost is the least cost for a given violation, but always has a solution.
-        let costs =
-            columns.iter().map(|column| format!("(* {} (+ p{column} n{column}))", self.table.cost(*column)));
-        script += &format!(
-            "(assert (<= (+ 0.0 0.0 {}) 1))\n(maximize {})\n(check-sat)\n",
-            costs.format(" "),
-            product(self.row)
-        );
-        script + &columns.iter().map(|column| format!("(eval c{column} :completion true)\n")).join("")
+        let mut problem = Problem::new(OptimizationDirection::Maximize);
+        let mut unknowns = Vec::new();
+        let mut total_cost = LinearExpr::empty();
+        for &column in columns {
+            let violation = self.row[column] as f64;
+            let positive = problem.add_var(violation, (0.0, f64::INFINITY));
+            let negative = problem.add_var(-violation, (0.0, f64::INFINITY));
+            unknowns.push(Unknown { column, positive, negative });
+
+            let cost = self.table.cost(column) as f64;
+            total_cost.add(positive, cost);
+            total_cost.add(negative, cost);
+        }
+        problem.add_constraint(total_cost, ComparisonOp::Le, TOTAL_COST);
+
+        let relation = if self.comparison == Comparison::Equal { ComparisonOp::Eq } else { ComparisonOp::Le };
+        for change in constraints {
+            let mut difference = LinearExpr::empty();
+            for (unknown, value) in unknowns.iter().zip_eq(change).filter(|(_, value)| *value != 0) {
+                difference.add(unknown.positive, value as f64);
+                difference.add(unknown.negative, -value as f64);
+            }
+            problem.add_constraint(difference, relation, 0.0);
+        }
+
+        // A numerical failure only loses a conjecture.
+        let solution = problem.solve().ok()?.into_solution().ok()?;
+        if solution.objective() < TOLERANCE * TOTAL_COST {
+            return None;
+        }
+        let factor = |it: &Unknown| solution.var_value(it.positive) - solution.var_value(it.negative);
+        rounded(unknowns.iter().map(|unknown| (unknown.column, factor(unknown))).collect())
     }
 
     fn is_solved_by(&self, form: &Form) -> bool {
@@ -165,27 +203,22 @@ fn total(summands: Vec<Expr>) -> Expr {
     summands.into_iter().reduce(|sum, next| apply(sum, Arithmetic::Add, next)).unwrap_or(build::integer(0))
 }
 
-/// Reads the solver's `reply`, which has a fraction for each of the `columns`, and scales it to coprime integers.
-fn form(reply: &str, columns: &[usize]) -> Option<Form> {
-    let mut fractions = Vec::new();
-    for (line, column) in reply.trim_start().strip_prefix("sat")?.trim_start().lines().zip(columns) {
-        let mut numbers =
-            line.split(['(', ')', ' ']).filter_map(|word| word.strip_suffix(".0")).map(str::parse::<i64>);
-        let numerator = numbers.next()?.ok()? * if line.contains('-') { -1 } else { 1 };
-        let denominator = numbers.next().unwrap_or(Ok(1)).ok().filter(|number| *number > 0)?;
-        fractions.extend((numerator != 0).then_some((*column, numerator, denominator)));
-    }
+/// Scales the approximate factors of some columns to coprime integers.
+fn rounded(mut factors: BTreeMap<usize, f64>) -> Option<Form> {
+    let greatest = factors.values().map(|factor| factor.abs()).reduce(f64::max)?;
+    factors.retain(|_, factor| factor.abs() > TOLERANCE * greatest);
+    let least = factors.values().map(|factor| factor.abs()).reduce(f64::min)?;
 
-    let scale = fractions.iter().try_fold(1_i64, |scale, (.., denominator)| {
-        scale.checked_mul(denominator / scale.gcd(denominator))
-    })?;
-    let mut form = Form::new();
-    for (column, numerator, denominator) in fractions {
-        form.insert(column, numerator.checked_mul(scale / denominator)?);
+    for denominator in 1..=MAX_DENOMINATOR {
+        let scale = f64::from(denominator) / least;
+        let is_integer = |value: f64| (value - value.round()).abs() <= TOLERANCE * greatest * scale;
+        if factors.values().all(|factor| is_integer(factor * scale)) {
+            return Some(
+                factors.iter().map(|(column, factor)| (*column, (factor * scale).round() as i64)).collect(),
+            );
+        }
     }
-    let divisor = form.values().fold(0, |divisor, factor| factor.gcd(&divisor));
-    form.values_mut().for_each(|factor| *factor /= divisor);
-    Some(form)
+    None
 }
 
 #[cfg(test)]
@@ -194,8 +227,14 @@ mod tests {
 
     #[test]
     fn fractions_become_coprime_integers() {
-        let reply = "\nsat\n(/ 1.0 6.0)\n0.0\n(- (/ 1.0 4.0))\n2.0\n";
-        assert_eq!(form(reply, &[3, 4, 5, 9]), Some(Form::from([(3, 2), (5, -3), (9, 24)])));
-        assert_eq!(form("\nunknown\n", &[3]), None);
+        let factors = BTreeMap::from([(3, 1.0 / 6.0), (4, 1e-15), (5, -0.25), (9, 2.0)]);
+        assert_eq!(rounded(factors), Some(Form::from([(3, 2), (5, -3), (9, 24)])));
+        assert_eq!(rounded(BTreeMap::from([(3, 0.0)])), None);
+    }
+
+    #[test]
+    fn a_factor_may_be_a_large_constant() {
+        let factors = BTreeMap::from([(0, 0.1 / 3_600_000.0), (1, -0.1)]);
+        assert_eq!(rounded(factors), Some(Form::from([(0, 1), (1, -3_600_000)])));
     }
 }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Options;
-use paramcheck_interface::host::{self, Finished, Host, HostError};
+use paramcheck_interface::host::{self, Host, HostError, Session};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::tools::{Scratch, program};
@@ -35,36 +35,27 @@ const COPIES: [[&str; 4]; 7] = [
 #[derive(Debug)]
 struct Installed;
 
-struct Folder(Scratch);
-
 impl Host for Installed {
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
         Some(program(names[0]).get_program().into())
     }
 
     fn scratch(&self) -> Result<Box<dyn host::Scratch>, HostError> {
-        Ok(Box::new(Folder(Scratch::new())))
+        unreachable!("Z3 needs no files")
+    }
+
+    fn start(&self, _: &Path, _: &[String], _: Option<u64>) -> Result<Box<dyn Session>, HostError> {
+        Ok(Box::new(Installed))
     }
 }
 
-impl host::Scratch for Folder {
-    fn path(&self) -> &Path {
-        self.0.path()
-    }
-
-    fn write(&self, name: &str, text: &str) -> Result<(), HostError> {
-        std::fs::write(self.path().join(name), text).unwrap();
-        Ok(())
-    }
-
-    fn contains(&self, name: &str) -> bool {
-        self.path().join(name).exists()
-    }
-
-    fn run(&self, _: &Path, arguments: &[String], _: Option<u64>, _: &Budget) -> Result<Finished, HostError> {
-        let output = program("z3").args(arguments).current_dir(self.path()).output_watched().unwrap();
-        let stdout = String::from_utf8(output.stdout).unwrap();
-        Ok(Finished { code: output.status.code(), stdout, ..Finished::default() })
+/// The scripts are independent, so each can have a process of its own.
+impl Session for Installed {
+    fn ask(&mut self, script: &str, _: &str, _: &Budget) -> Result<String, HostError> {
+        let folder = Scratch::new();
+        let path = folder.path().join("queries.smt2");
+        std::fs::write(&path, script).unwrap();
+        Ok(String::from_utf8(program("z3").arg(path).output_watched().unwrap().stdout).unwrap())
     }
 }
 

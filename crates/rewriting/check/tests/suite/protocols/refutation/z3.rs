@@ -27,7 +27,8 @@ impl Solver for Z3 {
 
         // Nonlinear arithmetic can ignore the limit on work.
         let answers = output(program("z3").arg("-T:10").arg(path));
-        assert!(!answers.contains("(error"), "{answers}");
+        let mut errors = answers.lines().filter(|line| line.contains("(error"));
+        assert!(errors.all(|line| line.contains("model is not available")), "{answers}");
         Ok(answers)
     }
 

@@ -1,0 +1,235 @@
+//! The work of one turn of Z3. It records its results in the problem, and charges all work to the turn.
+
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
+use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
+use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
+
+use super::program::Z3;
+use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
+use crate::views::Problem;
+use crate::views::solved::Request;
+use crate::work::{SAMPLES, charge, translating};
+
+/// The properties that are proved together.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Class {
+    /// The invariants, and `fault`.
+    Invariants,
+    /// The properties about deadlocks.
+    Deadlocks,
+}
+
+impl Class {
+    fn of(property: &Property<'_>) -> Class {
+        if property.ideal.is_none() || property.is_invariant() { Class::Invariants } else { Class::Deadlocks }
+    }
+}
+
+/// The state of one turn.
+pub(super) struct Worker<'w, 's> {
+    problem: &'w Problem<'s>,
+    tasks: &'w [Task<'s>],
+    /// The names of the properties whose turn it is.
+    names: Vec<&'s str>,
+    budget: &'w Budget,
+    /// The program, once it is needed.
+    solver: Option<Z3>,
+}
+
+impl<'w, 's> Worker<'w, 's> {
+    /// Begins a turn for the tasks at the `ready` positions.
+    pub(super) fn new(
+        problem: &'w Problem<'s>,
+        tasks: &'w [Task<'s>],
+        ready: &[usize],
+        budget: &'w Budget,
+    ) -> Self {
+        let names = ready.iter().map(|position| tasks[*position].property.name.as_str()).collect();
+        Worker { problem, tasks, names, budget, solver: None }
+    }
+
+    pub(super) fn has_open_task(&self) -> bool {
+        self.names.iter().any(|name| !self.problem.solved.borrow().has_proved(name))
+    }
+
+    /// Returns the request for the open properties of a class. It has all invariants, whether or not they are selected.
+    pub(super) fn request(&self, class: Class) -> Request {
+        let mut request = Request { wanted: Vec::new(), premises: 0 };
+        for property in self.candidates() {
+            let is_needed = property.is_invariant() || self.names.contains(&property.name);
+            if property.is_proved {
+                request.premises += usize::from(property.is_invariant());
+            } else if is_needed && property.name != BUILT_IN_LEMMA && Class::of(&property) == class {
+                request.wanted.push(property.name.to_owned());
+            }
+        }
+        request
+    }
+
+    /// Returns the wanted properties of a request, and the invariants that they may assume.
+    pub(super) fn stated(&self, request: &Request) -> Vec<Property<'s>> {
+        let mut stated = self.candidates();
+        stated.retain(|it| {
+            request.wants(it) || it.is_invariant() && (it.is_proved || it.name == BUILT_IN_LEMMA)
+        });
+        stated
+    }
+
+    /// Returns the safety properties that are not known to be violated.
+    fn candidates(&self) -> Vec<Property<'s>> {
+        let subject = self.problem.subject;
+        let certified =
+            subject.invariants().into_iter().filter(|(id, _)| self.problem.proved_lemma(*id).is_some());
+        let certified = certified.map(|(id, _)| subject.properties[id.index()].name.as_str()).collect_vec();
+
+        let mut candidates = Vec::new();
+        for property in subject.smt_properties() {
+            let decided =
+                self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
+            if decided.is_none_or(Task::is_proved) {
+                let is_proved = decided.is_some()
+                    || certified.contains(&property.name)
+                    || self.problem.solved.borrow().has_proved(property.name);
+                candidates.push(Property { is_proved, ..property });
+            }
+        }
+        candidates
+    }
+
+    /// Records a result for each wanted property, which gets no lemmas but the proved ones.
+    pub(super) fn check(&mut self, request: &Request) -> Result<(), Ending> {
+        let lemmas = self.problem.solved.borrow().lemmas.clone();
+        for (name, gap) in self.prove(request, &self.stated(request), &lemmas)? {
+            self.problem.solved.borrow_mut().results.insert(name.to_owned(), Err(gap));
+        }
+        Ok(())
+    }
+
+    /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can.
+    pub(super) fn infer(
+        &mut self,
+        inference: &mut Inference<'_>,
+        request: &Request,
+        served: &[String],
+    ) -> Result<(), Ending> {
+        let mut stated = self.stated(request);
+        loop {
+            self.budget.check()?;
+            if self.run(|solver, budget| Ok(inference.round(&stated, served, solver, budget)?))?.is_break() {
+                break;
+            }
+        }
+
+        // Such a counterexample satisfies the inferred lemmas too, so it says more than the first one.
+        for property in stated.extract_if(.., |property| inference.hopeless.contains_key(property.name)) {
+            let Hopeless { name, gap } = inference.hopeless[property.name].clone();
+            let gap = SmtGap::Open(name, gap.into());
+            self.problem.solved.borrow_mut().results.insert(property.name.to_owned(), Err(gap));
+        }
+
+        // The gaps of this proof are not recorded, since they may be about lemmas that the user has never seen.
+        let is_new = inference.lemmas.len() > self.problem.solved.borrow().lemmas.len()
+            || !self.problem.solved.borrow().checked.contains(request);
+        if is_new && stated.iter().any(|property| request.wants(property)) {
+            self.prove(request, &stated, &inference.lemmas)?;
+        }
+        Ok(())
+    }
+
+    /// Records the proofs of the wanted properties among the `stated` ones. Returns the others, each with its gap.
+    fn prove(
+        &mut self,
+        request: &Request,
+        stated: &[Property<'s>],
+        lemmas: &[Lemma],
+    ) -> Result<Vec<(&'s str, SmtGap)>, Ending> {
+        let protocol = self.problem.subject.protocol;
+        let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
+        let wanted = stated.iter().positions(|property| request.wants(property)).collect_vec();
+        let outcomes = self
+            .run(|solver, budget| Ok(Export::new(protocol, &properties, budget)?.prove(&wanted, solver)?))?;
+
+        let mut gaps = Vec::new();
+        for (position, outcome) in wanted.into_iter().zip_eq(outcomes) {
+            let name = stated[position].name;
+            match outcome {
+                Outcome::Proved(premises) => self.record_proof(name, &premises, stated, lemmas),
+                Outcome::Declined(reason) => gaps.push((name, SmtGap::NoExport(reason))),
+                Outcome::Open(gap) => {
+                    gaps.push((name, SmtGap::Open(properties[gap.property].name.to_owned(), gap.into())));
+                }
+            }
+        }
+        Ok(gaps)
+    }
+
+    /// Records the proof of a property. Its `premises` are positions in `stated` followed by `lemmas`, and all hold.
+    fn record_proof(&self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
+        let solved = &mut *self.problem.solved.borrow_mut();
+        let mut inferred = Vec::new();
+        for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
+            let lemma = &lemmas[position];
+            inferred.push(lemma.text.clone());
+            if solved.lemmas.iter().all(|known| known.text != lemma.text) {
+                solved.lemmas.push(lemma.proved());
+            }
+        }
+
+        let names =
+            premises.iter().filter_map(|position| stated.get(*position)).map(|property| property.name);
+        let stated = names.filter(|name| *name != BUILT_IN_LEMMA).map(str::to_owned).collect();
+        solved.results.insert(name.to_owned(), Ok(Proof::Smt { stated, inferred }));
+    }
+
+    /// Runs a `task` with the solver, and charges the work of both. The end of the turn does not interrupt it.
+    fn run<T>(&mut self, task: impl FnOnce(&Z3, &Budget) -> Result<T, Ending>) -> Result<T, Ending> {
+        let solver = match &mut self.solver {
+            Some(solver) => solver,
+            none => {
+                // An unsupported model is a better reason than a missing program.
+                Export::new(self.problem.subject.protocol, &[], &self.budget.with_work(u64::MAX))?;
+                none.insert(Z3::start(self.problem.tuning, self.budget).map_err(declined)?)
+            }
+        };
+
+        let before = solver.work();
+        let result = translating(self.budget, SAMPLES, |budget| task(solver, budget));
+        charge(self.budget, solver.work() - before);
+        self.problem.solved.borrow_mut().version.clone_from(&solver.version.borrow());
+        result
+    }
+}
+
+fn declined(gap: SmtGap) -> Ending {
+    Ending::Declined(Some(Obstacle::Smt(gap)))
+}
+
+impl From<NoExport> for Ending {
+    fn from(reason: NoExport) -> Self {
+        match reason {
+            NoExport::Stopped(stop) => stop.into(),
+            NoExport::Unsupported(_) => declined(SmtGap::NoExport(reason)),
+        }
+    }
+}
+
+impl From<SolverFailure> for Ending {
+    fn from(failure: SolverFailure) -> Self {
+        match failure {
+            SolverFailure::Stopped(stop) => stop.into(),
+            SolverFailure::Failed(text) => declined(SmtGap::Failed(text)),
+        }
+    }
+}
+
+impl From<Failure> for Ending {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::NoExport(reason) => reason.into(),
+            Failure::Solver(failure) => failure.into(),
+        }
+    }
+}
