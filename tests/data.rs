@@ -27,6 +27,7 @@ fn main() -> ExitCode {
         ("codes", data::codes::tests()),
         ("verdicts", data::verdicts::tests()),
         ("corpus", data::corpus::tests()),
+        ("lemmas", data::lemmas::tests()),
     ])
 }
 
@@ -39,6 +40,7 @@ mod data {
     pub(crate) mod corpus;
     pub(crate) mod diagnostics;
     pub(crate) mod harness;
+    pub(crate) mod lemmas;
     pub(crate) mod outputs;
     pub(crate) mod programs;
     #[cfg(unix)]
