@@ -5,7 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_smt::{Export, NoExport, Outcome, Property, SolverFailure};
+use paramcheck_rewriting_smt::{Export, Gap, Moment, NoExport, Outcome, Property, SolverFailure};
 
 use super::program::Z3;
 use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
@@ -103,9 +103,21 @@ impl<'w, 's> Worker<'w, 's> {
     pub(super) fn check(&mut self, request: &Request) -> Result<(), Ending> {
         let lemmas = self.problem.solved.borrow().lemmas.clone();
         for (name, gap) in self.prove(request, &self.stated(request), &lemmas)? {
+            if let SmtGap::Open(failing, open) = &gap {
+                self.note_steps(failing, open);
+            }
             self.problem.solved.borrow_mut().results.insert(name.to_owned(), Err(gap));
         }
         Ok(())
+    }
+
+    /// Records the actions that do not preserve the property `name` as it is written.
+    fn note_steps(&self, name: &str, gap: &Gap) {
+        for moment in gap.refuted.iter().filter(|_| name != BUILT_IN_LEMMA) {
+            if let Moment::Step(action) = moment {
+                self.problem.note_not_preserved(name, &self.problem.subject.protocol.actions[*action].name);
+            }
+        }
     }
 
     /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can.
@@ -168,6 +180,8 @@ impl<'w, 's> Worker<'w, 's> {
 
     /// Records the proof of a property. Its `premises` are positions in `stated` followed by `lemmas`, and all hold.
     fn record_proof(&self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
+        self.problem.note_decided(name);
+
         let solved = &mut *self.problem.solved.borrow_mut();
         let mut inferred = Vec::new();
         for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
