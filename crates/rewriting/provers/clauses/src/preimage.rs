@@ -36,6 +36,13 @@ pub(crate) struct Region {
     eligible: ElementSet,
 }
 
+impl Region {
+    /// Returns the work of a copy beyond [`FORMULA_COST`]. It matters for a model with dozens of lemmas.
+    fn copy_cost(&self) -> usize {
+        self.universals.len()
+    }
+}
+
 /// A [`Formula::Forall`] with its free names.
 #[derive(Clone, Debug)]
 pub(crate) struct Universal {
@@ -174,6 +181,8 @@ impl Expander<'_> {
 
     /// Returns each element of a sort with `region`, and then a new one with a larger region.
     fn choices(&self, region: &Region, sort: SortId) -> Result<Vec<(Element, Region)>, Stop> {
+        self.effort.spend((1 + region.cube.of_sort(sort).count()) * region.copy_cost())?;
+
         let mut larger = region.clone();
         larger.cube.sorts.push(sort);
         if larger.cube.sorts.len() > MAX_ELEMENTS {
@@ -218,6 +227,7 @@ impl Expander<'_> {
             Formula::Same(..) => {}
             Formula::Or(parts) => {
                 for part in parts.iter().filter(|part| !self.implies(&region.cube, part, scope, false)) {
+                    self.effort.spend(region.copy_cost())?;
                     self.add(region.clone(), part, scope, out)?;
                 }
             }

@@ -24,6 +24,9 @@ use super::numbers::is_ruled_out;
 use super::slot_variable;
 use crate::export::query::query_of_error;
 
+/// The number of cases between two checks of the budget. They take as long as the work of a search between two checks.
+const CASES_PER_CHECK: usize = 350;
+
 /// A ground expression, and the condition under which its evaluation has a fault. If it has, the value is arbitrary
 /// within the expression's type.
 pub(super) struct Term {
@@ -113,7 +116,7 @@ impl<'a> Grounder<'a> {
             let largest = std::cmp::max_by_key(&self.largest, &self.part, |part| part.size);
             return Err(NotBuilt::TooManyCases(largest.name.clone()));
         }
-        if before >> 12 != self.size >> 12 {
+        if before / CASES_PER_CHECK != self.size / CASES_PER_CHECK {
             self.budget.check()?;
         }
         Ok(())

@@ -57,7 +57,7 @@ const STEP_COST: usize = 50;
 const INTERPRETER_CHECK_COST: u64 = 20_000;
 
 /// The same for grounding.
-const GROUNDING_CHECK_COST: usize = 20_000;
+const GROUNDING_CHECK_COST: usize = 1_700;
 
 define_index! {
     /// A sample of one instance. Sample 0 is a placeholder.
