@@ -43,6 +43,8 @@ pub struct CheckRequest {
     pub model: ModelText,
     /// The names of the properties to check; if absent, the default properties.
     pub properties: Option<Vec<String>>,
+    /// The names of properties that are checked only on request, to add to the default ones. Other names are ignored.
+    pub also: Option<Vec<String>>,
     /// The number of components of the instances to check; if absent, all sizes.
     pub size: Option<usize>,
     /// The number of components of each type. It overrides `size`.
@@ -134,6 +136,10 @@ pub struct Outcome {
     pub title: String,
     /// The first steps of the counterexample, if they were requested.
     pub steps: Vec<LocatedStep>,
+    /// The messages of the warnings that the check has found.
+    pub warnings: Vec<String>,
+    /// The name of the property that shows the cause of a warning.
+    pub follow_up: Option<String>,
 }
 
 /// A step of a counterexample.
@@ -176,9 +182,22 @@ impl Outcome {
             summary,
             text,
             advice: advice.collect(),
+            warnings: result.warnings.iter().map(|warning| warning.message.clone()).collect(),
+            follow_up: follow_up(&result),
             result: Box::new(result),
         }
     }
+}
+
+/// Returns the other property that the advice of a proof with a warning suggests checking.
+fn follow_up(result: &CheckResult) -> Option<String> {
+    if result.verdict() != Verdict::Proved || result.warnings.is_empty() {
+        return None;
+    }
+
+    let mut words = result.advice.iter().flat_map(|advice| advice.command.iter().tuple_windows());
+    let (_, name) = words.find(|(option, name)| *option == "--error" && **name != result.property.name)?;
+    Some(name.clone())
 }
 
 /// The evidence for a verdict.
@@ -209,13 +228,19 @@ pub fn check(
     let time = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
     let time =
         time.map_err(|_| Failure::invalid("`time_limit` is out of range", "give a number of seconds"))?;
-    let LoadResult { subject, overview, .. } = LoadResult::new(languages, &request.model, budget)?;
+    let LoadResult { subject, mut overview, .. } = LoadResult::new(languages, &request.model, budget)?;
+    let also = request.also.as_deref().unwrap_or_default();
+    let mut added = Vec::new();
+    for property in overview.on_request.extract_if(.., |property| also.contains(&property.name)) {
+        added.push(property.name.clone());
+        overview.properties.push(property);
+    }
+
     emit(StreamEvent::Model { model: overview });
     if let Some(subject) = &subject {
-        let named = request.properties.iter().flatten().map(|name| subject.find(name));
-        let properties = match request.properties {
-            Some(_) => Vec::from_iter(named.collect::<Result<BTreeSet<_>, _>>()?),
-            None => driver::defaults(&*subject.model),
+        let properties = match &request.properties {
+            Some(names) => subject.find_all(names)?,
+            None => [driver::defaults(&*subject.model), subject.find_all(&added)?].concat(),
         };
         let with_evidence = request.evidence != Some(false);
         let emit = &|mut event| {
@@ -367,6 +392,12 @@ impl Subject {
         })
     }
 
+    /// Finds the properties with these names, in the order of the model.
+    pub(super) fn find_all(&self, names: &[String]) -> Result<Vec<PropertyId>, Failure> {
+        let ids: BTreeSet<_> = names.iter().map(|name| self.find(name)).try_collect()?;
+        Ok(Vec::from_iter(ids))
+    }
+
     /// Returns the first steps of a counterexample. They have no source positions if the budget is exhausted.
     fn steps(&self, trace: &Trace, budget: &Budget) -> Vec<LocatedStep> {
         let mut prefix = Trace { property: None, witnesses: Vec::new(), end: End::Open, ..trace.clone() };
@@ -391,7 +422,6 @@ impl Subject {
     /// remark, so only an internal error fails.
     fn evidence(&self, result: &CheckResult, budget: &Budget) -> Result<Evidence, Failure> {
         let mut evidence = Evidence::default();
-        evidence.remarks.extend(result.warnings.iter().map(|warning| warning.message.clone()));
         if let Status::Proved { proof } = &result.status {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }

@@ -127,9 +127,22 @@ impl Reported {
             }
             other => other?,
         }
+
+        // The reader of a report cannot ask for the cause of a warning.
+        let first_events = events.try_iter().collect_vec();
+        let mut follow_ups = Vec::new();
+        for event in &first_events {
+            if let StreamEvent::Verdict { outcome } = event {
+                follow_ups.extend(outcome.follow_up.clone());
+            }
+        }
+        if !follow_ups.is_empty() {
+            job.run(&subject.find_all(&follow_ups)?, &paramcheck_driver::share(budget, 2))?;
+        }
+
         let mut outcomes = BTreeMap::new();
         let mut found = BTreeMap::new();
-        for event in events.try_iter() {
+        for event in first_events.into_iter().chain(events.try_iter()) {
             match event {
                 StreamEvent::Verdict { outcome } | StreamEvent::Advice { outcome } => {
                     outcomes.insert(outcome.result.property.name.clone(), outcome);

@@ -272,7 +272,7 @@ impl Player<'_> {
         }
         let end = self.simulator.length();
         self.simulator.go_to(end)?;
-        let run = self.run(loaded.filter(|_| self.choices.is_empty()))?;
+        let run = self.run(loaded)?;
         let Enabled { count, steps } = self.enabled(MAX_LISTED)?;
         let mut enabled = Vec::new();
         for (choice, event) in (0..).zip(steps) {
@@ -298,8 +298,17 @@ impl Player<'_> {
         if self.simulator.values().is_none() {
             return Ok(None);
         }
+
+        // After further steps, the run is not the loaded counterexample. But its stuck agents are still stuck.
+        let is_continued = !self.choices.is_empty();
+        let loaded = loaded.filter(|trace| !is_continued || trace.stuck.is_some());
         let mut trace = self.simulator.save(loaded.and_then(|trace| trace.property.as_ref()), self.budget)?;
-        trace.witnesses = loaded.map(|trace| trace.witnesses.clone()).unwrap_or_default();
+        if is_continued {
+            trace.property = None;
+        } else if let Some(loaded) = loaded {
+            trace.witnesses.clone_from(&loaded.witnesses);
+        }
+
         let start = self.simulator.choices();
         let mut frames = Vec::new();
         let events = trace.steps.iter().map(|step| Some(&step.event));

@@ -114,8 +114,10 @@ pub struct Overview {
     pub options: Vec<OfferedOption>,
     /// Whether the model has instances of different sizes.
     pub is_parameterized: bool,
-    /// The properties that are checked by default.
+    /// The properties that are checked by default, and those that the call `check` has added with `also`.
     pub properties: Vec<Property>,
+    /// The properties that are checked only on request.
+    pub on_request: Vec<Property>,
     /// The sizes that have an instance and can be drawn, in ascending order. Empty in the call `check`.
     pub sizes: Vec<usize>,
     /// The infinite types, with their default bounds if an instance could be built. Empty in the call `check`.
@@ -203,7 +205,10 @@ impl LoadResult {
             diagnostics.truncate(MAX_DIAGNOSTICS);
         }
         let options = info.options.iter();
-        let properties = model.iter().flat_map(|model| model.properties());
+        let properties = |inclusion: Inclusion| {
+            let all = model.iter().flat_map(|model| model.properties());
+            all.filter(|property| property.inclusion == inclusion).cloned().collect::<Vec<_>>()
+        };
         let overview = Overview {
             language: info.name,
             diagnostics: diagnostics
@@ -218,10 +223,8 @@ impl LoadResult {
                 .map(|option| OfferedOption { name: option.name, help: option.help, values: option.values })
                 .collect(),
             is_parameterized: model.as_ref().is_some_and(|model| model.family().is_some()),
-            properties: properties
-                .filter(|property| property.inclusion == Inclusion::Default)
-                .cloned()
-                .collect(),
+            properties: properties(Inclusion::Default),
+            on_request: properties(Inclusion::OnRequest),
             sizes: Vec::new(),
             bounds: Vec::new(),
             pictures: Vec::new(),

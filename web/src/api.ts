@@ -29,6 +29,8 @@ export type Calls = {
   check: {
     /** The request of the call `check`. */
     request: {
+      /** The names of properties that are checked only on request, to add to the default ones. Other names are ignored. */
+      also?: Array<string> | null;
       /** The bounds of some infinite types, as for `--bound`. They need a size unless the model has only one. */
       bounds?: Record<string, number> | null;
       /** The number of components of each type. It overrides `size`. */
@@ -686,6 +688,8 @@ export type Outcome = {
     /** The suggestion. */
     text: string;
   }>;
+  /** The name of the property that shows the cause of a warning. */
+  follow_up: string | null;
   /** The result, as in `--json`. */
   result: CheckResult;
   /** The first steps of the counterexample, if they were requested. */
@@ -701,6 +705,8 @@ export type Outcome = {
   text: string;
   /** The verdict line. */
   title: string;
+  /** The messages of the warnings that the check has found. */
+  warnings: Array<string>;
 };
 
 /** An overview of a model. */
@@ -724,6 +730,8 @@ export type Overview = {
   is_parameterized: boolean;
   /** The name of the model's language. */
   language: string;
+  /** The properties that are checked only on request. */
+  on_request: Array<Property>;
   /** The options of the language. */
   options: Array<{
     /** The help text. */
@@ -737,7 +745,7 @@ export type Overview = {
   parameters: Array<string>;
   /** The pictures, the most informative first. Empty in the call `check`. */
   pictures: Array<Picture>;
-  /** The properties that are checked by default. */
+  /** The properties that are checked by default, and those that the call `check` has added with `also`. */
   properties: Array<Property>;
   /** The schedules of the language. */
   schedules: Array<Schedule>;

@@ -27,6 +27,17 @@ const INTERNAL: &str =
     "component C { states a, b, c; init a; a -> b; * -> c; }\nS() <- new x . C(x);\nerror e = #b > 0;";
 
 #[test]
+fn a_stuck_component_adds_the_verdict_of_local_deadlock() {
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
+    let path = "tests/cases/rewriting/local/busy-server.rws";
+    editor.open(path, &text(path));
+
+    let verdicts = verdicts(&mut editor, path);
+    assert_eq!(verdicts["deadlock"], "proved");
+    assert_eq!(verdicts["local_deadlock"], "violated");
+}
+
+#[test]
 fn titles_and_traces() {
     let mut editor = Editor::start(&["--time-limit", "3600"]);
     let mut lines = Vec::new();

@@ -60,6 +60,7 @@ fn of_size(size: usize) -> InstanceChoice {
 fn violations(model: &ModelText) -> Vec<Run> {
     let runs = Mutex::new(Vec::new());
     let request = CheckRequest {
+        also: None,
         model: model.clone(),
         properties: None,
         evidence: None,

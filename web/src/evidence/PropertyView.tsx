@@ -25,6 +25,8 @@ interface Props {
   source: Source;
   isOpen: boolean;
   onToggle: () => void;
+  /** Expands another property, and checks it if necessary. */
+  onShow: (property: string) => void;
   /** Controls that precede the evidence. */
   children?: ComponentChildren;
 }
@@ -39,6 +41,7 @@ export function PropertyView({
   source,
   isOpen,
   onToggle,
+  onShow,
   children,
 }: Props) {
   const box = useRef<HTMLElement>(null);
@@ -70,6 +73,7 @@ export function PropertyView({
           {current && <span class="faint small">{duration(current.result.time_ms)}</span>}
         </button>
       </h2>
+      {current && <Warnings outcome={current} onShow={onShow} />}
       {isOpen && early.length > 0 && (
         <div class="evidence stack">
           <Remarks remarks={earlyRemarks} />
@@ -108,6 +112,30 @@ export function PropertyView({
         </div>
       )}
     </section>
+  );
+}
+
+/** The warnings about a result. They are visible even if the property is collapsed. */
+function Warnings({
+  outcome: { warnings, follow_up },
+  onShow,
+}: { outcome: Outcome } & Pick<Props, "onShow">) {
+  if (warnings.length === 0) return null;
+  return (
+    <div class="warnings row">
+      <ul>
+        {warnings.map((message) => (
+          <li>
+            <b>Warning:</b> <Prose text={message} />
+          </li>
+        ))}
+      </ul>
+      {follow_up !== null && (
+        <button class="controls" onClick={() => onShow(follow_up)}>
+          Show {follow_up}
+        </button>
+      )}
+    </div>
   );
 }
 

@@ -30,6 +30,8 @@ export interface Results extends Received {
   error?: Error;
   stop(): void;
   again(): void;
+  /** Adds a property that is checked only on request, for this and all later versions of the model. */
+  request(property: string): void;
 }
 
 /** The instances to check; by default, all sizes are checked. */
@@ -51,7 +53,8 @@ interface Wanted extends Sizes {
 export function useResults(model: ModelText, { evidence, property, size, counts, bounds }: Wanted): Results {
   const [received, setReceived] = useState<Received>({ rows: [] });
   const [round, setRound] = useState(0);
-  const ticket = useMemo(() => ({}), [model, property, size, counts, bounds, round]);
+  const [also, setAlso] = useState<string[]>([]);
+  const ticket = useMemo(() => ({}), [model, property, also, size, counts, bounds, round]);
   const [state, setState] = useStateOf<Pick<Results, "status" | "error">>(ticket, { status: "checking" });
   const isStopped = state.status === "stopped";
 
@@ -59,7 +62,7 @@ export function useResults(model: ModelText, { evidence, property, size, counts,
     if (isStopped) return;
     try {
       const properties = property === undefined ? undefined : [property];
-      for await (const update of check({ model, evidence, properties, size, counts, bounds }, signal))
+      for await (const update of check({ model, evidence, properties, also, size, counts, bounds }, signal))
         setReceived((received) => applyUpdate(received, update, model));
       if (!signal.aborted) setState({ status: "done" });
     } catch (thrown) {
@@ -74,6 +77,7 @@ export function useResults(model: ModelText, { evidence, property, size, counts,
     rows: received.rows.map((row) => ({ ...row, isStale: row.outcome !== undefined && row.of !== model })),
     stop: () => setState({ status: "stopped" }),
     again: () => setRound(round + 1),
+    request: (name) => setAlso(also.includes(name) ? also : [...also, name]),
   };
 }
 

@@ -19,7 +19,7 @@ interface Props {
 /** All properties of the model. At most one is expanded. */
 export function Verdicts({
   model,
-  results: { rows, status, about },
+  results: { rows, status, about, request },
   sizes,
   open,
   onOpen,
@@ -32,9 +32,14 @@ export function Verdicts({
     certify: (certificate, signal) => call("certify", { model, certificate }, signal),
     simulate: (run) => onSimulate({ trace: run.trace }),
   });
-  if (rows.length === 0 && about?.title) return <p class="notice">This model has no properties.</p>;
+  const onRequest = about?.on_request ?? [];
+  function show(property: string) {
+    request(property);
+    onOpen(property);
+  }
   return (
     <>
+      {rows.length === 0 && about?.title && <p class="notice">This model has no properties.</p>}
       {rows.map(({ of = model, progress = "checking", ...row }) => {
         const id = row.listed.property;
         return (
@@ -45,6 +50,7 @@ export function Verdicts({
             source={sourceOf(of, id)}
             isOpen={open === id}
             onToggle={() => onOpen(open === id ? null : id)}
+            onShow={show}
           >
             {row.outcome?.result.verdict === "unknown" && !row.isStale && sizes.length > 0 && (
               <FixedSize model={of} unknown={row.outcome} source={sourceOf(of, id)} />
@@ -52,6 +58,16 @@ export function Verdicts({
           </PropertyView>
         );
       })}
+      {onRequest.length > 0 && (
+        <p class="row small">
+          <span class="faint">Checked only on request:</span>
+          {onRequest.map(({ property }) => (
+            <button key={property} onClick={() => show(property)}>
+              Check {property}
+            </button>
+          ))}
+        </p>
+      )}
     </>
   );
 }

@@ -16,7 +16,9 @@ export function shortened(
   position: number,
 ): Simulation {
   const kept = response.choices.length - (lengthOf(response) - position);
-  if (!trace || kept > 0) return { instance, trace, choices: response.choices.slice(0, Math.max(0, kept)) };
+  // The server finds the stuck agents by the property of the trace.
+  const keepsTrace = !trace || kept > 0 || (kept === 0 && trace.stuck);
+  if (keepsTrace) return { instance, trace, choices: response.choices.slice(0, Math.max(0, kept)) };
   const steps = trace.steps.slice(0, Math.max(0, position));
   return { trace: { ...trace, steps, end: { kind: "open" }, property: null, witnesses: [] }, choices: [] };
 }

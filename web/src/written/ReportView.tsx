@@ -66,6 +66,7 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
                 source={sourceOf(`${stem(example.path)}-${id}`, reported)}
                 isOpen={isPrinting || open === id}
                 onToggle={() => setOpen(open === id ? null : id)}
+                onShow={setOpen}
               />
             );
           })}

@@ -67,6 +67,8 @@ pub(crate) struct Report {
     pub(crate) text: String,
     /// The first steps of the counterexample.
     pub(crate) steps: Vec<ReportedStep>,
+    /// The name of the property that shows the cause of a warning. It is checked after the others.
+    pub(crate) follow_up: Option<String>,
 }
 
 /// A step of a counterexample, with the byte range of its action in the source.
@@ -94,7 +96,7 @@ impl Report {
     pub(crate) fn unknown(property: &str, reason: &str) -> Self {
         let title = format!("unknown {property}: {reason}");
         let result = Decision { property: property.to_owned(), verdict: Verdict::Unknown };
-        Report { result, text: format!("{title}\n"), title, steps: Vec::new() }
+        Report { result, text: format!("{title}\n"), title, steps: Vec::new(), follow_up: None }
     }
 
     /// Reduces the report to its verdict line, to save memory.

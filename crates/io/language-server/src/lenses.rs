@@ -61,14 +61,21 @@ pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLe
             .map(|anchor| lens(anchor, label(title.clone())))
             .collect();
     }
-    let lenses =
-        analysis.properties.iter().enumerate().map(|(position, anchor)| match reports.get(position) {
+
+    let mut follow_ups = Vec::new();
+    for (anchor, report) in analysis.properties.iter().zip(reports) {
+        follow_ups.extend(report.follow_up.clone().map(|name| Anchor { name, span: anchor.span }));
+    }
+
+    let lenses = analysis.properties.iter().chain(&follow_ups).enumerate().map(|(position, anchor)| {
+        match reports.get(position) {
             Some(report) if allowance.admits(1, report.text.len()) => {
                 lens(anchor, show_trace(document, anchor, report, &mut allowance))
             }
             Some(report) => lens(anchor, label(report.title.clone())),
             None => lens(anchor, label(format!("checking {} …", anchor.name))),
-        });
+        }
+    });
     lenses.collect()
 }
 

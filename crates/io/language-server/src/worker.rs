@@ -132,6 +132,7 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
         Err(error) => Err(format!("cannot start a child process: {error}")),
     };
     let Some(reports) = state.reports.get_mut(&task.uri) else { return };
+    task.properties.extend(reply.as_ref().ok().and_then(|report| report.follow_up.clone()));
     reports.push(Arc::new(match reply {
         Ok(report) if (configuration.memory_left)() > 0 => report,
         Ok(report) => report.without_details(),
