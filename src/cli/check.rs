@@ -12,7 +12,8 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::{
-    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Selection, Verdict,
+    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Reason, Selection,
+    Status, Verdict,
 };
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::{columns, printable};
@@ -95,6 +96,13 @@ impl Run for Arguments {
     }
 }
 
+/// A model with its selected instances.
+struct Prepared {
+    subject: Subject,
+    /// The notes on the defaults that random runs use.
+    defaults: Vec<String>,
+}
+
 impl Arguments {
     fn run_once(&self, session: &mut Session) -> Result<(), Error> {
         session.present(self.presentation);
@@ -122,20 +130,18 @@ impl Arguments {
         Ok(())
     }
 
-    /// Loads a model and selects its instances. Reports the defaults that random runs use.
-    fn load(&self, session: &mut Session, input: &Input) -> Result<Subject, Error> {
+    /// Loads a model and selects its instances.
+    fn load(&self, session: &mut Session, input: &Input) -> Result<Prepared, Error> {
         let subject = Subject::load(session, input)?;
-        if let Some(note) = self.random.default_length(&self.search) {
-            session.note(&note);
-        }
+        let mut defaults = Vec::from_iter(self.random.default_length(&self.search));
         if !self.random.is_given() || self.scope.has_size() || subject.model.family().is_none() {
-            return subject.narrow(&self.scope);
+            return Ok(Prepared { subject: subject.narrow(&self.scope)?, defaults });
         }
 
         let subject = subject.narrow_to_typical(&self.scope)?;
-        session
-            .note(&format!("no size is given, so the runs are those of {}", subject.model.summary().title));
-        Ok(subject)
+        defaults
+            .push(format!("no size is given, so the runs are those of {}", subject.model.summary().title));
+        Ok(Prepared { subject, defaults })
     }
 
     /// Checks one model. The first violation consumes `trace_path`.
@@ -146,7 +152,7 @@ impl Arguments {
         cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
-        let mut subject = self.load(session, input)?;
+        let Prepared { mut subject, defaults } = self.load(session, input)?;
         let selected = subject.select_valid(session, &self.properties);
         if selected.has_errors() && selected.properties.is_empty() {
             return Err(Error::Reported);
@@ -169,14 +175,14 @@ impl Arguments {
             session
                 .note("the model declares no property; select one with --property, or try --error deadlock");
         }
-        self.decide(session, input, &subject, &properties, cluster, trace_path)
+        self.decide(session, input, &Prepared { subject, defaults }, &properties, cluster, trace_path)
     }
 
     fn decide(
         &self,
         session: &mut Session,
         input: &Input,
-        subject: &Subject,
+        Prepared { subject, defaults }: &Prepared,
         properties: &[PropertyId],
         cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
@@ -204,7 +210,14 @@ impl Arguments {
             keeps_order: !std::io::stdout().is_terminal() || self.presentation.json || trace_path.is_some(),
         };
         let mut suggested = Vec::new();
+        let mut defaults = defaults.iter();
         task.run(session, &mut |session, mut result, budget| {
+            // An engine that declines a property has made no runs.
+            if !matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Unsupported)
+            {
+                defaults.by_ref().for_each(|note| session.note(note));
+            }
+
             session.raise(result.verdict().into());
             result.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
             let written = self.write_certificate(session, subject, &result);

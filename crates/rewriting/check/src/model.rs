@@ -74,6 +74,8 @@ pub(crate) struct RewritingModel {
     /// Whether every instance is known to have an initial state.
     pub(crate) every_instance_starts: OnceLock<bool>,
     pub(crate) results: Arc<EngineResults>,
+    /// The model of which this one is a slice, for all sizes. Only warnings use it.
+    pub(crate) whole: Option<Arc<RewritingModel>>,
 }
 
 /// The text, the settings and the rules of a model.
@@ -126,6 +128,7 @@ impl RewritingModel {
             scope: OnceLock::new(),
             every_instance_starts: OnceLock::new(),
             results: Arc::default(),
+            whole: None,
         };
         model.add_declared(syntax);
         model

@@ -237,7 +237,8 @@ fn highlight_stuck(scene: Scene<'_>, trace: &Trace, about: &About<'_>, view: &mu
     let components = scene.net.components();
     view.marked.extend(components.indices().filter(|&id| stuck.agents.contains(&components[id].name)));
     if trace.property.is_none() || !stuck.moving.is_empty() {
-        view.caption.push(stuck.text.clone());
+        // The first line has the key to the marks.
+        view.caption.insert(0, stuck.text.clone());
     }
 }
 

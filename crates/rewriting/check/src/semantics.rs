@@ -707,7 +707,10 @@ impl Semantics for Reference<'_> {
         let is_met = match (&known.1, &step.target) {
             (Condition::Label, _) => self.label(&from.values, step).contains(condition),
             (Condition::Target(test), Ok(target)) => self.interpreter.holds(test, target)? == Ok(true),
-            (Condition::Target(_), Err(_)) => false,
+            (Condition::Stuck(local), Ok(target)) => {
+                !prospects(&self.interpreter, local, target)?.stuck.is_empty()
+            }
+            (Condition::Target(_) | Condition::Stuck(_), Err(_)) => false,
         };
         self.condition = Some(known);
         Ok(is_met)

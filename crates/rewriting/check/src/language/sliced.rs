@@ -39,8 +39,10 @@ pub(crate) struct Sliced {
 impl Sliced {
     pub(crate) fn new(whole: RewritingModel, Slice { syntax, protocol, omitted }: Slice) -> Self {
         let core = &whole.core;
-        let slice =
+        let mut slice =
             RewritingModel::new(core.source.clone(), &syntax, protocol, &core.settings, whole.dialect);
+        slice.whole = Some(Arc::new(whole.clone()));
+
         let mut sliced =
             Sliced { whole, slice, omitted: Arc::new(omitted), ids: Vec::new(), not_selected: None };
         sliced.match_properties();

@@ -21,11 +21,16 @@ const MAX_WORK: usize = 500_000;
 /// For each total size, the maximum count of each type among the trees of that size.
 type Maxima = BTreeMap<usize, Counts>;
 
-/// The options that select the instances with the same sizes and bounds as that of `tree`.
-pub(crate) fn options(system: &System, tree: &RewritingTree) -> Vec<String> {
+/// The name of each of the user's component types, with its count in the instance of `tree`.
+pub(crate) fn by_name(system: &System, tree: &RewritingTree) -> Vec<(String, usize)> {
     let counts =
         system.types.enumerate().zip(counts_of(system, tree)).filter(|((id, _), _)| !system.is_bounded(*id));
-    let sizes = counts.map(|((_, ty), count)| format!("{}={count}", ty.name)).join(",");
+    counts.map(|((_, ty), count)| (ty.name.clone(), count)).collect()
+}
+
+/// The options that select the instances with the same sizes and bounds as that of `tree`.
+pub(crate) fn options(system: &System, tree: &RewritingTree) -> Vec<String> {
+    let sizes = by_name(system, tree).iter().map(|(name, count)| format!("{name}={count}")).join(",");
 
     let mut options = Vec::new();
     for (option, value) in [("--size", sizes), ("--bound", system.bounds_text(&system.bounds(tree)))] {

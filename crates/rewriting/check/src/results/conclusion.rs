@@ -25,7 +25,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashMap;
 
 use super::default_bounds;
-use super::local_deadlock::{exemptions, refer_to_local_deadlock, stuck_component};
+use super::local_deadlock::{StuckComponent, exemptions, refer_to_local_deadlock, stuck_component};
 use super::warnings::vacuous_proof;
 use crate::evidence::{Evidence, Premises};
 use crate::model::RewritingModel;
@@ -342,7 +342,7 @@ struct Call<'a> {
     /// The result of [`default_bounds::hidden_step`], once it is needed.
     hidden_step: Option<Option<Unknown>>,
     /// The warnings about each proof so far, with the time that they took. A result can be concluded more than once.
-    warnings: FxHashMap<PropertyId, (Vec<Diagnostic>, Duration)>,
+    warnings: FxHashMap<PropertyId, (Vec<Diagnostic>, Option<StuckComponent>, Duration)>,
 }
 
 impl Call<'_> {
@@ -447,12 +447,10 @@ impl Call<'_> {
         let begin = Instant::now();
         let is_local_checked = model.find(LOCAL_DEADLOCK).is_some_and(|id| self.properties.contains(&id));
         let is_only_global = result.property.name == DEADLOCK && !is_local_checked;
-        let (warnings, time) = self.warnings.entry(id).or_insert_with(|| {
-            let mut warnings = vacuous_proof(model, id, &result, self.budget);
-            if is_only_global {
-                warnings.extend(stuck_component(model, self.budget));
-            }
-            (warnings, begin.elapsed())
+        let (warnings, stuck, time) = self.warnings.entry(id).or_insert_with(|| {
+            let warnings = vacuous_proof(model, id, &result, self.budget);
+            let stuck = if is_only_global { stuck_component(model, self.budget) } else { None };
+            (warnings, stuck, begin.elapsed())
         });
         if model.selected.is_none() {
             result.elapsed += *time;
@@ -460,7 +458,7 @@ impl Call<'_> {
         result.warnings.extend_from_slice(warnings);
         result.remarks.extend(exemptions(&model.protocol, model.get(id)?.1));
         if is_only_global {
-            refer_to_local_deadlock(model, &mut result, options.has_named_properties);
+            refer_to_local_deadlock(model, &mut result, stuck.as_ref(), options.has_named_properties);
         }
         Ok(result)
     }

@@ -1,10 +1,13 @@
 //! Relates `deadlock` and `local_deadlock` for the user: the warning that a proof of the first hides a stuck component,
 //! and the remarks on the results of the second. None of them changes a verdict.
 
+pub(crate) mod continuation;
+
 use itertools::Itertools;
-use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Progress};
-use paramcheck_interface::{Advice, CheckResult, Options, PropertyId, Status};
+use paramcheck_interface::{
+    Advice, CheckResult, Inclusion, Kind, Options, Property, Selection, Status, Stuck,
+};
 use paramcheck_rewriting_protocol::codes::STUCK_COMPONENT;
 use paramcheck_rewriting_protocol::condition::{Rewriter, StepKind};
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
@@ -18,7 +21,8 @@ use paramcheck_rewriting_protocol::model::{
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::Demand;
+use paramcheck_rewriting_protocol::temporal::{Demand, Obligation};
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::encoded::Run;
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
 use paramcheck_rewriting_strategy::instances::sizes::searched_sizes;
@@ -29,7 +33,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use super::proofs::NO_INVARIANT;
 use crate::model::words::listed;
 use crate::model::{RewritingModel, sizes};
-use crate::semantics::termination::is_sink;
+use crate::semantics::termination::{self, is_sink};
 
 /// The allowance of the search for a stuck component, in states, and its work, in budget checks.
 const STATES: usize = 3_000;
@@ -39,28 +43,33 @@ const WORK: u64 = 600;
 const IDLE_INSTANCES: usize = 6;
 const IDLE_WORK: u64 = 2_000;
 
-/// Returns the warning that a component is stuck, if a brief search of the smallest instances finds one.
-pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic> {
-    let id = model.find(LOCAL_DEADLOCK).filter(|_| !model.dialect.is_imported)?;
-    let Goal::Temporal(Temporal::LocalDeadlock(local)) = &model.goals[id.index()] else {
-        unreachable!("the name is reserved")
-    };
-
-    let local = without_sinks(&model.protocol, local);
-    search(model, id, local.clone(), budget)?;
-
-    // This property takes longer to build, and few models get here.
-    let stuck = search(model, id, without_ends(&model.protocol, local), budget)?;
-
-    let message = format!("there is no deadlock, but {stuck}");
-    let help = "`deadlock` means that no step at all is enabled";
-    let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
-    warning.labels.clear();
-    Some(warning)
+/// A component that the brief search has found to be stuck.
+pub(crate) struct StuckComponent {
+    name: String,
+    /// The instance.
+    tree: RewritingTree,
 }
 
-/// Searches briefly for a violation of a variant of the property `id`. Returns a clause that names the stuck component.
-fn search(model: &RewritingModel, id: PropertyId, local: LocalDeadlock, budget: &Budget) -> Option<String> {
+/// Searches the smallest instances briefly for a stuck component.
+pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option<StuckComponent> {
+    let local = LocalDeadlock::new(&model.protocol).filter(|_| !model.dialect.is_imported)?;
+    let local = without_sinks(&model.protocol, &local);
+    search(model, local.clone(), budget)?;
+
+    // This property takes longer to build, and few models get here.
+    let stuck = search(model, without_ends(&model.protocol, local), budget)?;
+
+    // If a slice lacks the property, it omits a variable of some component. A step may still change that.
+    let Some(whole) = model.whole.as_ref().filter(|_| model.find(LOCAL_DEADLOCK).is_none()) else {
+        return Some(stuck);
+    };
+    let selection = Selection::PerType(sizes::by_name(&model.core.system, &stuck.tree).into_iter().collect());
+    let confirmed = stuck_component(&whole.restricted(&selection, None, budget).ok()?, budget)?;
+    Some(StuckComponent { name: confirmed.name, ..stuck })
+}
+
+/// Searches briefly for a violation of a variant of `local_deadlock`.
+fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Option<StuckComponent> {
     let goal = Goal::Temporal(Temporal::LocalDeadlock(local));
     let subject = model.subject();
     let signature = subject.signature([&goal]);
@@ -71,15 +80,15 @@ fn search(model: &RewritingModel, id: PropertyId, local: LocalDeadlock, budget: 
 
     // The verdict of this search is not the user's.
     let budget = &Budget { progress: Progress::default(), ..budget.with_work(WORK) };
-    let mut queries = [Query::new(&model.properties[id.index()], &goal)];
+    let property = Property::new(LOCAL_DEADLOCK, Kind::Error, "", Inclusion::OnRequest);
+    let mut queries = [Query::new(&property, &goal)];
     let sweep = Sweep { subject, options: Options::default(), is_selected: false };
     sweep.pass(instances, Some(STATES), &mut queries, &mut Observations::default(), budget).ok()?;
 
     let violated = queries[0].result.take()?.ok()?;
     let Run::Lasso(refutation) = &violated.run else { unreachable!("the property is temporal") };
-    let stuck = &violated.net.components()[refutation.component?].name;
-    let size = sizes::of_tree(&model.core.system, violated.net.tree());
-    Some(format!("with {size}, {stuck} can be stuck forever"))
+    let name = violated.net.components()[refutation.component?].name.clone();
+    Some(StuckComponent { name, tree: violated.net.tree().clone() })
 }
 
 /// Returns the property in which a component may also stop in a state that nothing leaves. That is probably intended.
@@ -174,47 +183,94 @@ pub(crate) fn exemptions(protocol: &Protocol, goal: &Goal) -> Option<String> {
     (!parts.is_empty()).then(|| format!("the property exempts {}", parts.join(", and ")))
 }
 
-/// Suggests `final` if one of the `stuck` components is a resource with the same values at both `ends` of the trace.
-pub(crate) fn unused_resource(
+/// Suggests `final` if a `stuck` component may be meant to stop. `ends` are the first and the last state of the trace.
+pub(crate) fn final_suggestions(
     instance: &Instance<'_>,
     local: &LocalDeadlock,
     ends: [&State; 2],
-    stuck: &[ComponentId],
-) -> Option<String> {
+    stuck: &Stuck,
+) -> Vec<String> {
+    let components = instance.net.components();
+    let ids = components.indices().filter(|id| stuck.agents.contains(&components[*id].name)).collect_vec();
+    let mut terminated = termination::suggestion(instance, ends[1], &ids);
+
+    let mut resource = None;
     for obligation in instance.local_obligations(local) {
-        let Demand::Possible(goal) = &obligation.demand else { unreachable!("each component has a target") };
-        let id = obligation.component?;
-        let ty = instance.type_of(id);
-        let is_unchanged = goal.slots.iter().all(|slot| ends[0][*slot] == ends[1][*slot]);
-        if stuck.contains(&id) && local.watched(ty)?.is_resource && is_unchanged {
-            let name = &instance.net.components()[id].name;
-            return Some(format!(
-                "{name} has its initial values, but is not exempt, since they depend on its brackets or on other values; \
-                 if it may stay so, declare that with `final` or `final when`"
-            ));
+        let Obligation { component: Some(id), demand: Demand::Possible(goal) } = obligation else {
+            unreachable!("each component has a target")
+        };
+        if !ids.contains(&id) || goal.slots.iter().any(|slot| ends[0][*slot] != ends[1][*slot]) {
+            continue;
+        }
+
+        let name = &components[id].name;
+        if local.watched(instance.type_of(id)).is_some_and(|watched| watched.is_resource) {
+            resource.get_or_insert_with(|| unused_resource(name));
+        } else if stuck.waits.iter().any(|wait| wait.step.is_none() && wait.agents.contains(name)) {
+            terminated.get_or_insert_with(|| never_started(instance, id, ends[1]));
         }
     }
-    None
+    terminated.into_iter().chain(resource).collect()
 }
 
-/// Points from a proof of `deadlock` to `local_deadlock`, if it has the warning, or if it is trivial and `is_named`.
-pub(crate) fn refer_to_local_deadlock(model: &RewritingModel, proved: &mut CheckResult, is_named: bool) {
-    let has_stuck = proved.warnings.iter().any(|warning| warning.code == &STUCK_COMPONENT);
-    let is_trivial = matches!(&proved.status, Status::Proved { proof } if proof.method == NO_INVARIANT);
+/// Words the suggestion for a resource that is stuck with its initial values.
+fn unused_resource(name: &str) -> String {
+    format!(
+        "{name} has its initial values, but is not exempt, since they depend on its brackets or on other values; \
+         if it may stay so, declare that with `final` or `final when`"
+    )
+}
 
-    let text = if has_stuck {
+/// Words the suggestion for a component that has its initial values in `state`, and waits for nothing.
+fn never_started(instance: &Instance<'_>, id: ComponentId, state: &State) -> String {
+    let name = &instance.net.components()[id].name;
+    let type_name = &instance.protocol.architecture.types[instance.type_of(id)].name;
+    let (line, place) = match instance.state_slot(id) {
+        Some(slot) => {
+            let state = instance.protocol.symbol(state[slot]);
+            (format!("`final {state};` to {type_name}"), format!("in `{state}`"))
+        }
+        None => ("`final when CONDITION;`".to_owned(), "where it holds".to_owned()),
+    };
+    format!(
+        "{name} still has its initial values; if it may keep them forever, add {line}. That weakens both \
+         `local_deadlock` and `deadlock`: they then let every {type_name} wait forever {place}"
+    )
+}
+
+/// Points from a proof of `deadlock` to `local_deadlock`: with a warning if a component is `stuck`, and otherwise with a
+/// note if the proof is trivial and `is_named`.
+pub(crate) fn refer_to_local_deadlock(
+    model: &RewritingModel,
+    proved: &mut CheckResult,
+    stuck: Option<&StuckComponent>,
+    is_named: bool,
+) {
+    let system = &model.core.system;
+    let is_trivial = matches!(&proved.status, Status::Proved { proof } if proof.method == NO_INVARIANT);
+    let mut command = vec!["check".to_owned(), "--error".to_owned(), LOCAL_DEADLOCK.to_owned()];
+
+    let text = if let Some(StuckComponent { name, tree }) = stuck {
+        let size = sizes::of_tree(system, tree);
+        let message = format!("there is no deadlock, but with {size}, {name} can be stuck forever");
+        let help = "`deadlock` means that no step at all is enabled";
+        let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
+        warning.labels.clear();
+        proved.warnings.push(warning);
+
+        // A smaller instance may have a harmless violation, which the brief search has ignored.
+        command.extend(sizes::options(system, tree));
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
         let note = "some step is enabled in every state, even in unreachable ones; that says nothing about single \
                     components";
         proved.remarks.push(note.to_owned());
+
+        command.extend(model.selected.iter().flat_map(|selected| selected.options(system)));
         "to check that none can be stuck, run:"
     } else {
         return;
     };
-
-    let mut command = vec!["check".to_owned(), "--error".to_owned(), LOCAL_DEADLOCK.to_owned()];
-    command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
     proved.advice.push(Advice { text: text.to_owned(), command });
 }
 

@@ -16,9 +16,10 @@ use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::counts::plural;
 
-use super::local_deadlock::unused_resource;
+use super::local_deadlock::continuation::continue_run;
+use super::local_deadlock::final_suggestions;
 use crate::model::{RewritingModel, words};
-use crate::semantics::{Reference, termination};
+use crate::semantics::Reference;
 
 /// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
 pub(crate) fn refuted(
@@ -26,11 +27,15 @@ pub(crate) fn refuted(
     property: &Property,
     temporal: &Temporal,
     instance: &Instance<'_>,
-    refutation: Refutation,
+    mut refutation: Refutation,
     budget: &Budget,
 ) -> Result<Refuted, Bug> {
     let interpreter = Interpreter::new(instance, &budget.for_evidence());
     let mut remarks = Vec::from_iter(starvation(instance, temporal, &refutation));
+    if let Temporal::LocalDeadlock(local) = temporal {
+        remarks.extend(continue_run(&interpreter, local, &mut refutation));
+    }
+
     let Refutation { lasso, component, stops } = refutation;
     let mut blames_declaration = false;
     if !temporal.is_possibility()
@@ -69,11 +74,7 @@ pub(crate) fn refuted(
     let last = lasso.run.last().clone();
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
     if let (Temporal::LocalDeadlock(local), Some(stuck)) = (temporal, &trace.stuck) {
-        let components = instance.net.components();
-        let stuck =
-            components.indices().filter(|id| stuck.agents.contains(&components[*id].name)).collect_vec();
-        remarks.extend(termination::suggestion(instance, &last, &stuck));
-        remarks.extend(unused_resource(instance, local, [&first, &last], &stuck));
+        remarks.extend(final_suggestions(instance, local, [&first, &last], stuck));
     }
     scope.settings.fairness = model.stated_fairness(temporal);
     let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };

@@ -2,10 +2,12 @@
 
 use paramcheck_interface::Halt;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
 use paramcheck_rewriting_protocol::model::Expr;
 use paramcheck_rewriting_protocol::property::{Definitions, Goal, Kind, Temporal, Violation};
 use paramcheck_rewriting_protocol::temporal::{Atom, Demand};
 use paramcheck_rewriting_rules::error::structure::Relation;
+use paramcheck_rewriting_syntax::print::print;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::source::Span;
 
@@ -14,31 +16,47 @@ use crate::model::RewritingModel;
 /// The operators that occur in no label. A text that has one is meant as an expression.
 const OPERATORS: [&str; 10] = ["==", "!", "<", " > ", ">=", "&", "|", " in ", " #", "."];
 
+/// The words that a label can have although the model does not.
+const LABEL_WORDS: &str = "all false int nat none to true with";
+
 /// A test of a step.
 pub(super) enum Condition {
     /// The target state satisfies this expression.
     Target(Expr),
+    /// Some component is stuck in the target state.
+    Stuck(LocalDeadlock),
     /// The label contains the text.
     Label,
 }
 
 impl Condition {
-    /// Reads `text` as an expression, or else as a part of a label.
+    /// Reads `text` as `local_deadlock`, as an expression, or else as a part of a label.
     ///
     /// # Errors
-    /// The text is meant as an expression, but is invalid or cannot be evaluated in `instance`.
+    /// The text is meant as an expression, but is invalid or cannot be evaluated in `instance`. Or no label can
+    /// contain it.
     pub(super) fn read(
         model: &RewritingModel,
         instance: &Instance<'_>,
         text: &str,
     ) -> Result<Condition, Halt> {
+        if text == LOCAL_DEADLOCK
+            && let Some(local) = LocalDeadlock::new(&model.protocol)
+        {
+            return Ok(Condition::Stuck(local));
+        }
+
         let is_expression = OPERATORS.iter().any(|operator| format!(" {text}").contains(operator));
         let condition = match expression(model, instance, text) {
             Ok(condition) => condition,
             Err(reason) if is_expression => {
                 return Err(Halt::Rejected(format!("the condition is invalid: {reason}")));
             }
-            Err(_) => return Ok(Condition::Label),
+            Err(reason) => {
+                let Some(word) = word_of_no_label(model, text) else { return Ok(Condition::Label) };
+                let message = format!("no label contains `{word}`, and the condition is invalid: {reason}");
+                return Err(Halt::Rejected(message));
+            }
         };
 
         // The instance has computed only the relations that the model and its properties use.
@@ -50,6 +68,13 @@ impl Condition {
         }
         Ok(Condition::Target(condition))
     }
+}
+
+/// Returns a run of letters in `text` that is part of no label, if there is one. Labels take their names from the model.
+fn word_of_no_label<'t>(model: &RewritingModel, text: &'t str) -> Option<&'t str> {
+    let names = print(&model.syntax);
+    let mut words = text.split(|c: char| !c.is_alphabetic());
+    words.find(|word| !names.contains(word) && !LABEL_WORDS.contains(word))
 }
 
 /// Lowers an error condition, or else an LTL formula about one state, which may name components, as in `Node#1.busy`.

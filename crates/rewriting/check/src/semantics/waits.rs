@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Stuck, Wait};
-use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::{ActionId, Protocol, Statement};
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State};
+use paramcheck_rewriting_protocol::model::{ActionId, Initial, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{
-    Cause, Disabled, Interpreter, Involved, Need, Obstacle, Origin, Readiness,
+    Cause, Disabled, Entry, Interpreter, Involved, Need, Obstacle, Origin, Readiness,
 };
 use paramcheck_rewriting_rules::component::{PortId, TypeId};
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
@@ -170,19 +170,24 @@ impl Explainer<'_> {
         let instance = self.interpreter.instance;
         let marking = instance.marking(self.state);
         let owners: BTreeSet<_> = instance.slots.iter().filter_map(|slot| slot.owner).collect();
-        let mut by_state: BTreeMap<Option<&str>, Vec<ComponentId>> = BTreeMap::new();
+        let entries = instance.entries();
+        let mut groups: BTreeMap<(Option<&str>, Vec<String>), Vec<ComponentId>> = BTreeMap::new();
         for id in components.filter(|id| owners.contains(id)) {
             let state = &instance.protocol.architecture.types[instance.type_of(id)].states[marking[id]];
-            let name =
-                is_sink(instance.protocol, instance.type_of(id), marking[id]).then_some(state.name.as_str());
-            by_state.entry(name).or_default().push(id);
+            let key = if is_sink(instance.protocol, instance.type_of(id), marking[id]) {
+                (Some(state.name.as_str()), Vec::new())
+            } else {
+                (None, self.changed_values(&entries, id))
+            };
+            groups.entry(key).or_default().push(id);
         }
 
         let mut waits = Vec::new();
-        for (state, ids) in by_state {
+        for ((state, changed), ids) in groups {
             let agents = self.names(&ids);
             let reason = match state {
                 Some(state) => format!("no transition leaves `{state}`"),
+                None if !changed.is_empty() => format!("no step would change {}", listed(&changed)),
                 None if ids.len() == 1 => "no step would change it".to_owned(),
                 None => "no step would change them".to_owned(),
             };
@@ -190,6 +195,26 @@ impl Explainer<'_> {
             waits.push(Wait { agents, text, ..Wait::default() });
         }
         waits
+    }
+
+    /// Quotes the variables of a component whose values are not initial ones, as in `` `busy = true` ``.
+    fn changed_values(&self, entries: &[Entry], component: ComponentId) -> Vec<String> {
+        let instance = self.interpreter.instance;
+        let is_changed = |slot: SlotId| match &instance.slots[slot].initial {
+            Initial::OneOf(values) => !values.contains(&self.state[slot]),
+            _ => false,
+        };
+
+        let mut changed = Vec::new();
+        for &entry in entries {
+            if instance.slots[entry.first].owner == Some(component)
+                && instance.entry_slots(entry).any(is_changed)
+            {
+                let value = instance.entry_value(entry, self.state);
+                changed.push(format!("`{} = {value}`", instance.entry_name(entry)));
+            }
+        }
+        changed
     }
 
     /// Explains, in one line each, the disabled steps whose names contain `pattern`. Without a pattern, it omits the steps

@@ -101,7 +101,14 @@ impl<'a> Builder<'a> {
         let arity = |name: &'a Ident| match declared.iter().find(|link| link.name.text == name.text) {
             Some(link) => Ok((name, link.parameters.len())),
             None => {
-                let help = format!("declare it: `link {}(x, y);`", name.text);
+                let mut help = format!("declare it: `link {}(x, y);`", name.text);
+                // The parts can continue after the first link.
+                if shape.links[0].span != name.span {
+                    help += &match nearest(&name.text, types.iter().map(String::as_str)) {
+                        Some(near) => format!("; or did you mean the component type `{near}`?"),
+                        None => format!("; or, if it is a component type, `component {} {{ … }}`", name.text),
+                    };
+                }
                 Err(invalid(format!("unknown link `{}`", name.text), name.span, help))
             }
         };
