@@ -22,7 +22,7 @@ use paramcheck_interface::{
 use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::lower;
-use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_protocol::model::{Expr, Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::lower::Constants;
@@ -180,14 +180,22 @@ impl RewritingModel {
         self.selected.clone().map_or_else(|| self.resolve(&Selection::Typical, budget), Ok)
     }
 
-    /// Calls `with` on the [representative](Self::representative) of the selected instances.
+    /// Calls `with` on the [representative](Self::representative) of the selected instances. If that is too large, its
+    /// large parameters are [pinned](Pinned). So it serves to follow or draw runs, but not to prove anything.
     pub(crate) fn with_instance<T>(
         &self,
         budget: &Budget,
         with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         let representative = self.representative(budget)?;
-        with(&self.subject().represented(&representative.net, None, budget).map_err(not_built)?)
+        let instance = self.subject().represented(&representative.net, None, budget);
+        if !matches!(instance, Err(NotBuilt::TooLarge(_))) {
+            return with(&instance.map_err(not_built)?);
+        }
+
+        let pinned = self.protocol.with_pinned(Pinned::Large);
+        let subject = Subject { protocol: &pinned, ..self.subject() };
+        with(&subject.represented(&representative.net, None, budget).map_err(not_built)?)
     }
 
     /// The state that the user has selected with `--marking`.

@@ -10,8 +10,10 @@ use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::share;
 use paramcheck_interface::PropertyId;
-use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::model::build::truth;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
 
+use crate::instances::sweep::Query;
 use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
 use crate::subject::Invalid;
 use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
@@ -118,11 +120,41 @@ pub fn solve<'s>(
         task.decision = task.held_back.take().map(|proof| Ok(Proof::Exhaustive(proof).into()));
     }
 
+    if scheduler.tasks[..selected].iter().any(Task::is_proved) {
+        search_for_start(problem, budget)?;
+    }
     for position in typed {
         announce(&scheduler.tasks, position)?;
     }
     scheduler.tasks.truncate(ids.len());
     Ok(scheduler.tasks)
+}
+
+/// Searches in order of size until it finds the initial state that the proofs lack. It has the allowance of `search`.
+fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invalid> {
+    let row = TABLE.iter().position(|row| row.name == "search").expect("the table has this method");
+    let (mut first, last) = problem.sizes().into_inner();
+    let never = Goal::Safety(Violation::Condition(truth(false)));
+    let mut spent = 0;
+    for round in 0..MAX_ROUNDS {
+        let slot = Slot { row, round, is_early: false, takers: Takers::All };
+        let allowance = Allowance::up_to(slot, problem).without(spent);
+        if !problem.lacks_start() || allowance == Allowance::NOTHING || is_spent(budget) {
+            break;
+        }
+
+        let mut queries = [Query::new(&problem.subject.properties[0], &never)];
+        let (searched, cost) = run(slot, allowance, budget, |turn| {
+            let searched = problem.search_sizes(first..=last, &mut queries, usize::MAX, turn.budget);
+            searched.map(|()| turn.budget.work.left())
+        });
+        spent += cost.work;
+
+        // Only more work can get the search further.
+        let (0, Some(gap)) = (searched?, &queries[0].gap) else { break };
+        first = gap.size.max(first);
+    }
+    Ok(())
 }
 
 /// Whether a limit has been reached. Unlike [`Budget::check`], this costs no work.
@@ -323,7 +355,7 @@ impl<'p, 's> Scheduler<'p, 's> {
     fn take(&mut self, slot: Slot, budget: &Budget, announce: Announce<'_, 's>) -> Result<(), Invalid> {
         let row = &TABLE[slot.row];
         let total = Allowance::up_to(slot, self.problem);
-        if total == Allowance::NOTHING || row.role != Role::Search && self.problem.lacks_start() {
+        if total == Allowance::NOTHING {
             return Ok(());
         }
 

@@ -37,6 +37,7 @@ use std::sync::Arc;
 
 use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -179,7 +180,8 @@ impl<'s> Problem<'s> {
     /// Whether the search of [`Problem::sizes`] counts as a proof, because the model has no other instances.
     pub(crate) fn is_exhaustible(&self) -> bool {
         let is_wanted = self.tuning.is_unrestricted() && !self.tuning.skips("search/exhaustive");
-        is_wanted && largest_size(self.subject.architecture()) == Some(*self.sizes().end())
+        let has_all_values = self.subject.protocol.parameters.pinned == Pinned::None;
+        is_wanted && has_all_values && largest_size(self.subject.architecture()) == Some(*self.sizes().end())
     }
 
     /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of

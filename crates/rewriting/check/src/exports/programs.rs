@@ -114,7 +114,7 @@ pub(super) fn emit(
         triples.add_fault_loop(FAULT.to_owned());
         triples.check_enumerable().map_err(not_built)?;
         let mut lts = export::state_space(&triples.structure, about, budget);
-        if model.protocol.value_sorts.has_free_start && lts.incomplete.is_none() {
+        if model.protocol.may_start_beyond_bounds() && lts.incomplete.is_none() {
             lts = with_root_loop(&lts, may_exceed);
         }
         return export::lts(&lts, about, budget).map(Vec::from);

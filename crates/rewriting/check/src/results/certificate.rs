@@ -67,6 +67,7 @@ pub(crate) fn certify(
     let support = Support {
         start: Some(claim.start),
         may_exclude_instances: claim.may_exclude_instances,
+        has_all_starts: true,
         excludes_faults: true,
         // With infinite types, the checker accepts liveness only by rankings, or if all states are final.
         has_all_runs: true,

@@ -47,6 +47,8 @@ pub(crate) struct Support {
     pub(crate) start: Option<Start>,
     /// Whether an instance in the scope may have no initial state, although `assume` allows it.
     pub(crate) may_exclude_instances: bool,
+    /// Whether the bounds are known to exclude no initial state of an instance in the scope.
+    pub(crate) has_all_starts: bool,
     /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
     pub(crate) excludes_faults: bool,
     /// Whether the proof covers all runs of a model with infinite types: it is by rankings, or the bounds exclude no run.
@@ -71,9 +73,14 @@ impl Support {
         let all_start = (starts.vacuous.is_empty()
             || !has_seen_all && !protocol.value_sorts.computed_starts.is_empty())
             && (has_seen_all || *model.every_instance_starts.get_or_init(|| every_instance_starts(protocol)));
+
+        // An instance that has an initial state includes its computed initial values.
+        let has_computed_starts = protocol.value_sorts.computed_starts.is_empty()
+            || coverage == Coverage::All && starts.vacuous.is_empty();
         Support {
             start: starts.start(protocol),
             may_exclude_instances: !all_start,
+            has_all_starts: has_computed_starts && !protocol.value_sorts.has_free_start,
             excludes_faults: false,
             has_all_runs: false,
         }
@@ -347,7 +354,12 @@ struct Call<'a> {
 
 impl Call<'_> {
     /// Extends a proof within default bounds to the unbounded model, or else withdraws it.
-    fn without_bounds(&mut self, id: PropertyId, mut result: CheckResult) -> Result<CheckResult, Failure> {
+    fn without_bounds(
+        &mut self,
+        id: PropertyId,
+        mut result: CheckResult,
+        has_all_starts: bool,
+    ) -> Result<CheckResult, Failure> {
         let model = self.checker.model;
         let (property, goal) = model.get(id)?;
         let bounded = |text: &str| Some(Unknown::new(Reason::Bounded, text));
@@ -358,7 +370,7 @@ impl Call<'_> {
             _ if !model.protocol.parameters.limits.is_empty() => {
                 bounded("they limit a `param`, which may exclude sizes")
             }
-            _ if model.protocol.value_sorts.has_free_start => bounded("initial values may exceed them"),
+            _ if !has_all_starts => bounded("initial values may exceed them"),
             _ if model.with_free_witness.contains(&property.name) => {
                 bounded("the property ranges over values beyond them")
             }
@@ -421,6 +433,7 @@ impl Call<'_> {
             self.fault = Some(engine.decide_premise(fault, self.budget)?);
         }
 
+        let has_all_starts = provisional.support.has_all_starts;
         let mut result = conclude(model, provisional, self.fault.as_ref())?;
         if is_bounded && self.fault.as_ref().is_some_and(|fault| fault.result.trace().is_some()) {
             result = withdrawn(result, Unknown::runtime_error());
@@ -429,7 +442,7 @@ impl Call<'_> {
             default_bounds::qualify_bounded_runs(model, &mut result);
         }
         if result.verdict() == Verdict::Proved && model.has_default_bound {
-            result = self.without_bounds(id, result)?;
+            result = self.without_bounds(id, result, has_all_starts)?;
         }
         if result.verdict() != Verdict::Violated {
             result.warnings.extend(model.skipped_by_bounds(self.budget));

@@ -56,9 +56,9 @@ pub(crate) fn hidden_step(checker: &Concluder<'_>, budget: &Budget) -> Result<Op
 
 /// Points out the default bounds in the `result` that bounded or random runs have no counterexample.
 pub(crate) fn qualify_bounded_runs(model: &RewritingModel, result: &mut CheckResult) {
-    let value_sorts = &model.protocol.value_sorts;
-    let may_exceed = model.has_default_bound && (value_sorts.open.is_some() || value_sorts.has_free_start);
+    let may_exceed = model.protocol.value_sorts.open.is_some() || model.protocol.may_start_beyond_bounds();
     if may_exceed
+        && model.has_default_bound
         && let Status::Unknown { unknown } = &mut result.status
         && unknown.reason == Reason::Bounded
     {

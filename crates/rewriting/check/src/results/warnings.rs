@@ -65,7 +65,7 @@ pub(crate) fn vacuous_proof(
     if model.selected.is_none()
         && proved.scope.assumption.is_some()
         && !is_reported
-        && !model.protocol.value_sorts.has_free_start
+        && !model.protocol.may_start_beyond_bounds()
     {
         warnings.extend(excluded_sizes(model, budget));
     }
@@ -301,7 +301,7 @@ fn may_be_enabled(action: &Action) -> Expr {
 /// Returns the warning about the smallest instance without an initial state, if there is one.
 pub(crate) fn vacuous_instance(model: &RewritingModel, starts: &Starts) -> Option<Diagnostic> {
     // With `init x > 5`, only the small bounds lack an initial state. The verdict still has its qualification.
-    if model.protocol.value_sorts.has_free_start
+    if model.protocol.may_start_beyond_bounds()
         && model.selected.is_none()
         && starts.has_start(&model.protocol)
     {

@@ -7,7 +7,7 @@ mod uniform;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State, signature};
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{Pinned, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -79,6 +79,9 @@ impl Start {
         ) {
             Ok(instance) => Start::check(&instance, written.clone(), budget),
             Err(NotBuilt::Stopped(stop)) => Err(stop.into()),
+            Err(NotBuilt::TooLarge(_)) if protocol.parameters.pinned == Pinned::None => {
+                Start::read(&protocol.with_pinned(Pinned::Large), Some(written), budget)
+            }
             Err(reason) => Err(invalid(reason.to_string())),
         }
     }

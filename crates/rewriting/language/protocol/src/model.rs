@@ -127,6 +127,21 @@ pub struct Parameters {
     pub limits: Vec<String>,
     /// For each parameter, the consequences of the assumptions that bound it from above by the sizes alone.
     pub(crate) upper_bounds: Vec<Vec<Inequality>>,
+    /// The parameters that have only their least value in an instance.
+    pub pinned: Pinned,
+}
+
+/// A choice of the parameters that have only their least value in an instance. The runs of such an instance are runs of
+/// the model, but it lacks others. So it can yield an initial state, a counterexample or samples, but no proof.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Pinned {
+    /// No parameter. An instance with too many values is not built.
+    #[default]
+    None,
+    /// The parameters that have too many values for a search.
+    Large,
+    /// All parameters. The large ones get the same values as with `Large`.
+    All,
 }
 
 /// A type with infinitely many values.

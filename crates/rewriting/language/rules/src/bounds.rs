@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paramcheck_base::index::Idx;
 
 use crate::component::TypeId;
@@ -201,12 +201,17 @@ impl System {
         starts.map(|(bounded, start)| bounded.including(self.evaluate(start, population))).collect()
     }
 
-    /// Returns the bounds that apply to `population` if the user gives none. They exceed the constants of the model, and
-    /// include the size if the model computes with it, unless these are huge.
+    /// Returns the bounds that apply to `population` if the user gives none. They exceed the constants of the model, leave
+    /// as much room above a computed initial value as above 0, and include the size if the model computes with it, unless
+    /// these are huge.
     pub fn default_bounds(&self, population: Population<'_>) -> Vec<usize> {
         let size = self.count(population, |_| true);
-        let mut bounds = self.including_starts(self.bounds_from(DEFAULT_BOUND), population);
-        for (bound, bounded) in bounds.iter_mut().zip_eq(&self.bounded) {
+        let mut bounds = self.bounds_from(DEFAULT_BOUND);
+        for (bound, bounded, start) in izip!(&mut bounds, &self.bounded, &self.computed_starts) {
+            let start = self.evaluate(start, population);
+            if start > 0 {
+                *bound = bounded.including(start.saturating_add(DEFAULT_BOUND)).max(*bound);
+            }
             *bound = (bounded.greatest_constant + 1).max(*bound);
             if bounded.needs_reach {
                 *bound = bounded.reach.max(*bound);

@@ -71,6 +71,7 @@ pub(crate) fn without_doubtful(
 pub(crate) fn has_all_runs(instance: &Instance<'_>, system: &dyn Searchable, limits: &Limits<'_>) -> bool {
     let value_sorts = &instance.protocol.value_sorts;
     !value_sorts.has_free_start
+        && (value_sorts.computed_starts.is_empty() || !system.starts().is_empty())
         && value_sorts.open.clone().is_none_or(|open| {
             let searched =
                 search(instance, system, &[&Violation::Condition(open)], Reduction::default(), limits);

@@ -73,7 +73,7 @@ pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
         return smallest..=largest;
     }
 
-    let first = least_admitted(protocol, &vec![1; system.types.len()]).max(smallest);
+    let first = least_admitted(protocol, &vec![1; system.types.len()], MAX_SIZE).max(smallest);
     first..=(first + SEARCHED_SIZES).min(limit)
 }
 
@@ -117,10 +117,18 @@ fn contradicts_assumptions(protocol: &Protocol, rows: &[Inequality]) -> bool {
     protocol.parameters.conditions > 0 && is_infeasible([&protocol.parameters.assumptions[..], rows].concat())
 }
 
-/// Returns a lower bound on a weighted sum of the sizes that the assumptions allow.
-fn least_admitted(protocol: &Protocol, weights: &[i128]) -> usize {
-    let bounds = (0..MAX_SIZE as i128).collect_vec();
-    bounds.partition_point(|bound| contradicts_assumptions(protocol, &[at_most(protocol, weights, *bound)]))
+/// Returns a lower bound on a weighted sum of the sizes that the assumptions allow. It is at most `limit`.
+fn least_admitted(protocol: &Protocol, weights: &[i128], limit: usize) -> usize {
+    let mut open = 0..limit;
+    while !open.is_empty() {
+        let middle = open.start.midpoint(open.end);
+        if contradicts_assumptions(protocol, &[at_most(protocol, weights, middle as i128)]) {
+            open.start = middle + 1;
+        } else {
+            open.end = middle;
+        }
+    }
+    open.start
 }
 
 fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
@@ -142,7 +150,9 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     let fewest = counts_of(system, &smallest);
     let mut least = fewest.clone();
     for (position, count) in least.iter_mut().enumerate() {
-        *count = least_admitted(protocol, &only(system, position, 1)).max(*count);
+        let numbers = system.bounded.iter().find(|it| it.ty.index() == position && it.is_numeric());
+        let limit = numbers.map_or(MAX_SIZE, |numbers| numbers.max_bound);
+        *count = least_admitted(protocol, &only(system, position, 1), limit).max(*count);
     }
 
     // Deriving values one by one is slow, so those that the assumptions require are added afterward.
@@ -180,6 +190,11 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
         }
     }
     trees.into_iter().unique().collect()
+}
+
+/// Returns the instance that comes closest to the least sizes that the assumptions allow, with its initial values.
+pub(crate) fn least_instance(protocol: &Protocol) -> Option<RewritingTree> {
+    Some(protocol.architecture.with_initial_values(telling_instances(protocol, 0).first()?))
 }
 
 /// Returns the numbers of missing and of surplus components.

@@ -1,13 +1,13 @@
 //! Finds out which instances have an initial state. A proof needs one that has, and must point out those that have none.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{Protocol, VariableId};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::enumerate::balanced_tree;
@@ -17,6 +17,7 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use crate::instances::encoded::Encoded;
 use crate::instances::enumeration::Enumeration;
 use crate::instances::initial::initial_state;
+use crate::instances::sizes::least_instance;
 use crate::subject::Subject;
 
 /// The work for finding an initial state of one instance, and of any instance, in budget checks.
@@ -33,6 +34,8 @@ pub struct Starts {
     pub vacuous: BTreeMap<usize, RewritingTree>,
     /// The size of the smallest instance that has an initial state.
     pub smallest_nonvacuous: Option<usize>,
+    /// The parameters that had only their least value in some searched instance.
+    pub pinned: BTreeSet<VariableId>,
     /// The first initial state.
     start: Option<Start>,
 }
@@ -42,6 +45,10 @@ impl Starts {
     pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
         if !encoded.is_excluded() {
             self.note(encoded.net, encoded.has_initial_state());
+        }
+        if let Some((instance, _)) = encoded.system() {
+            let is_pinned = |id: &VariableId| instance.values(instance.variable_type(*id)).nth(1).is_none();
+            self.pinned.extend(protocol.parameters.variables.iter().copied().filter(is_pinned));
         }
 
         let Some((instance, system)) = encoded.system().filter(|_| !self.has_start(protocol)) else { return };
@@ -82,9 +89,19 @@ impl Starts {
         }
     }
 
-    /// Searches the instances of some sizes until one has an initial state.
+    /// Searches the least instance that the assumptions allow, and then those of some sizes, until one has an initial state.
     pub(crate) fn find(&mut self, subject: Subject<'_>, sizes: RangeInclusive<usize>, budget: &Budget) {
         let system = subject.architecture();
+        if subject.protocol.parameters.conditions > 0
+            && let Some(tree) = least_instance(subject.protocol)
+        {
+            let budget = &budget.with_work(TOTAL_WORK);
+            if let Ok(net) = try_unfold(system, &tree, MAX_TRANSITIONS, budget) {
+                // If this is inconclusive, another instance may be easier.
+                _ = self.probe(subject, &net, budget);
+            }
+        }
+
         let budget = &budget.with_work(TOTAL_WORK);
         for size in sizes {
             let mut instances =

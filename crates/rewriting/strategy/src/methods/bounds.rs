@@ -2,26 +2,31 @@
 //!
 //! The bounds start at twice the constants of the model. They double while they hide a step, until an instance has too many
 //! states. A few random runs come first, since they need no more work for a long timeout than its length.
+//!
+//! A higher bound also admits higher values of a parameter, and with them higher initial values. So the last search has
+//! only the least values.
 
 use std::collections::VecDeque;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Reason;
+use paramcheck_rewriting_protocol::model::{Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use crate::Status;
-use crate::instances::encoded::Violated;
-use crate::instances::sizes::telling_instances;
+use crate::instances::encoded::{Finder, Violated};
+use crate::instances::sizes::{least_instance, telling_instances};
 use crate::instances::sweep::Query;
 use crate::methods::{Method, Turn};
+use crate::subject::Subject;
 use crate::task::{Attempt, Ending, Task, require};
 use crate::tuning::bounds::{LARGE_CONSTANT, RAISED_PARTS, RANDOM_STATES, VALUES_PER_UNIT};
 use crate::tuning::probes::FIRST_ROUND;
-use crate::views::{Probe, Problem, USUAL_COUNT};
+use crate::views::{Probe, Problem, Storage, USUAL_COUNT};
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut jobs = None;
@@ -100,7 +105,41 @@ fn resume(problem: &Problem<'_>, task: &mut Task<'_>, jobs: &mut VecDeque<Job>, 
         }
         jobs.pop_front();
     }
-    Err(Ending::Exhausted)
+    search_least_parameters(problem, task, budget)
+}
+
+/// Searches the least instance with the least values of the parameters, if some initial value depends on them.
+fn search_least_parameters(problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Attempt {
+    let protocol = problem.subject.protocol;
+    if !protocol.value_sorts.computed_starts.values().any(|value| protocol.reads_free_parameter(value)) {
+        return Err(Ending::Exhausted);
+    }
+    let tree = with_room_for_sum(protocol, &least_instance(protocol).ok_or(Ending::Exhausted)?);
+
+    let pinned = protocol.with_pinned(Pinned::All);
+    let storage = Storage::default();
+    let least = Problem::new(Subject { protocol: &pinned, ..problem.subject }, problem.tuning, &storage);
+    let states = problem.tuning.sweep_states();
+    let searched = least.search_instance(&tree, least.query(task), states, Probe::Exhaustive, budget)?;
+    let Status::Violated(found) = searched else {
+        budget.check()?;
+        return Err(Ending::Exhausted);
+    };
+
+    // Other values of the parameters may have a shorter counterexample.
+    Ok(Violated { finder: Finder::Heuristic, ..found }.into())
+}
+
+/// Raises the bounds of `tree`, which include its initial values, so that one variable can collect all computed ones.
+fn with_room_for_sum(protocol: &Protocol, tree: &RewritingTree) -> RewritingTree {
+    let system = &protocol.architecture;
+    let mut bounds = system.bounds(tree);
+    for (bound, bounded) in bounds.iter_mut().zip_eq(&system.bounded) {
+        let values = protocol.value_sorts.computed_starts.values();
+        let count = values.filter(|value| value.ty.component() == Some(bounded.ty)).count();
+        *bound = bound.saturating_mul(count).min(bounded.max_searched).max(*bound);
+    }
+    system.rebounded(tree, &bounds)
 }
 
 /// The result of a [`Job`].

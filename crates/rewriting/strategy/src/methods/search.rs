@@ -54,7 +54,7 @@ fn resume(
         let attempt = record(task, query, first..=last, turn);
         attempts.push(match proof {
             None => attempt,
-            Some(proof) if turn.is_last() => Ok(Proof::Exhaustive(proof).into()),
+            Some(proof) if turn.is_last() || problem.lacks_start() => Ok(Proof::Exhaustive(proof).into()),
             Some(proof) => {
                 task.held_back = Some(proof);
                 Err(Ending::Waiting)

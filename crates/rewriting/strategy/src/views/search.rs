@@ -119,7 +119,7 @@ impl<'s> Problem<'s> {
     pub(crate) fn search_sizes(
         &self,
         sizes: RangeInclusive<usize>,
-        queries: &mut [Query<'s>],
+        queries: &mut [Query<'_>],
         states: usize,
         budget: &Budget,
     ) -> Result<(), Invalid> {
@@ -365,7 +365,7 @@ impl<'s> Problem<'s> {
         self.has_sought_start.get() && !self.lacks_start()
     }
 
-    /// Whether the search for an initial state has failed, so that a proof would be of no use.
+    /// Whether the search for an initial state has failed, so that a proof does not count yet.
     pub fn lacks_start(&self) -> bool {
         self.has_sought_start.get() && !self.seen.borrow().starts.has_start(self.subject.protocol)
     }

@@ -48,7 +48,8 @@ pub struct ValueSorts {
     pub enabled: Option<Expr>,
     /// A necessary condition for the model to have a step that the instance lacks. It has no fault. `None` means false.
     pub open: Option<Expr>,
-    /// Whether the model may have initial states, or values of a `param`, that an instance lacks.
+    /// Whether the model may have initial states, or values of a `param`, that an instance lacks although it has an
+    /// initial state. A computed initial value that reads no free parameter is in all initial states or in none.
     pub has_free_start: bool,
     /// The error conditions that a used cell of a sequence is `none`. Provers may prove and use them as lemmas.
     pub lemmas: Vec<Expr>,
@@ -107,6 +108,17 @@ impl Protocol {
     /// Whether an instance bounds some infinite type.
     pub fn has_value_sorts(&self) -> bool {
         !self.value_sorts.types.is_empty()
+    }
+
+    /// Whether the model may have initial states, or values of a `param`, that some instance lacks.
+    pub fn may_start_beyond_bounds(&self) -> bool {
+        self.value_sorts.has_free_start || !self.value_sorts.computed_starts.is_empty()
+    }
+
+    /// Whether `expression` reads a parameter that the user has not fixed.
+    pub fn reads_free_parameter(&self, expression: &Expr) -> bool {
+        let is_fixed = |id| self.names.constants.fixed_parameter(&self.variables[id].name).is_some();
+        expression.mentions(|id| self.parameters.variables.contains(&id) && !is_fixed(id))
     }
 
     /// Returns the body of an action before its numbers were encoded.
@@ -191,6 +203,7 @@ impl Protocol {
     pub fn forget_large_starts(&mut self) {
         let original = self.clone();
         self.initial.retain(|condition| original.started_by(condition).is_none());
+        self.value_sorts.has_free_start = original.may_start_beyond_bounds();
         self.value_sorts.computed_starts.clear();
 
         let Some(architecture) = self.value_sorts.small_architecture.take() else { return };

@@ -255,7 +255,9 @@ impl<'a> Extension<'a> {
             else {
                 continue;
             };
-            protocol.value_sorts.has_free_start |= initial == Initial::Any;
+            let computed = protocol.value_sorts.computed_starts.get(&id);
+            let is_determined = computed.is_some_and(|value| !protocol.reads_free_parameter(value));
+            protocol.value_sorts.has_free_start |= initial == Initial::Any && !is_determined;
             if let Initial::Number(number) = initial {
                 let Declared { kind, least, .. } = &mut self.types[position];
                 *least = kind.count(number.unsigned_abs() as usize).max(*least);

@@ -113,7 +113,7 @@ fn computed_start(protocol: &Protocol, numbers: BoundedType) -> Estimate {
     // The bound limits some parameters, so an assumption such as `T >= 50` leaves smaller bounds without a state.
     if !protocol.parameters.limits.is_empty() {
         let least = [1, 2].map(|size| numbers.bound(required_size(protocol, numbers.ty, size).max(1)));
-        starts.extend((least[0] <= numbers.max_searched).then(|| linear(least)));
+        starts.extend((least[0] <= numbers.max_bound).then(|| linear(least)));
     }
 
     // All values of a parameter with a loose limit would make even the smallest instance too large.
