@@ -82,6 +82,16 @@ pub(crate) fn upgrade(problem: &Problem<'_>, gap: &SmtGap) -> Option<Advice> {
     Some(Advice { text, command: Vec::new() })
 }
 
+/// Returns the remark on the limits that the inference of lemmas has reached, if there are any.
+pub(crate) fn caps(problem: &Problem<'_>) -> Option<String> {
+    let mut limits = Vec::new();
+    for cap in problem.inference_caps() {
+        limits.push(format!("{} {}", cap.maximum, cap.items));
+    }
+    (!limits.is_empty())
+        .then(|| format!("the inference of lemmas for Z3 was limited to {}", words::listed(&limits)))
+}
+
 /// Describes an open obligation of the property `name`.
 fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut CheckResult, budget: &Budget) {
     if name != result.property.name {

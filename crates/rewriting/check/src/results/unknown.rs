@@ -187,6 +187,9 @@ pub(crate) fn result(
     for obstacle in obstacles {
         add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
     }
+    if matches!(task.smt_gap(), Some(SmtGap::Open(..))) {
+        result.remarks.extend(smt::caps(problem));
+    }
 
     // The steps of other invariants are of interest only if a missing lemma is the obstacle.
     let mut failing = problem.failing_steps(task.id, selected);

@@ -9,7 +9,6 @@
 mod clauses;
 mod laws;
 mod scopes;
-mod span;
 mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,16 +33,36 @@ use rustc_hash::FxHashMap;
 
 use self::laws::Program;
 use self::scopes::Vocabulary;
-use self::table::{Row, Table};
+use self::table::Table;
+use crate::span::Row;
 
 /// The maximum number of rounds. Most proofs need two or three.
-const MAX_ROUNDS: usize = 30;
+const MAX_ROUNDS: Cap = Cap { items: "rounds", maximum: 30 };
 
 /// The number of steps of each action that are taken from each sampled instance.
 const STEPS_PER_ACTION: usize = 20;
 
 /// The work for sampling, and again for filling each table, in budget checks.
 const SAMPLING_WORK: u64 = 3_000;
+
+/// A limit that has kept the inference from trying some lemmas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Cap {
+    /// The limited items, in the plural.
+    pub items: &'static str,
+    /// Their maximum number.
+    pub maximum: usize,
+}
+
+impl Cap {
+    /// Shortens a list of its items. If that drops any, the cap is added to the `reached` ones.
+    fn apply<T>(self, list: &mut Vec<T>, reached: &mut BTreeSet<Cap>) {
+        if list.len() > self.maximum {
+            list.truncate(self.maximum);
+            reached.insert(self);
+        }
+    }
+}
 
 /// An inferred invariant.
 #[derive(Clone)]
@@ -58,7 +77,7 @@ pub struct Lemma {
 
 impl Lemma {
     /// The encoding also checks that all sums are finite, on which the export relies.
-    fn new(protocol: &Protocol, invariant: Expr) -> Option<Lemma> {
+    pub(crate) fn new(protocol: &Protocol, invariant: Expr) -> Option<Lemma> {
         let text = Printer::new(protocol, &[]).text(&invariant, Precedence::Binder)?;
         let ideal = invariant.negated();
         Some(Lemma { text, error: protocol.encoded(&ideal, &[])?, ideal, is_proved: false })
@@ -120,6 +139,8 @@ pub struct Inference<'a> {
     pub hopeless: BTreeMap<String, Hopeless>,
     /// The first invariant among them.
     blamed: Option<Hopeless>,
+    /// The caps that have been reached.
+    pub caps: BTreeSet<Cap>,
     rounds: usize,
     /// One table for each scope, once there has been a counterexample.
     tables: Vec<Table>,
@@ -141,6 +162,7 @@ impl<'a> Inference<'a> {
             lemmas,
             hopeless: BTreeMap::new(),
             blamed: None,
+            caps: BTreeSet::new(),
             rounds: 0,
             tables: Vec::new(),
             constants: BTreeSet::new(),
@@ -169,7 +191,10 @@ impl<'a> Inference<'a> {
         let stated =
             stated.iter().filter(|property| !self.hopeless.contains_key(property.name)).collect_vec();
         let positions = stated.iter().positions(|it| wanted.iter().any(|name| name == it.name)).collect_vec();
-        if positions.is_empty() || self.rounds == MAX_ROUNDS {
+        if positions.is_empty() {
+            return Ok(ControlFlow::Break(()));
+        } else if self.rounds == MAX_ROUNDS.maximum {
+            self.caps.insert(MAX_ROUNDS);
             return Ok(ControlFlow::Break(()));
         }
         self.rounds += 1;
@@ -296,8 +321,8 @@ impl<'a> Inference<'a> {
 
         // The limit on work only ends the sampling.
         let _ = budget.bounded(SAMPLING_WORK, |budget| samples.complete(budget));
-        for scope in vocabulary.scopes() {
-            let mut table = Table::new(self.protocol, scope);
+        for scope in vocabulary.scopes(&mut self.caps) {
+            let mut table = Table::new(self.protocol, scope, &mut self.caps);
             let _ = budget.bounded(SAMPLING_WORK, |budget| fill(&mut table, &samples, budget));
             self.tables.push(table);
         }

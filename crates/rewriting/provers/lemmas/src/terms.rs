@@ -1,7 +1,9 @@
-//! The reads from which lemmas are guessed.
+//! The reads from which lemmas are guessed, and the computations on them.
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::{Domain, Expr, Local, Protocol, Type, VariableId, build};
+use paramcheck_rewriting_protocol::model::{
+    Arithmetic, Domain, Expr, ExprKind, Local, Protocol, Type, UNBOUNDED, VariableId, build,
+};
 
 /// The maximum number of values of a range that are tried one by one.
 const MAX_VALUES: u64 = 8;
@@ -35,4 +37,30 @@ pub(crate) fn fillings(names: &[Local], operands: &[Expr]) -> Vec<Vec<Expr>> {
 pub(crate) fn reads(protocol: &Protocol, variable: VariableId, operands: &[Expr]) -> Vec<Expr> {
     let fillings = fillings(&protocol.operand_names(variable), operands);
     fillings.into_iter().map(|operands| build::read(protocol, variable, operands)).collect()
+}
+
+/// Returns an expression of this form whose type is the range of all integers.
+pub(crate) fn integer(kind: ExprKind) -> Expr {
+    Expr { ty: Type::range(-UNBOUNDED, UNBOUNDED), ..build::condition(kind) }
+}
+
+pub(crate) fn is_number(protocol: &Protocol, ty: &Type) -> bool {
+    ty.ends().is_some() || protocol.is_unbounded_number(ty)
+}
+
+/// Gives a range to an ideal number, unless it has one.
+pub(crate) fn with_range(protocol: &Protocol, number: Expr) -> Expr {
+    if protocol.is_unbounded_number(&number.ty) { integer(ExprKind::Value(number.into())) } else { number }
+}
+
+pub(crate) fn apply(left: Expr, operator: Arithmetic, right: Expr) -> Expr {
+    integer(ExprKind::Arithmetic(operator, [left, right].into()))
+}
+
+pub(crate) fn multiple(factor: i64, number: Expr) -> Expr {
+    if factor == 1 { number } else { apply(build::integer(factor), Arithmetic::Multiply, number) }
+}
+
+pub(crate) fn total(summands: Vec<Expr>) -> Expr {
+    summands.into_iter().reduce(|sum, next| apply(sum, Arithmetic::Add, next)).unwrap_or(build::integer(0))
 }

@@ -1,7 +1,8 @@
 //! Lets an installed Z3 prove the safety properties by induction: first as they are written, and then with inferred lemmas.
 //!
-//! Its proofs have no certificate, so it is a last resort. Only arithmetic that the other provers lack is worth an
-//! earlier turn. For a liveness property, it proves the invariants that a ranking may then assume.
+//! Its proofs have no certificate, so it is a last resort. Only arithmetic that the other provers lack, such as the
+//! place invariants of a net, is worth an earlier turn. For a liveness property, it proves the invariants that a ranking may
+//! then assume.
 
 mod program;
 mod worker;
@@ -22,7 +23,8 @@ use crate::views::Problem;
 use crate::views::arithmetic::computes;
 use crate::views::solved::Request;
 
-/// Checks the properties as they are written. It runs again only if a further invariant has been proved or refuted.
+/// Checks the properties as they are written, given the place invariants. It runs again only if a further invariant has been
+/// proved or refuted.
 pub(super) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |tasks, due, turn| {
         take_turn(problem, tasks, due, turn, |worker, class| {
@@ -31,6 +33,7 @@ pub(super) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
                 return Ok(());
             }
 
+            worker.prove_place_invariants()?;
             worker.check(&request)?;
             let repetition = worker.request(class);
             problem.solved.borrow_mut().checked.insert(repetition);
@@ -148,7 +151,8 @@ fn is_ready(problem: &Problem<'_>, task: &Task<'_>, turn: &Turn<'_>) -> bool {
     };
 
     let is_deadlock = violation.condition().is_some_and(|error| error.reads_guards());
-    let needs_solver = !is_deadlock && (arithmetic.steps_compute || computes(violation.goal()));
+    let needs_solver =
+        arithmetic.is_net || !is_deadlock && (arithmetic.steps_compute || computes(violation.goal()));
     let may_succeed = arithmetic.is_numeric || !task.obstacles.iter().any(is_beyond_induction);
     needs_solver && turn.round >= SMT_ROUND || is_last_resort && may_succeed
 }

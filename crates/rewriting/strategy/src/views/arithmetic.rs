@@ -1,5 +1,6 @@
 //! Tells how much a model depends on arithmetic, and so whether a solver is worth a turn.
 
+use paramcheck_rewriting_lemmas::places::is_net;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{Body, Expr, ExprKind, Protocol, Statement};
 
@@ -12,6 +13,8 @@ pub(crate) struct Arithmetic {
     pub(crate) steps_compute: bool,
     /// Whether a step or an invariant has one, or a step adds numbers. Then lemmas about numbers may help.
     pub(crate) is_numeric: bool,
+    /// Whether the steps only add constants to shared numbers, as in a Petri net. Only a solver can use its place invariants.
+    pub(crate) is_net: bool,
 }
 
 impl Arithmetic {
@@ -22,7 +25,8 @@ impl Arithmetic {
 
         let steps_add = protocol.actions.indices().any(|id| adds(protocol, protocol.ideal_body(id)));
         let invariants_compute = subject.invariants().iter().any(|(_, error)| error.contains(&is_computed));
-        Arithmetic { steps_compute, is_numeric: steps_compute || steps_add || invariants_compute }
+        let is_numeric = steps_compute || steps_add || invariants_compute;
+        Arithmetic { steps_compute, is_numeric, is_net: is_net(protocol) }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_rewriting_lemmas::inference::Lemma;
+use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
 use paramcheck_rewriting_smt::Property;
 
 use super::Problem;
@@ -18,6 +18,10 @@ pub(crate) struct Solved {
     pub(crate) results: BTreeMap<String, Result<Proof, SmtGap>>,
     /// The inferred lemmas that have been proved.
     pub(crate) lemmas: Vec<Lemma>,
+    /// Whether Z3 has been asked to prove the place invariants.
+    pub(crate) has_tried_places: bool,
+    /// The caps that the inference has reached.
+    pub(crate) caps: BTreeSet<Cap>,
     /// The requests that a check as written would only repeat.
     pub(crate) checked: BTreeSet<Request>,
     /// The version of the program, once it has replied.
@@ -50,6 +54,11 @@ impl Solved {
 }
 
 impl Problem<'_> {
+    /// Returns the limits that have kept the inference for Z3 from trying some lemmas.
+    pub fn inference_caps(&self) -> BTreeSet<Cap> {
+        self.solved.borrow().caps.clone()
+    }
+
     /// Returns the version of Z3, as in `4.8.12`, if it has run and a current version proves more.
     pub fn outdated_solver(&self) -> Option<String> {
         let version = self.solved.borrow().version.clone()?;

@@ -23,6 +23,7 @@ pub mod idioms;
 pub mod links;
 pub mod live;
 pub mod locks;
+pub mod nets;
 pub mod optional;
 pub mod protocol;
 pub mod quantified_interaction;

@@ -4,6 +4,7 @@
 
 mod harness;
 mod models;
+mod nets;
 mod oracles;
 mod provers;
 mod stuck;

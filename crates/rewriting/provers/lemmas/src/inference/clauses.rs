@@ -8,7 +8,8 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, build};
 
 use super::laws::summand;
-use super::table::{Row, Table};
+use super::table::Table;
+use crate::span::Row;
 
 /// The maximum number of constants with which a number is compared.
 const MAX_CONSTANTS: usize = 6;

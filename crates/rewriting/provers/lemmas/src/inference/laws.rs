@@ -9,11 +9,11 @@ use itertools::Itertools;
 use microlp::{ComparisonOp, LinearExpr, OptimizationDirection, Problem, Variable};
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, ExprKind, build};
+use paramcheck_rewriting_protocol::model::{Arithmetic, Expr, build};
 
-use super::scopes::integer;
-use super::span::Span;
-use super::table::{Row, Table, only_if};
+use super::table::{Table, only_if};
+use crate::span::{Row, Span};
+use crate::terms::{apply, multiple, total};
 
 /// The number of coefficients of a program that count as one check of the budget.
 const COEFFICIENTS_PER_CHECK: usize = 200;
@@ -187,20 +187,11 @@ impl Program<'_> {
 /// Returns a multiple of the summand of a column.
 pub(super) fn summand(table: &Table, column: usize, factor: i64) -> Expr {
     let (tests, number) = table.parts(column);
-    let multiple = match number {
+    let summand = match number {
         None => build::integer(factor),
-        Some(number) if factor == 1 => number,
-        Some(number) => apply(build::integer(factor), Arithmetic::Multiply, number),
+        Some(number) => multiple(factor, number),
     };
-    only_if(build::all(tests), multiple)
-}
-
-fn apply(left: Expr, operator: Arithmetic, right: Expr) -> Expr {
-    integer(ExprKind::Arithmetic(operator, [left, right].into()))
-}
-
-fn total(summands: Vec<Expr>) -> Expr {
-    summands.into_iter().reduce(|sum, next| apply(sum, Arithmetic::Add, next)).unwrap_or(build::integer(0))
+    only_if(build::all(tests), summand)
 }
 
 /// Scales the approximate factors of some columns to coprime integers.

@@ -8,18 +8,24 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, UNBOUNDED,
-    VariableId, build, is_same,
+    Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, VariableId, build,
+    is_same,
 };
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 
-use crate::terms::{constants, fillings, reads};
+use super::Cap;
+use crate::terms::{constants, fillings, is_number, reads, with_range};
 
 /// The maximum number of scopes, of the binders of sums in one, and of the tests or numbers below a binder.
 const MAX_ITEMS: usize = 24;
+const MAX_SCOPES: Cap = Cap { items: "prefixes of quantifiers", maximum: MAX_ITEMS };
+const MAX_BINDERS: Cap = Cap { items: "kinds of sums", maximum: MAX_ITEMS };
+const MAX_TESTS: Cap = Cap { items: "conditions", maximum: MAX_ITEMS };
+const MAX_NUMBERS: Cap = Cap { items: "numbers", maximum: MAX_ITEMS };
+const MAX_EXPRESSIONS: Cap = Cap { items: "comparisons or sums of the model", maximum: MAX_ITEMS };
 
 /// The maximum number of ways in which the names of a scope replace those in an expression of the model.
-const MAX_INSTANCES: usize = 4;
+const MAX_INSTANCES: Cap = Cap { items: "variants of each comparison or sum", maximum: 4 };
 
 /// Some names with the values over which they range.
 #[derive(Clone)]
@@ -48,15 +54,6 @@ pub(super) struct Scope {
     pub(super) comparisons: Vec<Expr>,
     /// Whether the names have the same values in all states, and are few enough for laws.
     pub(super) has_laws: bool,
-}
-
-/// Returns an expression of this form whose type is the range of all integers.
-pub(super) fn integer(kind: ExprKind) -> Expr {
-    Expr { ty: Type::range(-UNBOUNDED, UNBOUNDED), ..build::condition(kind) }
-}
-
-fn is_number(protocol: &Protocol, ty: &Type) -> bool {
-    ty.ends().is_some() || protocol.is_unbounded_number(ty)
 }
 
 impl Binder {
@@ -131,8 +128,8 @@ impl<'a> Vocabulary<'a> {
         vocabulary
     }
 
-    /// Returns the scopes, those with fewer quantifiers first.
-    pub(super) fn scopes(&self) -> Vec<Scope> {
+    /// Returns the scopes, those with fewer quantifiers first. Adds the `caps` that it reaches.
+    pub(super) fn scopes(&self, caps: &mut BTreeSet<Cap>) -> Vec<Scope> {
         let protocol = self.protocol;
         let empty = Binder::empty();
         let singles = self.components(&empty);
@@ -164,24 +161,27 @@ impl<'a> Vocabulary<'a> {
             }
         }
 
-        let with_laws = with_laws.into_iter().map(|binder| self.scope(binder, true));
-        with_laws.chain(others.into_iter().map(|binder| self.scope(binder, false))).take(MAX_ITEMS).collect()
+        let mut binders = with_laws.into_iter().map(|binder| (binder, true)).collect_vec();
+        binders.extend(others.into_iter().map(|binder| (binder, false)));
+        MAX_SCOPES.apply(&mut binders, caps);
+        binders.into_iter().map(|(binder, has_laws)| self.scope(binder, has_laws, caps)).collect()
     }
 
-    fn scope(&self, binder: Binder, has_laws: bool) -> Scope {
+    fn scope(&self, binder: Binder, has_laws: bool, caps: &mut BTreeSet<Cap>) -> Scope {
         let mut summands = Vec::new();
         if has_laws {
-            for inner in
-                [self.components(&binder), self.collections(&binder)].concat().into_iter().take(MAX_ITEMS)
-            {
-                summands.push(self.terms(inner, binder.names.len()));
+            let mut binders = [self.components(&binder), self.collections(&binder)].concat();
+            MAX_BINDERS.apply(&mut binders, caps);
+            for inner in binders {
+                summands.push(self.terms(inner, binder.names.len(), caps));
             }
         }
 
-        let comparisons = self.instances(&self.comparisons, &binder);
-        let mut own = self.terms(binder, usize::MAX);
-        own.numbers
-            .extend(self.instances(&self.sums, &own.binder).into_iter().map(|sum| self.with_range(sum)));
+        let comparisons = self.instances(&self.comparisons, &binder, caps);
+        let mut own = self.terms(binder, usize::MAX, caps);
+        for sum in self.instances(&self.sums, &own.binder, caps) {
+            own.numbers.push(with_range(self.protocol, sum));
+        }
         for Binder { names, .. } in self.components(&Binder::empty()) {
             own.numbers
                 .extend(names[0].ty.component().map(|ty| self.protocol.size_of(ty, own.binder.guard.span)));
@@ -246,7 +246,7 @@ impl<'a> Vocabulary<'a> {
     }
 
     /// Returns the tests and the numbers that use some name of `binder` from position `first` on, if it has such a name.
-    fn terms(&self, binder: Binder, first: usize) -> Terms {
+    fn terms(&self, binder: Binder, first: usize, caps: &mut BTreeSet<Cap>) -> Terms {
         let protocol = self.protocol;
         let mut values = binder.operands.clone();
         for variable in protocol.variables.indices() {
@@ -266,12 +266,12 @@ impl<'a> Vocabulary<'a> {
             }
         }
         values.retain(|value| is_number(protocol, &value.ty));
-        let mut numbers = values.into_iter().map(|number| self.with_range(number)).collect_vec();
+        let mut numbers = values.into_iter().map(|number| with_range(protocol, number)).collect_vec();
 
         let own = binder.names.iter().skip(first).map(|name| name.id).collect_vec();
-        for list in [&mut tests, &mut numbers] {
+        for (list, cap) in [(&mut tests, MAX_TESTS), (&mut numbers, MAX_NUMBERS)] {
             list.retain(|term| own.is_empty() || term.uses(&own));
-            list.truncate(MAX_ITEMS);
+            cap.apply(list, caps);
         }
         Terms { binder, tests, numbers }
     }
@@ -293,16 +293,8 @@ impl<'a> Vocabulary<'a> {
         }
     }
 
-    fn with_range(&self, number: Expr) -> Expr {
-        if self.protocol.is_unbounded_number(&number.ty) {
-            integer(ExprKind::Value(number.into()))
-        } else {
-            number
-        }
-    }
-
     /// Replaces the free names of some `expressions` of the model by operands of `binder`, and numeric ones also by 0.
-    fn instances(&self, expressions: &[&Expr], binder: &Binder) -> Vec<Expr> {
+    fn instances(&self, expressions: &[&Expr], binder: &Binder, caps: &mut BTreeSet<Cap>) -> Vec<Expr> {
         let mut instances: Vec<Expr> = Vec::new();
         for &expression in expressions {
             let mut shifted = expression.clone();
@@ -313,7 +305,10 @@ impl<'a> Vocabulary<'a> {
                 let zero = is_number(self.protocol, ty).then(|| build::constant(0, ty));
                 binder.operands.iter().filter(|operand| operand.ty == *ty).cloned().chain(zero).collect_vec()
             });
-            for values in choices.multi_cartesian_product().take(MAX_INSTANCES) {
+            let mut variants =
+                choices.multi_cartesian_product().take(MAX_INSTANCES.maximum + 1).collect_vec();
+            MAX_INSTANCES.apply(&mut variants, caps);
+            for values in variants {
                 let mut instance = shifted.clone();
                 substitute(&mut instance, &free.keys().copied().zip_eq(values).collect());
                 let has_text =
@@ -323,7 +318,7 @@ impl<'a> Vocabulary<'a> {
                 }
             }
         }
-        instances.truncate(MAX_ITEMS);
+        MAX_EXPRESSIONS.apply(&mut instances, caps);
         instances
     }
 }

@@ -9,16 +9,16 @@ use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Local, Protocol, build};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 
-use super::scopes::{Scope, Terms, integer};
+use super::Cap;
+use super::scopes::{Scope, Terms};
+use crate::span::Row;
+use crate::terms::integer;
 
 /// The maximum number of columns.
-const MAX_COLUMNS: usize = 400;
+const MAX_COLUMNS: Cap = Cap { items: "terms", maximum: 400 };
 
 /// The extra cost of a size. Without it, laws use complements such as `#Thread - #idle`, which are hard to prove.
 const SIZE_COST: usize = 20;
-
-/// The value of each column.
-pub(super) type Row = Vec<i64>;
 
 /// A term: a number or 1, under some tests, perhaps summed over a binder.
 pub(super) struct Column {
@@ -65,7 +65,11 @@ impl Factor {
 
 impl Table {
     /// Creates a table without samples.
-    pub(super) fn new(protocol: &Protocol, Scope { own, summands, comparisons, has_laws }: Scope) -> Table {
+    pub(super) fn new(
+        protocol: &Protocol,
+        Scope { own, summands, comparisons, has_laws }: Scope,
+        caps: &mut BTreeSet<Cap>,
+    ) -> Table {
         let mut table = Table {
             levels: Vec::new(),
             columns: Vec::new(),
@@ -90,7 +94,7 @@ impl Table {
         }
 
         table.columns.sort_by_key(|column| column.factors.len());
-        table.columns.truncate(MAX_COLUMNS);
+        MAX_COLUMNS.apply(&mut table.columns, caps);
         table
     }
 

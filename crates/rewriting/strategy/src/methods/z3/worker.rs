@@ -4,6 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
+use paramcheck_rewriting_lemmas::places::place_invariants;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
 use paramcheck_rewriting_smt::{Export, Gap, Moment, NoExport, Outcome, Property, SolverFailure};
 
@@ -99,6 +100,35 @@ impl<'w, 's> Worker<'w, 's> {
         candidates
     }
 
+    /// Adds the place invariants of the steps to the proved lemmas, unless an earlier turn has done so.
+    pub(super) fn prove_place_invariants(&mut self) -> Result<(), Ending> {
+        if self.problem.solved.borrow().has_tried_places {
+            return Ok(());
+        }
+
+        let protocol = self.problem.subject.protocol;
+        let (lemmas, outcomes) = self.run(|solver, budget| {
+            let lemmas = place_invariants(protocol, budget)?;
+            if lemmas.is_empty() {
+                return Ok((lemmas, Vec::new()));
+            }
+
+            let properties = lemmas.iter().map(Lemma::property).collect_vec();
+            let all = (0..lemmas.len()).collect_vec();
+            let outcomes = Export::new(protocol, &properties, budget)?.prove(&all, solver)?;
+            Ok((lemmas, outcomes))
+        })?;
+
+        let solved = &mut *self.problem.solved.borrow_mut();
+        solved.has_tried_places = true;
+        for (lemma, outcome) in lemmas.iter().zip_eq(outcomes) {
+            if matches!(outcome, Outcome::Proved(_)) {
+                solved.lemmas.push(lemma.proved());
+            }
+        }
+        Ok(())
+    }
+
     /// Records a result for each wanted property, which gets no lemmas but the proved ones.
     pub(super) fn check(&mut self, request: &Request) -> Result<(), Ending> {
         let lemmas = self.problem.solved.borrow().lemmas.clone();
@@ -130,7 +160,9 @@ impl<'w, 's> Worker<'w, 's> {
         let mut stated = self.stated(request);
         loop {
             self.budget.check()?;
-            if self.run(|solver, budget| Ok(inference.round(&stated, served, solver, budget)?))?.is_break() {
+            let flow = self.run(|solver, budget| Ok(inference.round(&stated, served, solver, budget)?))?;
+            self.problem.solved.borrow_mut().caps.extend(&inference.caps);
+            if flow.is_break() {
                 break;
             }
         }
