@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use paramcheck_rewriting_protocol::lower;
-use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Kind, StatementKind, Type, TypeBody};
+use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Block, Kind, StatementKind, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
 
@@ -39,11 +39,13 @@ pub enum Edit {
     Statistic,
     /// Each assignment to a variable is followed by a `let` that reads it, and whose name is unused.
     Let,
+    /// `let m = e; n := m;` becomes `n := e;`, and the rest of the block reads `n` in place of `m`.
+    Reread,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 13] = [
+    pub const ALL: [Edit; 14] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -57,6 +59,7 @@ impl Edit {
         Edit::Supply,
         Edit::Statistic,
         Edit::Let,
+        Edit::Reread,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
@@ -82,6 +85,8 @@ impl Edit {
                 .filter(|edited| lower::load(edited).protocol.is_some()),
             // A `let` cannot name a whole array.
             Edit::Let => with_lets(text, &model).filter(|edited| lower::load(edited).protocol.is_some()),
+            // The variable may have another type than the name.
+            Edit::Reread => rereading(text, &model).filter(|edited| lower::load(edited).protocol.is_some()),
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
@@ -133,8 +138,8 @@ fn guarded(
     Some(format!("{}{variables} {head} {{ {assignment} {statements} }}{rest}", &text[..span.start]))
 }
 
-/// Edits the outermost statements of all steps. It skips longer paths than `p.x`, which an assignment could redirect.
-fn with_lets(text: &str, model: &Model) -> Option<String> {
+/// Returns the blocks of all steps, in the order of the text.
+fn blocks(model: &Model) -> Vec<&Block> {
     let mut behaviors = Vec::new();
     for item in &model.items {
         match item {
@@ -149,10 +154,13 @@ fn with_lets(text: &str, model: &Model) -> Option<String> {
             _ => {}
         }
     }
+    behaviors.into_iter().flat_map(|behavior| &behavior.block).collect()
+}
 
+/// Edits the outermost statements of all steps. It skips longer paths than `p.x`, which an assignment could redirect.
+fn with_lets(text: &str, model: &Model) -> Option<String> {
     let mut edited = text.to_owned();
-    let statements =
-        behaviors.into_iter().flat_map(|behavior| &behavior.block).flat_map(|block| &block.statements);
+    let statements = blocks(model).into_iter().flat_map(|block| &block.statements);
     for statement in statements.rev() {
         let (StatementKind::Assign(sides) | StatementKind::Update(_, sides)) = &statement.kind else {
             continue;
@@ -162,6 +170,33 @@ fn with_lets(text: &str, model: &Model) -> Option<String> {
         if matches!(root.kind, Kind::Name(_)) {
             let end = statement.span.end;
             edited.insert_str(end, &format!("; let zz{end} = {}", &text[target.span.start..target.span.end]));
+        }
+    }
+    (edited != text).then_some(edited)
+}
+
+/// Removes one `let` from each block, if the next statement stores it in a variable that the block mentions no further.
+fn rereading(text: &str, model: &Model) -> Option<String> {
+    let mut edited = text.to_owned();
+    for block in blocks(model).into_iter().rev() {
+        for [first, second] in block.statements.array_windows() {
+            if let (StatementKind::Let(name, _), StatementKind::Assign(sides)) = (&first.kind, &second.kind)
+                && let [variable, stored] = sides.each_ref().map(|side| &text[side.span.start..side.span.end])
+                && let rest = &text[second.span.end..block.span.end]
+                && stored == name.text
+                && matches!(sides[0].kind, Kind::Name(_))
+                && rest.split(is_separator).all(|word| word != variable)
+            {
+                let definition = text[name.span.end..second.span.start].trim_start();
+                let mut statements = format!("{variable} :{definition}");
+                for piece in rest.trim_start_matches(';').split_inclusive(is_separator) {
+                    let word = piece.trim_end_matches(is_separator);
+                    statements += if word == stored { variable } else { word };
+                    statements += &piece[word.len()..];
+                }
+                edited.replace_range(first.span.start..block.span.end, &statements);
+                break;
+            }
         }
     }
     (edited != text).then_some(edited)

@@ -103,6 +103,28 @@ fn an_unused_let_changes_no_verdict() {
 }
 
 #[test]
+fn reading_an_assigned_counter_loses_no_proof() {
+    for block in [
+        "if rest == 0 { asleep := false; }",
+        "let is_last = rest < 1; asleep := !is_last;",
+        "let copy = rest; if copy + 1 == 1 { asleep := false; }",
+    ] {
+        let text = format!(
+            "var pending: 0..#Worker = #Worker; var asleep: bool = true; system many Worker; final when !asleep;
+             component Worker {{
+                 states busy, done; init busy;
+                 busy -> done {{ let rest = pending - 1; pending := rest; {block} }}
+             }}"
+        );
+        let edited = Edit::Reread.apply(&text).unwrap();
+        assert!(!edited.contains("rest"), "{edited}");
+        for variant in [text, edited] {
+            assert_eq!(verdicts(&variant, &["deadlock"])["deadlock"], Verdict::Proved, "{variant}");
+        }
+    }
+}
+
+#[test]
 fn an_unrelated_number_does_not_prevent_an_expansion() {
     let text = Edit::Supply.apply(&read("examples/variables/majority.rws")).unwrap();
     assert_eq!(verdicts(&text, &["deadlock"])["deadlock"], Verdict::Proved);
@@ -224,7 +246,10 @@ fn slow_upstream_proofs_that_need_rare_samples_survive_a_harmless_edit() {
         let text = read(&format!("tests/upstream/cubicle/{name}.cub"));
         for edit in Edit::ALL {
             let Some(edited) = edit.apply(&text) else {
-                assert!(matches!(edit, Edit::Store | Edit::Quantify | Edit::Let), "{name}, {edit:?}");
+                assert!(
+                    matches!(edit, Edit::Store | Edit::Quantify | Edit::Let | Edit::Reread),
+                    "{name}, {edit:?}"
+                );
                 continue;
             };
             let found = verdicts(&edited, &[property]);

@@ -12,7 +12,7 @@ struct Subject {
     conditions: &'static [&'static str],
 }
 
-const SUBJECTS: [Subject; 9] = [
+const SUBJECTS: [Subject; 10] = [
     Subject {
         declaration: "var v: 0..2 = 0;",
         saved: ["@.v", "@.v := old;"],
@@ -77,6 +77,26 @@ const SUBJECTS: [Subject; 9] = [
         saved: ["@.state", "@.state := old;"],
         assignments: &["@.state := a0;", "@.state := a1;", "@.state := @.state;"],
         conditions: &["@.state == a1", "@.state == @.state", "#a1 > 1"],
+    },
+    // One statement takes this counter to an end of its range, and another beyond it.
+    Subject {
+        declaration: "var v: 0..#A = 1; var w[0..2]: 0..2 = 1;",
+        saved: ["@.v", "@.v := old;"],
+        assignments: &[
+            "@.v += 1;",
+            "@.v -= 1;",
+            "@.v -= 1;",
+            "@.v := 2 * @.v - @.v;",
+            "@.w[min(@.v, 2)] := min(@.v, 2);",
+        ],
+        conditions: &[
+            "@.v == 0",
+            "@.v == #A",
+            "@.v - 1 < @.v",
+            "@.w[@.v] == 2 / (@.v + 1)",
+            "min(@.v, 1) in {0, 2}",
+            "sum(e in A: e.v) > 1",
+        ],
     },
 ];
 

@@ -3,13 +3,17 @@
 //! Every expression of a lowered block reads the state before the step. So a read becomes a conditional expression, which
 //! yields the value of the last assignment to the same place, if there has been one. It repeats only evaluations that the
 //! block has made by then, so it adds no runtime error.
+//!
+//! A value outside the variable's type has been a runtime error, so it no longer matters what a read yields. Still, no
+//! expression may leave its type. So most reads test the value. The provers could not decide that test for a counter,
+//! whose read gets a wider type instead, like a name that `let` binds to the value.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::lower::values::expression::{Lowering, Scope};
 use crate::model::{
-    Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement, VariableId, build, is_same,
+    Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement, Type, VariableId, build, is_same,
 };
 
 /// A construct around a statement.
@@ -41,6 +45,8 @@ struct Forwarding<'s, 'a> {
     frames: Vec<Frame>,
     constructs: usize,
     lets: FxHashMap<LocalId, Expr>,
+    /// The new type of each `let` whose value has got a wider one.
+    widened: FxHashMap<LocalId, Type>,
     writes: Vec<Write>,
     /// Whether every read so far has an exact replacement.
     is_exact: bool,
@@ -71,6 +77,7 @@ pub(crate) fn forward(
         frames: Vec::new(),
         constructs: 0,
         lets: FxHashMap::default(),
+        widened: FxHashMap::default(),
         writes: Vec::new(),
         is_exact,
     };
@@ -118,6 +125,11 @@ fn choice(tests: Vec<Expr>, then: Expr, otherwise: Expr) -> Expr {
     Expr { kind, ty, span }
 }
 
+/// Extends the type of a number, so that it includes the range `other`.
+fn widen(ty: &mut Type, other: &Type) {
+    *ty = ty.join(other).expect("both types are ranges");
+}
+
 impl Forwarding<'_, '_> {
     fn block(&mut self, block: &mut [Statement]) -> Lowering<()> {
         for statement in block {
@@ -139,7 +151,12 @@ impl Forwarding<'_, '_> {
                     }
                 }
                 Statement::Let(name, value) => {
+                    let former = value.ty.clone();
                     let value = self.forwarded(value)?;
+                    if value.ty != former {
+                        widen(&mut name.ty, &value.ty);
+                        self.widened.insert(name.id, name.ty.clone());
+                    }
                     self.lets.insert(name.id, value);
                 }
                 Statement::If(condition, then, otherwise) => {
@@ -177,10 +194,24 @@ impl Forwarding<'_, '_> {
         self.scope.copy(&copy, expression.span)
     }
 
+    /// Replaces the reads in an expression. If its type is a range, that may get wider.
     fn replace_reads(&mut self, expression: &mut Expr) -> Lowering<()> {
+        let admits_any_number = matches!(
+            expression.kind,
+            ExprKind::Compare(..) | ExprKind::Arithmetic(..) | ExprKind::If(_) | ExprKind::Read(_)
+        );
+        let mut has_wider_operand = false;
         for operand in expression.operands_mut() {
+            let former = operand.ty.clone();
             self.replace_reads(operand)?;
+            if operand.ty != former && !admits_any_number {
+                self.narrow(operand, former)?;
+            } else {
+                has_wider_operand |= operand.ty != former;
+            }
         }
+        self.update_type(expression, has_wider_operand);
+
         let ExprKind::Read(place) = &mut expression.kind else { return Ok(()) };
         if !self.variables.contains(&place.variable) {
             return Ok(());
@@ -195,10 +226,41 @@ impl Forwarding<'_, '_> {
             .filter(|write| write.place.variable == read.variable && write.place.time < read.time);
         for write in earlier.cloned().collect_vec() {
             if let Some((tests, value)) = self.effect(write, &read, &old)? {
+                if self.scope.protocol.counters.bounds.contains_key(&read.variable) {
+                    widen(&mut expression.ty, &value.ty);
+                }
                 *expression = choice(tests, value, self.scope.copy(expression, read.span)?);
             }
         }
         Ok(())
+    }
+
+    /// Gives a `number` its `former` range again, which it leaves only after a runtime error.
+    fn narrow(&mut self, number: &mut Expr, former: Type) -> Lowering<()> {
+        let [low, high] = former.ends().expect("only a range gets wider");
+        let tests = self.scope.is_of_type(number, &former)?;
+        let placeholder = Expr::constant(0.clamp(low, high), former, number.span);
+        *number = choice(tests, number.clone(), placeholder);
+        Ok(())
+    }
+
+    /// Extends the type of an expression by the values that result from a wider operand, or from a wider `let`.
+    fn update_type(&self, expression: &mut Expr, has_wider_operand: bool) {
+        let Expr { kind, ty, .. } = expression;
+        match kind {
+            ExprKind::Local(id) if let Some(wider) = self.widened.get(id) => widen(ty, wider),
+            ExprKind::Arithmetic(operator, both) if has_wider_operand => {
+                // Otherwise, the result has an unbounded type, which includes all integers until it is encoded.
+                if let [Some(left), Some(right)] = [both[0].ty.ends(), both[1].ty.ends()] {
+                    widen(ty, &Type::of_results(*operator, left, right));
+                }
+            }
+            ExprKind::If(parts) if has_wider_operand => {
+                widen(ty, &parts[1].ty);
+                widen(ty, &parts[2].ty);
+            }
+            _ => {}
+        }
     }
 
     /// Returns the conditions under which `write` has assigned the place of `read`, and the value. `old` is the value before the step.
@@ -257,9 +319,8 @@ return Ok(None);
             self.scope.substitute(part, &mut iterations, read.span)?;
         }
 
-        // A value outside the type has been a runtime error. Still, no expression may leave its type.
         let ty = &protocol.variables[read.variable].ty;
-        if protocol.may_be_outside(&value, ty) {
+        if !protocol.counters.bounds.contains_key(&read.variable) && protocol.may_be_outside(&value, ty) {
             value = choice(self.scope.is_of_type(&value, ty)?, value, old.clone());
         }
         Ok(Some((tests, value)))
