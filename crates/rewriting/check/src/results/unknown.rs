@@ -5,11 +5,13 @@ pub(crate) mod interim;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Detail, Property, PropertyId, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::RecurrentSet;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
+use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::sizes::{Counts, balanced_counts, counts_of, is_within};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
@@ -82,6 +84,9 @@ pub(crate) fn after_search(
 
     let is_from_smallest = model.selected.is_none() || *covered.start() <= 1;
     let bound = match cited_counts(model, size, starts) {
+        Some(counts) if is_from_smallest && with_initial_values(model, &counts) != counts => {
+            format!("{} (or up to the initial values)", sizes::up_to_counts(system, &counts))
+        }
         Some(counts) if is_from_smallest => sizes::up_to_counts(system, &counts),
         None if is_from_smallest => sizes::up_to(system, size),
         _ => sizes::of_range(system, &covered),
@@ -91,6 +96,18 @@ pub(crate) fn after_search(
     let size = without_values(model, size);
     let details = vec![Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)];
     CheckResult { details, ..model.result(property, goal, why.into()) }
+}
+
+/// Raises the numbers of values in `counts` as the search does, to include the initial values.
+fn with_initial_values(model: &RewritingModel, counts: &[usize]) -> Counts {
+    let system = &model.core.system;
+    let components = counts.iter().dropping_back(system.bounded.len()).sum();
+    let mut raised = counts.to_vec();
+    for (bounded, start) in system.bounded.iter().zip_eq(system.start_bounds(Population::Size(components))) {
+        let count = &mut raised[bounded.ty.index()];
+        *count = bounded.kind.count(start).max(*count);
+    }
+    raised
 }
 
 /// Converts a size of the search, which also counts the values of infinite types, to a size as in `--size`.
@@ -118,7 +135,8 @@ fn idle_actions(
     explored: usize,
     largest: Option<&RewritingTree>,
 ) -> Option<String> {
-    let in_order = cited_counts(model, explored, &seen.starts);
+    let in_order =
+        cited_counts(model, explored, &seen.starts).map(|counts| with_initial_values(model, &counts));
     let largest = largest.map(|tree| counts_of(&model.core.system, tree));
     warnings::idle_within_bounds(model, seen, |counts| {
         let is_within_total = in_order.is_none() && counts.iter().sum::<usize>() <= explored;
@@ -151,7 +169,7 @@ pub(crate) fn result(
     }
 
     if problem.lacks_start()
-        && !problem.seen.borrow().starts.vacuous.is_empty()
+        && (budget.check().is_ok() || !problem.seen.borrow().starts.vacuous.is_empty())
         && matches!(why.reason, Reason::StateLimit | Reason::WorkLimit)
     {
         why = no_start();
@@ -165,6 +183,14 @@ pub(crate) fn result(
         after_search(model, task.property, task.goal, why, covered, &problem.seen.borrow().starts);
     if problem.lacks_start() {
         return result;
+    }
+
+    for (id, name) in model.free_parameters() {
+        if problem.seen.borrow().starts.pinned.contains(&id) {
+            result.remarks.push(format!(
+                "`{name}` has too many values, so only the least was searched; `{name}=VALUE` selects another"
+            ));
+        }
     }
 
     let explored = std::mem::take(&mut result.details);
