@@ -28,9 +28,13 @@ pub enum Edit {
     Store,
     /// The guards choose these parameters with `exists`, if a quantifier can range over their type.
     Quantify,
-    /// An assumption excludes the instances with fewer than three components. Unlike the other edits, it may remove
+    /// An assumption excludes the instances with fewer than three components. Unlike most edits, it may remove
     /// all counterexamples.
     Assume,
+    /// Like `Assume`, but one type needs twenty components, and the others may have few.
+    Lopsided,
+    /// A parameter that nothing reads has a realistic range.
+    Parameter,
     /// A step stores the product of two ranges, which nothing reads.
     Product,
     /// A number that nothing reads starts at a multiple of a size.
@@ -45,7 +49,7 @@ pub enum Edit {
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 14] = [
+    pub const ALL: [Edit; 16] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -55,6 +59,8 @@ impl Edit {
         Edit::Store,
         Edit::Quantify,
         Edit::Assume,
+        Edit::Lopsided,
+        Edit::Parameter,
         Edit::Product,
         Edit::Supply,
         Edit::Statistic,
@@ -72,6 +78,9 @@ impl Edit {
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
             Edit::Assume => with_size(text, &model, |size| format!("assume {size} >= 3;")),
+            Edit::Lopsided => with_size(text, &model, |size| format!("assume {size} >= 20;")),
+            Edit::Parameter => Some(format!("{text}\nparam ZZ; assume ZZ >= 30000 & ZZ <= 3600000;\n"))
+                .filter(|edited| lower::load(edited).protocol.is_some()),
             Edit::Supply => with_size(text, &model, |size| format!("var zz: nat = 20 * {size};")),
             Edit::Product => guarded(
                 text,

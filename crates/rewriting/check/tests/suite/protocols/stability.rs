@@ -51,7 +51,8 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
     let mut variants = Vec::new();
     for edit in Edit::ALL {
         let mut kept = decided.clone();
-        kept.retain(|name| edit != Edit::Assume || expected[*name] == Verdict::Proved);
+        let removes_instances = matches!(edit, Edit::Assume | Edit::Lopsided);
+        kept.retain(|name| !removes_instances || expected[*name] == Verdict::Proved);
         let edited = edit.apply(&text).filter(|_| !kept.is_empty());
         variants.extend(edited.map(|edited| (format!("{edit:?}"), verdicts(&edited, &kept))));
     }
