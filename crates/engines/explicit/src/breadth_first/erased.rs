@@ -66,7 +66,7 @@ impl<S: State> Store for Exploration<S> {
 }
 
 /// Explores `system` breadth first, and evaluates the goals in every state. The search ends after the level in which
-/// the last required goal is reached, or in which one cannot be decided. Without such goals it is exhaustive.
+/// the last required goal is reached, or cannot be decided. Without such goals it is exhaustive.
 pub fn breadth_first<T: TransitionSystem>(
     system: &T,
     goals: &[StateGoal<'_, T::State>],

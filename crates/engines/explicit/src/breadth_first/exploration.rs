@@ -14,7 +14,7 @@ pub enum End {
     Exhausted,
     /// Every required goal was reached.
     Reached,
-    /// A required goal could not be decided in some state, and was not reached by then.
+    /// Each required goal was reached, or else could not be decided in some state. Not all were reached.
     Undecided,
     /// The number of reachable states, or of successors of one state, exceeds its limit.
     StateLimit,
@@ -92,10 +92,12 @@ pub(super) fn are_reached<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R
     required.peek().is_some() && required.all(|(_, found)| found.first.is_some())
 }
 
-/// Whether a required goal is not reached, and could not be decided in some state.
+/// Whether some required goals are not reached, and each of them could not be decided in some state.
 pub(super) fn is_undecided<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
-    let mut all = goals.iter().zip(found);
-    all.any(|(goal, found)| goal.role == Role::Required && found.first.is_none() && found.undecided > 0)
+    let all = goals.iter().zip(found);
+    let mut open =
+        all.filter(|(goal, found)| goal.role == Role::Required && found.first.is_none()).peekable();
+    open.peek().is_some() && open.all(|(_, found)| found.undecided > 0)
 }
 
 /// Continues if `goes_on`.

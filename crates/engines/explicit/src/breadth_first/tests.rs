@@ -398,6 +398,10 @@ fn goals_end_a_search_where_wanted() {
     let undecided = run(&[|state, _| (state[0] != 3).then_some(false)]);
     assert_eq!(undecided.end, End::Undecided);
     assert_eq!(undecided.goals[0].undecided, 1);
+    // An undecided goal does not end the search for another.
+    let others = run(&[|_, _| None, TESTS[0]]);
+    assert_eq!((others.end, &others.goals[1].first), (End::Undecided, &full.goals[0].first));
+    assert_eq!(run(&[|_, _| None, TESTS[2]]).end, End::Exhausted);
     // A goal state takes precedence over an undecided state at the same distance.
     let both = run(&[|state, _| if state[0] == 0 { None } else { Some(true) }]);
     assert_eq!(both.end, End::Reached);

@@ -89,11 +89,7 @@ pub(crate) fn search(
 
     let formulas = errors.iter().map(|error| &error.formula).collect_vec();
     let until = if errors.is_empty() { Until::Exhausted } else { Until::Reached };
-    let mut explored = explore_net(system, net, &formulas, reduction, limits, until);
-    if explored.end == End::Undecided {
-        // The search stopped at a marking in which one condition could not be evaluated. Repeat it for the others.
-        explored = explore_net(system, net, &formulas, reduction, limits, Until::Exhausted);
-    }
+    let explored = explore_net(system, net, &formulas, reduction, limits, until);
     let incomplete = match explored.end {
         End::Exhausted | End::Reached => None,
         End::Undecided => Some(undecided()),
