@@ -57,6 +57,9 @@ pub(crate) type Searched = Result<Status<(), Violated, ()>, Ending>;
 /// The default work limit of each search for a smaller counterexample, in states.
 const SHORTENING_STATES: usize = 50_000;
 
+/// The default work of the first of them, which goes in order of size. That is about a turn of `search`.
+const SHORTENING_WORK: u64 = 1_500;
+
 /// The allowance of [`Problem::survey`], in states.
 const SURVEY_STATES: usize = 1_000;
 
@@ -294,20 +297,23 @@ impl<'s> Problem<'s> {
         // The verdict is known, so this has an allowance of its own.
         let budget = &budget.with_work(u64::MAX);
         let states = self.tuning.sweep_states.unwrap_or(SHORTENING_STATES);
+        let work = if self.tuning.sweep_states.is_some() { u64::MAX } else { SHORTENING_WORK };
 
         let mut queries = [self.query(task)];
-        self.search_sizes(*self.unexplored(task).start()..=tree.size(), &mut queries, states, budget)?;
-        let [Query { result: None, gap: Some(gap), .. }] = queries else {
+        let sizes = *self.unexplored(task).start()..=tree.size();
+        budget.bounded(work, |budget| self.search_sizes(sizes, &mut queries, states, budget))?;
+        let [Query { result: None, gap, .. }] = queries else {
             return Ok(queries[0].result.take().transpose()?);
         };
 
-        let mut smaller = self.telling_instances(task);
-        smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
+        // Without a gap, the bounds of `tree` are too large to count toward its size.
+        let first_open = gap.map_or(0, |gap| gap.size);
+        let smaller = self.instances_below(task, tree, first_open);
         for other in &smaller {
             let share = states / 5 / smaller.len();
             for probe in [Probe::Exhaustive, Probe::RandomRuns, Probe::Ic3] {
                 match self.search_instance(other, self.query(task), share, probe, budget)? {
-                    Status::Violated(violated) => return Ok(Some(violated.beyond(gap.size))),
+                    Status::Violated(violated) => return Ok(Some(violated.beyond(first_open))),
                     Status::Proved(()) => break,
                     Status::Unknown(()) => {}
                 }
@@ -316,7 +322,22 @@ impl<'s> Problem<'s> {
 
         let mut query = self.query(task);
         self.search_tree(tree, &mut query, states, budget)?;
-        Ok(query.result.transpose()?.map(|violated| violated.beyond(gap.size)))
+        Ok(query.result.transpose()?.map(|violated| violated.beyond(first_open)))
+    }
+
+    /// Returns the telling instances whose size is at least `least`, but less than that of `tree`. They have their own
+    /// bounds, or those of `tree`.
+    fn instances_below(&self, task: &Task<'_>, tree: &RewritingTree, least: usize) -> Vec<RewritingTree> {
+        let system = self.subject.architecture();
+        let mut trees = self.telling_instances(task);
+        if !system.bounded.is_empty() {
+            for other in (1..=USUAL_COUNT).flat_map(|count| telling_instances(self.subject.protocol, count)) {
+                trees.push(system.rebounded(&other, &system.bounds(tree)));
+            }
+        }
+
+        trees.retain(|other| (least..tree.size()).contains(&other.size()));
+        trees.into_iter().unique().collect()
     }
 
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
