@@ -124,6 +124,9 @@ fn state_space(
         }
         details.push(detail);
     }
+    if encoded.is_interned() && options.reduction == Some("all") {
+        details.push(Detail::new("reduction", "none applies to an instance with so many values"));
+    }
     details.push(Detail::verbose("bits-per-state", found.bits.to_string()).with_value(found.bits));
     if let Some(bytes) = found.peak_bytes {
         let bytes = bytes as f64 / found.states.max(1) as f64;

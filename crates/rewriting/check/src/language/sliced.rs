@@ -1,7 +1,7 @@
 //! A model with a [`Slice`]. Each function only chooses between the two.
 //!
 //! A property of the slice is decided, explained, drawn and exported there, so the omitted declarations cannot affect it.
-//! Runs always belong to the whole model: `traces` extends the counterexamples of the slice.
+//! Runs belong to the whole model, unless its statistics get too large: `traces` extends the counterexamples of the slice.
 
 mod traces;
 
@@ -24,6 +24,9 @@ use crate::model::RewritingModel;
 
 /// The [group](Property::group) of the properties that the slice lacks.
 const OMITTED_GROUP: usize = 1;
+
+/// The end of the term that names an instance of the slice alone.
+const WITHOUT_STATISTICS: &str = " without statistics";
 
 /// A model and its slice. The ids of properties are those of the whole model.
 pub(crate) struct Sliced {
@@ -169,6 +172,16 @@ impl Family for Sliced {
         marking: Option<&str>,
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure> {
+        if let Selection::Tree(term) = selection
+            && let Some(term) = term.strip_suffix(WITHOUT_STATISTICS)
+        {
+            return Ok(Box::new(self.slice.restricted(
+                &Selection::Tree(term.to_owned()),
+                marking,
+                budget,
+            )?));
+        }
+
         let whole = self.whole.restricted(selection, marking, budget);
         let slice = self.slice.restricted(selection, marking, budget);
 
@@ -235,6 +248,11 @@ impl Family for Sliced {
         }
 
         // Exploring the whole model tests that the omitted assignments have no effect.
+        let is_of_whole = |result: &&CheckResult| {
+            let term = result.trace().and_then(|trace| trace.instance.as_ref());
+            !term.is_some_and(|term| term.ends_with(WITHOUT_STATISTICS))
+        };
+        let results = &results.iter().filter(is_of_whole).cloned().collect_vec();
         let whole = self.whole.crosscheck(results, table.sizes.len(), &[], options, budget);
         if whole.comparisons.iter().any(|row| row.agrees == Some(false)) {
             return whole;

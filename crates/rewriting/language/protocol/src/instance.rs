@@ -141,6 +141,8 @@ pub struct Instance<'a> {
     pub max_cases: usize,
     /// The way in which its states store the variables.
     pub representation: Representation,
+    /// The first parameter whose values were too many to try, as in "`t` of `deliver`". It is only for messages.
+    pub unconfined: OnceLock<String>,
     pub(crate) storage: IndexVec<VariableId, Storage>,
     /// The references to the values of each value sort, which are consecutive.
     spans: IndexVec<TypeId, Option<Range<i64>>>,
@@ -221,6 +223,7 @@ impl<'a> Instance<'a> {
             .enumerate()
             .for_each(|(id, component)| members[component.component_type].push(reference(id)));
         let mut instance = Instance {
+            unconfined: OnceLock::new(),
             protocol,
             net,
             slots: IndexVec::new(),
@@ -274,7 +277,7 @@ impl<'a> Instance<'a> {
         let system = &self.protocol.architecture;
         if !self.is_interned() && !self.net.tree().excess.is_empty() {
             return Err(NotBuilt::TooManyCases(format!(
-                "its numbers, of which only the engine `explicit` handles more than {MAX_BOUND}"
+                "its numbers, of which only the engine `explicit` and `--simulate` handle more than {MAX_BOUND}"
             )));
         }
 

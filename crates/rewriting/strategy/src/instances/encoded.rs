@@ -122,6 +122,11 @@ pub struct Wanted<'a> {
 }
 
 impl<'a> Encoded<'a> {
+    /// Whether its values are interned, so that no reduction applies.
+    pub fn is_interned(&self) -> bool {
+        matches!(self.encoding, Encoding::Interned(..))
+    }
+
     /// Returns the instance with its steps, unless a net describes it.
     pub(crate) fn system(&self) -> Option<(&Instance<'a>, &dyn Searchable)> {
         match &self.encoding {

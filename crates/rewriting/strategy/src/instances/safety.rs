@@ -136,6 +136,10 @@ pub fn no_system(reason: NoSystem, max_states: usize) -> Option<Unknown> {
 /// Like [`incomplete`], with the further causes that an interned `instance` has.
 pub(super) fn incomplete_in(instance: &Instance<'_>, reason: Incomplete, max_states: usize) -> Unknown {
     match reason {
+        Incomplete::Steps if let Some(parameter) = instance.unconfined.get() => Unknown::new(
+            Reason::StateLimit,
+            format!("{reason}: the guard allows too many values of {parameter}"),
+        ),
         Incomplete::Steps if instance.is_interned() => {
             Unknown::new(Reason::StateLimit, format!("{reason}, or a number exceeds 64 bits"))
         }
@@ -235,8 +239,11 @@ pub(super) fn concluded(
     let budget = limits.budget.for_evidence();
     let mut found = Vec::new();
     for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {
+        // The search has gone on for the goals that could be decided everywhere.
+        let is_affected = reached.incomplete != Some(Incomplete::Goal) || goal.undecided > 0;
         let limit = limit
             .clone()
+            .filter(|_| is_affected)
             .or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
         found.push(match (&goal.run, limit) {
             (Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {

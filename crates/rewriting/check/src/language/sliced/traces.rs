@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{
     Bug, Change, CheckResult, End, Failure, Halt, PropertyId, Run, Scope, Selection, Semantics, Trace, Truth,
 };
@@ -19,8 +19,9 @@ use paramcheck_rewriting_unfolding::term::{WITH, parse_term, print_term};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use super::Sliced;
+use super::{Sliced, WITHOUT_STATISTICS};
 use crate::model::RewritingModel;
+use crate::model::words::listed;
 use crate::semantics::{Concrete, Reference};
 
 /// The maximum number of times that a cycle is repeated until the omitted variables recur too.
@@ -66,7 +67,7 @@ enum Followed {
 /// Turns the slice's result for the property `id` into one for the whole model.
 ///
 /// # Errors
-/// The whole model does not have its counterexample, or only with bounds that are too large.
+/// The whole model does not have its counterexample, or its cycle only with bounds that are too large.
 pub(super) fn extend(model: &Sliced, id: PropertyId, result: &CheckResult) -> Result<CheckResult, Failure> {
     let Some(trace) = result.trace() else { return Ok(result.clone()) };
 
@@ -99,12 +100,28 @@ pub(super) fn extend(model: &Sliced, id: PropertyId, result: &CheckResult) -> Re
                 return Ok(extended);
             }
             Followed::Rejected(reason) => return Err(no_counterexample(reason)),
-            Followed::Cut => {
-                bounds =
-                    raised(model, &bounds).ok_or_else(|| no_counterexample("its numbers are too large"))?;
+            Followed::Cut if let Some(larger) = raised(model, &bounds) => bounds = larger,
+            Followed::Cut if matches!(whole.get(id)?.1, Goal::Safety(_)) && !model.has_same_steps() => {
+                return Ok(abridged(model, result, trace));
             }
+            Followed::Cut => return Err(no_counterexample("its numbers are too large")),
         }
     }
+}
+
+/// Returns the slice's result with its own `trace`. Statistics disable no step, so the model has that run too.
+fn abridged(model: &Sliced, result: &CheckResult, trace: &Trace) -> CheckResult {
+    let protocol = &model.whole.protocol;
+    let declared = protocol.variables.indices().filter(|id| !protocol.is_auxiliary(*id));
+    let names = declared.map(|id| &protocol.variables[id].name).filter(|name| model.omitted.occur_in(name));
+    let names = listed(&names.unique().map(|name| format!("`{name}`")).collect_vec());
+
+    let instance = trace.instance.clone().map(|term| term + WITHOUT_STATISTICS);
+    let mut abridged = CheckResult { status: Trace { instance, ..trace.clone() }.into(), ..result.clone() };
+    abridged
+        .remarks
+        .push(format!("the trace omits {names}, which nothing reads, since the numbers are too large"));
+    abridged
 }
 
 fn no_counterexample(reason: impl Into<String>) -> Failure {
@@ -195,7 +212,7 @@ fn follow(
 ) -> Result<Followed, Failure> {
     let mut reference = Reference::new(whole, Interpreter::new(instance, budget));
     let run = match Follower::new(&mut reference, instance, trace, choices).run() {
-        Err(Halt::Rejected(_)) => return Ok(Followed::Cut),
+        Err(Halt::Rejected(_) | Halt::Stopped(Stop::Work)) => return Ok(Followed::Cut),
         run => run?,
     };
     match reference.judge(id, &run, budget)? {

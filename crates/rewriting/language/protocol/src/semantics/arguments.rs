@@ -110,7 +110,8 @@ impl Interpreter<'_> {
             return each(&evaluator.locals[..action.parameters.len()], known);
         };
 
-        for value in self.selected(values)? {
+        let name = || format!("`{}` of `{}`", parameter.name, action.name);
+        for value in self.selected(values).inspect_err(|_| _ = self.instance.unconfined.get_or_init(name))? {
             let mut known = known.clone();
             note(&mut known, &parameter.ty, value);
             evaluator.bind(parameter, value);

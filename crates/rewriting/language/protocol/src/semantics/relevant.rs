@@ -142,19 +142,22 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Handles the body of a binder of `inner`. If that is a component, it may own the set that confines `name`.
+    /// Handles the body of a binder of `inner`. Its value may confine `name`, as the owner of a set or a position does.
     fn below(&mut self, inner: &Local, name: &Local, body: &Expr, neutral: i64) -> Relevant {
         let instance = self.interpreter.instance;
         let for_any = self.relevant(name, body, neutral)?;
-        if for_any.intersection(&instance.intervals(&name.ty)).size() <= MANY
-            || !instance.protocol.is_actor(&inner.ty)
-        {
+        if for_any.intersection(&instance.intervals(&name.ty)).size() <= MANY || inner.ty.sort().is_some() {
+            return Ok(for_any);
+        }
+
+        let values = self.relevant(inner, body, neutral)?.intersection(&instance.intervals(&inner.ty));
+        if values.size() > MANY && !instance.protocol.is_actor(&inner.ty) {
             return Ok(for_any);
         }
 
         let mut relevant = Intervals::default();
-        for component in instance.values(&inner.ty) {
-            self.bind(inner, component);
+        for value in values {
+            self.bind(inner, value);
             relevant = relevant.union(self.relevant(name, body, neutral)?);
         }
         Ok(relevant)
