@@ -1,4 +1,4 @@
-//! A proof in progress gets its answer soon. Each test takes a proof with lemmas from the corpus and deletes one lemma.
+//! A proof in progress gets a diagnosis soon. Each test takes a proof with lemmas from the corpus and deletes one lemma.
 //! Within a fixed amount of work, the property must be proved anyway, or have a counterexample to induction.
 
 use std::ops::Range;
