@@ -125,7 +125,7 @@ fn state_space(
         details.push(detail);
     }
     if encoded.is_interned() && options.reduction == Some("all") {
-        details.push(Detail::new("reduction", "none applies to an instance with so many values"));
+        details.push(Detail::new("reduction", "not available for numbers this large"));
     }
     details.push(Detail::verbose("bits-per-state", found.bits.to_string()).with_value(found.bits));
     if let Some(bytes) = found.peak_bytes {
