@@ -196,10 +196,14 @@ impl Forwarding<'_, '_> {
 
     /// Replaces the reads in an expression. If its type is a range, that may get wider.
     fn replace_reads(&mut self, expression: &mut Expr) -> Lowering<()> {
-        let admits_any_number = matches!(
-            expression.kind,
-            ExprKind::Compare(..) | ExprKind::Arithmetic(..) | ExprKind::If(_) | ExprKind::Read(_)
-        );
+        // The operand of a conversion to `nat` keeps its range, which shows that the result is not negative.
+        let is_conversion = matches!(expression.kind, ExprKind::Arithmetic(..))
+            && self.scope.protocol.natural(&expression.ty).is_some();
+        let admits_any_number = !is_conversion
+            && matches!(
+                expression.kind,
+                ExprKind::Compare(..) | ExprKind::Arithmetic(..) | ExprKind::If(_) | ExprKind::Read(_)
+            );
         let mut has_wider_operand = false;
         for operand in expression.operands_mut() {
             let former = operand.ty.clone();
