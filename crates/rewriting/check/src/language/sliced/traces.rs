@@ -114,13 +114,15 @@ fn abridged(model: &Sliced, result: &CheckResult, trace: &Trace) -> CheckResult 
     let protocol = &model.whole.protocol;
     let declared = protocol.variables.indices().filter(|id| !protocol.is_auxiliary(*id));
     let names = declared.map(|id| &protocol.variables[id].name).filter(|name| model.omitted.occur_in(name));
-    let names = listed(&names.unique().map(|name| format!("`{name}`")).collect_vec());
+    let names = names.unique().map(|name| format!("`{name}`")).collect_vec();
+    let verb = if names.len() == 1 { "affects" } else { "affect" };
+    let names = listed(&names);
 
     let instance = trace.instance.clone().map(|term| term + WITHOUT_STATISTICS);
     let mut abridged = CheckResult { status: Trace { instance, ..trace.clone() }.into(), ..result.clone() };
     abridged
         .remarks
-        .push(format!("the trace omits {names}, which nothing reads, since the numbers are too large"));
+        .push(format!("the trace omits {names}, which {verb} neither the steps nor this property, since the numbers are too large"));
     abridged
 }
 
